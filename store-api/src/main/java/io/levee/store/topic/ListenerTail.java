@@ -1,6 +1,8 @@
 package io.levee.store.topic;
 
-/** Hands pages of a topic to a listener until it is closed. */
+/**
+ * Delivers the pages of a topic to a listener until it is closed.
+ */
 final class ListenerTail implements TopicSubscription, Runnable {
 
   private final TailCursor cursor;

@@ -2,7 +2,9 @@ package io.levee.store.topic;
 
 import java.util.concurrent.Flow;
 
-/** Hands messages of a topic to a subscriber, as many as he asks for, until he cancels. */
+/**
+ * Delivers the messages of a topic to a subscriber, as requested, until it cancels.
+ */
 final class PublisherTail implements Flow.Subscription, Runnable {
 
   private final TailCursor cursor;
@@ -23,12 +25,14 @@ final class PublisherTail implements Flow.Subscription, Runnable {
     thread.setDaemon(true);
   }
 
-  /** The place is looked up now: what comes from here on is behind the end. */
+  /**
+   * Resolves the start now, so that later messages are not missed. Returns null on failure.
+   */
   private TailCursor begin(Topic topic, Seek after, Visibility visibility) {
     try {
       return new TailCursor(topic, after, visibility);
     } catch (RuntimeException e) {
-      failure = e; // a subscriber is told of everything by his own methods
+      failure = e; // reported through onError
       return null;
     }
   }
@@ -58,13 +62,15 @@ final class PublisherTail implements Flow.Subscription, Runnable {
     }
   }
 
-  /** How many messages the subscriber is waiting for; 0 when he wants no more ever. */
+  /**
+   * Waits for demand and returns it, or 0 once the subscription is cancelled.
+   */
   private synchronized long awaitDemand() {
     while (requested == 0 && !cancelled && failure == null) {
       try {
         wait();
       } catch (InterruptedException e) {
-        // The subscriber left it when he was given a message, and may ask for more.
+        // The subscriber's onNext left the flag set. It may still request more.
       }
     }
     if (failure != null) {
@@ -73,7 +79,9 @@ final class PublisherTail implements Flow.Subscription, Runnable {
     return cancelled ? 0 : requested;
   }
 
-  /** Whether another message may be handed over, which this then counts. */
+  /**
+   * Counts one message against the demand. Returns false if the subscription is cancelled.
+   */
   private synchronized boolean take() {
     requested -= requested == Long.MAX_VALUE ? 0 : 1;
     return !cancelled;

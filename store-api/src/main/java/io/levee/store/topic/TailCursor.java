@@ -6,7 +6,9 @@ import io.levee.store.topic.Seek.From;
 import io.levee.store.worker.ConsumerLog;
 import java.util.List;
 
-/** Follows the end of a topic, page after page. Used by one thread, and closed by any. */
+/**
+ * Reads a log topic page by page, and waits at its end. One thread reads; any thread may close.
+ */
 final class TailCursor {
 
   private static final int PAGE_MESSAGES = 1_000;
@@ -20,7 +22,9 @@ final class TailCursor {
   private Thread waiter;
   private boolean closed;
 
-  /** Begins at {@code place}, as it is now. */
+  /**
+   * Resolves {@code start} at once, so that messages appended from now on are not missed.
+   */
   TailCursor(Topic topic, Seek start, Visibility visibility) {
     this.topic = topic;
     this.visibility = visibility;
@@ -28,7 +32,9 @@ final class TailCursor {
     this.after = start.from() == From.POSITION ? requireInRange(start) : resolve(start);
   }
 
-  /** Who has had messages up to there is told what has lapsed since. */
+  /**
+   * Keeps a position as it is, so that the first page reports the messages that retention has removed after it.
+   */
   private Seek requireInRange(Seek start) {
     long last = topic.info().last();
     if (start.offset() > last) {
@@ -50,10 +56,9 @@ final class TailCursor {
   }
 
   /**
-   * The next messages, at most so many; waits for one.
+   * Returns up to {@code limit} messages. Waits until there is one, or until lapsed messages must be reported.
    *
-   * @throws StoreException {@code NOT_A_TOPIC} when there is another one of the name, {@code
-   *     INTERRUPTED} when this is closed
+   * @throws StoreException {@code NOT_A_TOPIC} if the topic was dropped and recreated, or {@code INTERRUPTED} if this cursor is closed
    */
   TopicPage next(long limit) {
     while (true) {
@@ -61,7 +66,7 @@ final class TailCursor {
         return awaitPage(limit);
       } catch (StoreException e) {
         if (e.code() != Code.INTERRUPTED || isClosed()) {
-          throw e; // or it was meant for whoever was given the last page
+          throw e; // any other interrupt was meant for the subscriber, and is ignored
         }
       }
     }
@@ -75,7 +80,7 @@ final class TailCursor {
     beginWaiting();
     try {
       TopicPage page = read(limit);
-      while (page.messages().isEmpty() && page.lapsed() == 0) { // what came has been replaced since
+      while (page.messages().isEmpty() && page.lapsed() == 0) { // compaction removed the new ones
         page = read(limit);
       }
       return page;
@@ -85,14 +90,16 @@ final class TailCursor {
   }
 
   private synchronized void beginWaiting() {
-    Thread.interrupted(); // left by whoever was given the last page
+    Thread.interrupted(); // clears a flag that the subscriber has left
     waiter = Thread.currentThread();
     if (closed) {
       waiter.interrupt();
     }
   }
 
-  /** Whoever is given the page may do what he likes with it, and is not interrupted. */
+  /**
+   * Ensures that a close does not interrupt the subscriber while it processes the page.
+   */
   private synchronized void endWaiting() {
     waiter = null;
     if (closed) {
@@ -100,7 +107,9 @@ final class TailCursor {
     }
   }
 
-  /** Ends the wait for a page, now and for ever. */
+  /**
+   * Ends the current wait, and makes later ones fail.
+   */
   synchronized void close() {
     closed = true;
     if (waiter != null) {
@@ -120,7 +129,7 @@ final class TailCursor {
 
   private TopicPage read(long limit) {
     boolean available = topic.await(after.offset(), visibility, 0);
-    while (!available) { // it may rest for as long as it likes
+    while (!available) { // a topic may be idle for any time
       requireSameTopic();
       available = topic.await(after.offset(), visibility, WAIT_MILLIS);
     }
@@ -132,7 +141,9 @@ final class TailCursor {
     return visible;
   }
 
-  /** Whoever waited for the next position of another topic would miss all before it. */
+  /**
+   * A recreated topic restarts its positions, so this cursor would skip its first messages.
+   */
   private void requireSameTopic() {
     TopicInfo now = topic.info();
     if (now.createdAtMillis() != createdAtMillis || now.last() < lastReturned) {

@@ -9,11 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What becomes of stored messages, and of items in collections, that cannot be read: pages end
- * before them, or, where somebody has asked for it, pass over them. They stay in the store, and in
- * its counters.
+ * The policy for unreadable messages and collection items. By default a page ends before them; with {@code skipDamagedMessages}, it skips them. They stay in the store and in its counters.
  *
- * <p>Each place is told of once in an opening, as long as not too many are.
+ * <p>Each skipped location is logged once while the store is open, up to {@link #MAX_REMEMBERED}.
  */
 public final class DamagedMessages {
 
@@ -27,7 +25,9 @@ public final class DamagedMessages {
     this.skipped = skipped;
   }
 
-  /** Whether {@code failure} tells of damage, and that is to be passed over. */
+  /**
+   * Whether {@code failure} reports damage, and damage is to be skipped.
+   */
   public boolean skips(RuntimeException failure) {
     return skipped && isDamage(failure);
   }

@@ -9,15 +9,11 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Finds the end of what an engine cannot read. A scan that begins in an unreadable block fails and
- * one that begins behind it does not; so the block's end is found by steps that double, and then by
- * halving the last one. Keys are taken for numbers, by as many of their first bytes as tell those
- * apart that begin like the place.
+ * Finds the end of an unreadable key range. A scan that starts in a damaged block fails, and one that starts after it succeeds. So an exponential search finds the end, with a fixed-length prefix of each key read as a number. A search costs a few hundred seeks.
  *
- * <p>Where the engine names a key whose value alone is damaged, that is behind it.
+ * <p>If the engine reports that only one key's value is damaged, the range ends with that key.
  *
- * <p>Between two unreadable blocks a readable one may be stepped over when it spans fewer keys than
- * the step. It costs some hundred seeks for each place.
+ * <p>The search can miss a readable block between two damaged ones, if it spans fewer keys than the current step.
  */
 public final class DamagedRangeSearch {
 
@@ -34,13 +30,17 @@ public final class DamagedRangeSearch {
     this.width = Math.max(LEAST_WIDTH, range.first().length + MORE_THAN_PLACE);
   }
 
-  /** The first key of {@code range} at which a scan can begin; its end when there is none. */
+  /**
+   * Returns the first key of {@code range} at which a scan can start, or else the end of the range.
+   */
   public static byte[] firstFrom(Engine engine, KeyRange range) {
     return afterDamagedValue(engine, range)
         .orElseGet(() -> new DamagedRangeSearch(engine, range).search());
   }
 
-  /** Empty also where the first record can be read: the damage is then somewhere behind it. */
+  /**
+   * Returns the key after the first record if only that record's value is damaged.
+   */
   private static Optional<byte[]> afterDamagedValue(Engine engine, KeyRange range) {
     try {
       engine.scan(range, (key, value) -> false);
@@ -69,13 +69,15 @@ public final class DamagedRangeSearch {
     return isBeyond(readable) ? range.end() : key(readable);
   }
 
-  /** What lies beyond the range counts as readable: there the search ends. */
+  /**
+   * A key beyond the range counts as readable, which ends the search.
+   */
   private boolean isReadable(BigInteger number) {
     if (isBeyond(number)) {
       return true;
     }
     try {
-      // Up to the range's end: an engine may answer a narrower scan without the damaged block.
+      // Scan to the end of the range: a narrower scan might not touch the damaged block.
       engine.scan(KeyRange.closedOpen(key(number), range.end()), (found, value) -> false);
       return true;
     } catch (EngineException e) {
@@ -94,7 +96,9 @@ public final class DamagedRangeSearch {
     return new BigInteger(1, Arrays.copyOf(key, width));
   }
 
-  /** The shortest key with this number: none that has it is smaller. */
+  /**
+   * Returns the shortest key with this number, which is also the smallest.
+   */
   private byte[] key(BigInteger number) {
     byte[] digits = number.toByteArray();
     byte[] key = new byte[width];

@@ -1,14 +1,15 @@
 package io.levee.leveldb.damage;
 
 /**
- * Lets each of several pieces of work have its turn, whatever became of those before it, and tells
- * the first failure at the end: one damaged record keeps nothing else from being done.
+ * Runs several tasks even if some fail, and throws the first failure at the end. So one damaged record does not block unrelated work.
  */
 public final class FirstFailure {
 
   private RuntimeException first;
 
-  /** Does {@code work}; keeps what it throws. */
+  /**
+   * Runs {@code work}, and records its failure.
+   */
   public void keep(Runnable work) {
     try {
       work.run();
@@ -17,12 +18,16 @@ public final class FirstFailure {
     }
   }
 
-  /** Keeps what some work has thrown. */
+  /**
+   * Records a failure, unless there was an earlier one.
+   */
   public void keep(RuntimeException failure) {
     first = first == null ? failure : first;
   }
 
-  /** Throws what was kept first, if anything was. */
+  /**
+   * Throws the first failure, if there was one.
+   */
   public void rethrow() {
     if (first != null) {
       throw first;

@@ -37,7 +37,9 @@ final class ReverseLookups {
   /** Damage often hits a run of messages, so one search covers this many of them. */
   private static final int WINDOW = 10_000;
 
-  /** What reading one message counts for in a bounded search. */
+  /**
+   * The cost of reading one message, in the byte budget of a bounded search.
+   */
   private static final int LOOKUP_BYTES = 4096;
 
   final MessageIds ids;

@@ -13,22 +13,22 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
- * The records of a store as far as they can be read. Where the engine ends a scan at bytes that it
- * cannot read, this one goes on behind them and tells what lies between.
+ * Reads the readable records of a damaged store. Where an engine scan fails, this class reports the gap and continues after it.
  *
- * <p>Of the keys that other tables have between, none is handed out: what cannot be read may hold a
- * newer value, or that the key was deleted.
+ * <p>It returns no key inside a gap, even if another table has one: the damaged block may hold a newer value or a tombstone.
  */
 public final class SurvivingRecords {
 
-  /** Is told what cannot be read. */
+  /**
+   * Receives the unreadable parts of a scan.
+   */
   public interface GapListener {
     /**
-     * Something between two keys cannot be read.
+     * Reports an unreadable range between two keys.
      *
-     * @param before the last key before it, or null
-     * @param behind the first key behind it, or null
-     * @param reason what the engine says
+     * @param before the last key before the gap, or null
+     * @param after the first key after the gap, or null
+     * @param reason the engine's error message
      */
     void gap(byte[] before, byte[] after, String reason);
 
@@ -52,7 +52,9 @@ public final class SurvivingRecords {
     new Pass(range, visitor, listener).run();
   }
 
-  /** Visits every record of {@code range} that can be read and whose seal is whole. */
+  /**
+   * Visits every readable record of {@code range} whose seal is intact.
+   */
   public void scan(KeyRange range, ScanVisitor visitor) {
     scanAll(
         range,
@@ -84,7 +86,9 @@ public final class SurvivingRecords {
     return complete[0];
   }
 
-  /** Whether {@code key} is certainly not there. */
+  /**
+   * Whether {@code key} is known to be absent. False if the lookup meets damage.
+   */
   public boolean isMissing(byte[] key) {
     try {
       return engine.get(key).isEmpty();
@@ -93,7 +97,9 @@ public final class SurvivingRecords {
     }
   }
 
-  /** The value of {@code key}; empty when there is none, or none that can be read. */
+  /**
+   * Returns the value of {@code key}, or empty if it is absent or damaged.
+   */
   public Optional<byte[]> find(byte[] key) {
     return read(key).filter(value -> Seal.isIntact(key, value));
   }
@@ -120,7 +126,9 @@ public final class SurvivingRecords {
     return false;
   }
 
-  /** One walk over a range, in as many scans as there are gaps to step over. */
+  /**
+   * One pass over a range. It starts a new engine scan after each gap.
+   */
   private final class Pass {
     private final KeyRange range;
     private final ScanVisitor visitor;
@@ -161,7 +169,7 @@ public final class SurvivingRecords {
     private boolean visit(byte[] key, byte[] value) {
       endGap(key);
       visited = key;
-      if (Arrays.compareUnsigned(key, from) >= 0) { // a damaged index may lead back
+      if (Arrays.compareUnsigned(key, from) >= 0) { // a damaged index may return keys out of order
         from = Arrays.copyOf(key, key.length + 1);
       }
       return visitor.visit(key, value);
@@ -184,7 +192,9 @@ public final class SurvivingRecords {
       from = resumed;
     }
 
-    /** Asked for no more than cannot be read, the engine names the fewest tables. */
+    /**
+     * Scans only the gap, so that the error names as few tables as possible.
+     */
     private String reason(KeyRange gap) {
       try {
         engine.scan(gap, (key, value) -> true);

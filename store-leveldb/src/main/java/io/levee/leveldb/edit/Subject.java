@@ -14,7 +14,9 @@ import java.util.Optional;
  */
 public sealed interface Subject {
 
-  /** Where it is, for the log. */
+  /**
+   * Describes where the subject is stored, for the log.
+   */
   String location();
 
   /** A stored message, for every reader or for one subscription. */

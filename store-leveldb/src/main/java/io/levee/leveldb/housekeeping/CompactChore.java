@@ -26,19 +26,25 @@ public final class CompactChore implements Housekeeper.Chore {
   /** The other chores run between slices. */
   private static final long MAX_WORK_NANOS = 5_000_000_000L;
 
-  /** A long compaction is no reason to let the disk fill up after it. */
+  /**
+   * Limits the pause after a long compaction, during which the disk could fill up.
+   */
   private static final long MAX_REST_NANOS = 10_000_000_000L;
 
   /** How long one request to {@link #hurry} lasts. */
   private static final long URGENT_NANOS = 3_000_000_000L;
 
-  /** While a backlog shrinks by this much per round, what is left of it is not worth rewriting. */
+  /**
+   * A backlog that shrinks by this much per round is draining, so compaction waits.
+   */
   private static final long DRAINED_BYTES = 1 << 20;
 
   private static final long MIN_EXCESS_BYTES = 4 << 20;
   private static final long MIN_URGENT_EXCESS_BYTES = 64 << 10;
 
-  /** What a full compaction could not free is tried again after this time, or 20 times its own. */
+  /**
+   * The least time before a full compaction is retried on what the last one could not free.
+   */
   private static final long MIN_RETRY_NANOS = 15_000_000_000L;
 
   private final Engine engine;
@@ -130,7 +136,7 @@ public final class CompactChore implements Housekeeper.Chore {
       due.clear();
       addSlices(new Stretch(Keys.ALL, 0));
     }
-    if (due.isEmpty()) { // or it would grow where more comes due than there is time for
+    if (due.isEmpty()) { // otherwise the queue could grow faster than it is compacted
       deadSpace.takeDue(live.keys(), urgent).forEach(this::addSlices);
     }
   }
@@ -158,7 +164,7 @@ public final class CompactChore implements Housekeeper.Chore {
     long enough = System.nanoTime() + MAX_WORK_NANOS;
     while (!due.isEmpty() && !stopping.isRequested() && System.nanoTime() < enough) {
       engine.compact(due.element().range());
-      due.remove(); // not before: a full disk refuses it
+      due.remove(); // only now, so that it is retried after a full disk
     }
     if (full != null && due.isEmpty()) {
       long now = System.nanoTime();

@@ -25,26 +25,32 @@ public final class DeadSpace {
   private static final long DUE_WEIGHT = 20_000;
   private static final long WORTH_IT_WEIGHT = 200;
 
-  /** Bounds the heap. Beyond it, small amounts are left to the full compaction, which measures. */
+  /**
+   * Bounds the heap. Beyond it, small ranges are dropped and left to the full compaction.
+   */
   private static final int MAX_SCOPES = 10_000;
 
   /** Counting many keys at once misses the CPU caches less often than a few after each fsync. */
   private static final int MAX_UNCOUNTED_KEYS = 512;
 
   /**
-   * A range of keys that a compaction would make smaller.
+   * A key range that a compaction would shrink.
    *
-   * @param deadShare about which share of it is dead, 0 to 1
+   * @param deadShare the estimated share of deleted data, from 0 to 1
    */
   record Stretch(KeyRange range, double deadShare) {
 
-    /** About how many bytes a compaction would give back; what was written last is missing. */
+    /**
+     * Estimates the bytes that a compaction would free. Recent writes are not counted.
+     */
     long deadBytes(Engine engine) {
       return (long) (engine.approximateSizeBytes(range) * deadShare);
     }
   }
 
-  /** Where keys of one kind died, and how much. */
+  /**
+   * The range and the total weight of the deleted keys in one scope.
+   */
   private static final class Dead {
     private byte[] first;
     private byte[] last;

@@ -24,8 +24,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Erases what was purged, a bounded batch at a time, and then the last traces of removed
- * destinations. Where it is, is part of each destination's counters, so it goes on after a crash.
+ * Erases purged messages in bounded batches, and then the remaining keys of removed destinations. The progress is stored in each destination's counters, so it survives a crash.
  */
 public final class EraseChore implements Housekeeper.Chore {
 
@@ -67,8 +66,7 @@ public final class EraseChore implements Housekeeper.Chore {
   }
 
   /**
-   * Erases a lane, unless it is asked to stop. Where something cannot be read the rest is erased,
-   * and the next run looks there again.
+   * Erases the purged messages of a lane. Skips unreadable records; the next run retries them.
    */
   private void eraseLane(int destinationId, int lane, Lane counters, Stop stopping) {
     long from = counters.eraseFrom();
@@ -96,7 +94,9 @@ public final class EraseChore implements Housekeeper.Chore {
     return Keys.positionOf(key).sequence();
   }
 
-  /** Whether everything from {@code from} to below {@code low} was found that can be read. */
+  /**
+   * Adds a batch of messages from {@code from} to below {@code low}. Returns false if it is full.
+   */
   private boolean find(
       int destinationId,
       int lane,

@@ -22,7 +22,7 @@ public final class EraseItemsChore implements Housekeeper.Chore {
   private final StoreGateway gateway;
   private final SurvivingRecords records;
   private final VisibleCollections collections;
-  private final Map<Integer, Bytes> erasedThrough = new HashMap<>(); // of those that take longer
+  private final Map<Integer, Bytes> erasedThrough = new HashMap<>(); // by collection id
 
   public EraseItemsChore(StoreGateway gateway, Engine engine, VisibleCollections collections) {
     this.gateway = gateway;
@@ -40,8 +40,7 @@ public final class EraseItemsChore implements Housekeeper.Chore {
   }
 
   /**
-   * Each scan starts behind what the one before erased; after a crash the first walks over it.
-   * Where something cannot be read the rest is erased, and the next run looks there again.
+   * Each scan starts at the last erased key, to avoid the tombstones before it. That position is lost at a restart. Skips unreadable records; the next run retries them.
    */
   private void erase(int id, Stop stopping) {
     Bytes from = erasedThrough.getOrDefault(id, Bytes.EMPTY);

@@ -11,26 +11,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one background thread: at intervals it lets each chore do what has come due. Chores change
- * the store through ordinary transactions, so that a crash in the middle leaves a committed state.
- * A chore that fails is tried again at the next interval; the thread does not die of it.
+ * The background thread that runs each chore at an interval. Chores change the store through ordinary transactions, so a crash leaves a committed state. A failed chore is retried at the next interval.
  */
 public final class Housekeeper implements Runnable {
 
-  /** One kind of upkeep. */
+  /**
+   * One background task.
+   */
   @FunctionalInterface
   public interface Chore {
-    /** Does what is due; returns early when {@code stopping} answers true. */
+    /**
+     * Does the work that is due. Returns early when {@code stopping} is requested.
+     */
     void run(Stop stopping);
   }
 
-  /** Whether the store is being closed, or another chore has waited for long enough. */
+  /**
+   * Tells a chore to return, because the store is closing or the chore's time is up.
+   */
   @FunctionalInterface
   public interface Stop {
     boolean isRequested();
   }
 
-  /** After so long the next chore has its turn, and this one goes on at the next interval. */
+  /**
+   * The time limit of one chore per interval.
+   */
   private static final long MAX_WORK_NANOS = 5_000_000_000L;
 
   private static final long FULL_HEAP_MILLIS = 100;
@@ -47,7 +53,9 @@ public final class Housekeeper implements Runnable {
   private volatile boolean stopping;
   private volatile boolean idle;
 
-  /** A housekeeper that runs by itself, or with an interval of 0 only when it is told to. */
+  /**
+   * With an interval of 0, no thread starts, and chores run only in {@link #runOnce()}.
+   */
   public Housekeeper(long intervalMillis, Stop storeFailed, Chore... chores) {
     this.intervalMillis = intervalMillis;
     this.storeFailed = storeFailed;
@@ -62,7 +70,9 @@ public final class Housekeeper implements Runnable {
     }
   }
 
-  /** Runs every chore once in the calling thread, to its end. */
+  /**
+   * Runs every chore once on the calling thread, without the overall time limit.
+   */
   public void runOnce() {
     runOnce(Long.MAX_VALUE);
   }
@@ -87,7 +97,9 @@ public final class Housekeeper implements Runnable {
     }
   }
 
-  /** Asks the chores to return and waits until they did. */
+  /**
+   * Requests the chores to return, and waits until they have.
+   */
   public void stop() {
     lock.lock();
     try {
@@ -99,7 +111,9 @@ public final class Housekeeper implements Runnable {
     waitUntilIdle();
   }
 
-  /** The lock is held by whoever is in the middle of a chore, also by a caller of runOnce. */
+  /**
+   * Takes the lock instead of joining the thread, because a caller may be in {@code runOnce}.
+   */
   private void waitUntilIdle() {
     working.lock();
     try {

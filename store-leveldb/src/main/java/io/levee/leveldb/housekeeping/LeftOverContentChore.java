@@ -12,7 +12,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Erases streamed bodies that no message had taken when the store was last closed, or died. */
+/**
+ * Erases streamed bodies that belonged to no message when the store last closed or crashed.
+ */
 public final class LeftOverContentChore implements Housekeeper.Chore {
 
   private final StoreGateway gateway;
@@ -36,7 +38,9 @@ public final class LeftOverContentChore implements Housekeeper.Chore {
     failure.rethrow();
   }
 
-  /** What cannot be erased now stays, and comes up again. */
+  /**
+   * After a failure the body stays in {@link #contents}, and the next run retries it.
+   */
   private void erase(long contentId) {
     // No sync: a killed transaction may leave many bodies, and the next open repeats a lost erase.
     gateway.execute(
@@ -46,12 +50,11 @@ public final class LeftOverContentChore implements Housekeeper.Chore {
   }
 
   /**
-   * Chunks are written in order, so that those which are there have no gap: the first that is
-   * missing is found by doubling and halving, and a large body is not read to be erased.
+   * Chunks are numbered without gaps, so an exponential search finds their count without reading the whole body.
    */
   private int chunkCount(long contentId) {
-    int present = 0; // that many are known to be there
-    int missing = 1; // so many are too many, once the first loop ends
+    int present = 0; // at least this many chunks exist
+    int missing = 1; // after the first loop, fewer than this many exist
     while (isStored(contentId, missing - 1)) {
       present = missing;
       missing *= 2;

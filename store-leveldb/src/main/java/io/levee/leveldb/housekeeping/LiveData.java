@@ -78,7 +78,9 @@ public final class LiveData {
     return bytes + count * RECORD_OVERHEAD_BYTES;
   }
 
-  /** What was purged or removed and is not erased yet, so that its keys are not deleted. */
+  /**
+   * Estimates the size of purged or removed data that is not erased yet.
+   */
   long purgedBytes() {
     long bytes = 0;
     for (int id : visible.collections().removed()) {

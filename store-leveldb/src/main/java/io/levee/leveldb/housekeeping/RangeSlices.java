@@ -9,8 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Cuts a range into slices that a compaction is soon done with: it cannot be stopped once it began,
- * and a close waits for it.
+ * Splits a key range into slices that compact quickly. A compaction cannot be cancelled, and closing the store waits for it.
  */
 final class RangeSlices {
 
@@ -23,7 +22,9 @@ final class RangeSlices {
     this.engine = engine;
   }
 
-  /** The slices of {@code range} in order, each of a bounded size where a key lies between. */
+  /**
+   * Returns the slices in order. Each is at most {@link #SLICE_BYTES}, unless it cannot be split.
+   */
   List<KeyRange> of(KeyRange range) {
     // Halving leaves many empty slices, and each compaction also flushes the index.
     List<KeyRange> merged = new ArrayList<>();
@@ -52,7 +53,9 @@ final class RangeSlices {
         slices(KeyRange.closedOpen(middle, range.end())));
   }
 
-  /** Halfway between two keys, read as fractions. */
+  /**
+   * Returns the key halfway between two keys, which are read as binary fractions.
+   */
   static byte[] middle(byte[] first, byte[] end) {
     BigInteger sum = number(first).add(number(end));
     byte[] half = sum.shiftRight(1).toByteArray();

@@ -16,8 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Removes what every subscription of a topic has settled, after one that had not was removed. It
- * only proposes; the planner looks again, for a new subscription may wait for a message by then.
+ * After a subscription is removed, deletes the messages that all remaining subscriptions have acknowledged. It only proposes candidates: the planner checks them again, because a new subscription may need them by then.
  */
 public final class SweepChore implements Housekeeper.Chore {
 
@@ -54,7 +53,9 @@ public final class SweepChore implements Housekeeper.Chore {
     return visible.find(topicId).filter(view -> view.counters().sweepFrom() != 0);
   }
 
-  /** Looks at one batch. */
+  /**
+   * Sweeps one batch.
+   */
   private void sweep(DestinationView topic) {
     CountersRecord.Lane lane = topic.counters().lanes().get(0);
     Collection<SubscriptionView> subscriptions = visible.subscriptions(topic.id());

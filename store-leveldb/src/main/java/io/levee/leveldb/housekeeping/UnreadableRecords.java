@@ -8,8 +8,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * What somebody who erases has passed over: nobody knows what else belongs to a record that cannot
- * be read, so it stays, and with it the last trace of where it belongs.
+ * Remembers the first unreadable record that an erase has skipped. Such a record stays, because the keys that depend on it are unknown. Its destination or collection stays with it.
  */
 final class UnreadableRecords implements GapListener {
 
@@ -17,7 +16,9 @@ final class UnreadableRecords implements GapListener {
   private byte[] first;
   private String reason;
 
-  /** For a search that begins at a key. */
+  /**
+   * For a scan that starts at the key {@code begin}.
+   */
   UnreadableRecords(byte[] begin) {
     this.begin = begin;
   }
@@ -27,7 +28,9 @@ final class UnreadableRecords implements GapListener {
     add(before == null ? begin : Arrays.copyOf(before, before.length + 1), why);
   }
 
-  /** A record whose value is damaged. */
+  /**
+   * Notes a record whose value is damaged.
+   */
   void add(byte[] key) {
     add(key, "its value is damaged");
   }
@@ -39,12 +42,16 @@ final class UnreadableRecords implements GapListener {
     }
   }
 
-  /** A key behind which there is nothing unreadable before the first such record. */
+  /**
+   * Returns a key at or before the first unreadable record, from which a retry can start.
+   */
   Optional<byte[]> first() {
     return Optional.ofNullable(first);
   }
 
-  /** Tells of the first one, if there is any. */
+  /**
+   * Throws {@code CORRUPT} if a record was skipped.
+   */
   void rethrow() {
     if (first != null) {
       throw new StoreException(

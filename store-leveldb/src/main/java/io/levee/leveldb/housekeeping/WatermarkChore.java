@@ -13,9 +13,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Looks for the first live message of lanes that are taken from and whose low watermark does not
- * move: it stands before a gap that an earlier opening left, or that was too much to remember.
- * Without this every reader would walk what was removed since, from there to the first message.
+ * Raises a lane's low watermark to its first live message if the lane changes but the watermark does not. That happens at a gap that the writer does not know: one from before the store was opened, or one that it had no room to track. Otherwise every read would scan the tombstones after the watermark.
  */
 public final class WatermarkChore implements Housekeeper.Chore {
 

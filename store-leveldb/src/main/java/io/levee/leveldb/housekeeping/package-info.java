@@ -1,6 +1,5 @@
 /**
- * Background work that reclaims space: erasing purged data, retention and key compaction of log
- * topics, and LevelDB compaction. {@code Housekeeper} runs each chore at an interval.
+ * Background work that reclaims space: erasing purged data, and compacting the index. {@code Housekeeper} runs each chore at an interval, including those of other packages.
  */
 @Internal
 package io.levee.leveldb.housekeeping;

@@ -7,11 +7,9 @@ import java.nio.file.Path;
 import java.util.Random;
 
 /**
- * A file that only takes up space, to be given back when the disk is full: LevelDB needs space to
- * open, for the log is turned into tables, and without it the process would be killed at every
- * start until somebody finds something to delete.
+ * A file that reserves disk space, and is deleted when the disk is full. LevelDB needs space to open, because it turns its WAL into tables. Without that space, every start would crash.
  *
- * <p>It is filled with noise, which no file system can compress or leave out.
+ * <p>The file holds random bytes, so that no file system can compress it or make it sparse.
  */
 public final class Ballast {
 
@@ -29,12 +27,16 @@ public final class Ballast {
     this.space = space;
   }
 
-  /** Deletes the ballast if the disk is below its floor; whether there was one to delete. */
+  /**
+   * Deletes the ballast if the disk is below its floor. Returns whether it did.
+   */
   public boolean releaseIfNeeded() throws IOException {
     return space.isBelowFloor() && Files.deleteIfExists(file);
   }
 
-  /** Makes the ballast if there is none and it leaves the disk well above its floor. */
+  /**
+   * Creates the ballast if it is missing and the disk has room for twice its size.
+   */
   public void refill() throws IOException {
     if (bytes == 0) {
       Files.deleteIfExists(file);
@@ -42,7 +44,7 @@ public final class Ballast {
       try {
         fill();
       } catch (IOException e) {
-        Files.deleteIfExists(file); // a quota, perhaps: a store does without rather than not open
+        Files.deleteIfExists(file); // perhaps a quota; the store can open without a ballast
       }
     }
   }

@@ -19,16 +19,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 
 /**
- * The right of one engine to one directory, against other processes and against this one.
+ * Locks a directory for one engine, against other processes and other engines in this process.
  *
- * <p>LevelDB's own lock does not do: a POSIX lock is lost as soon as its process closes
- * <em>any</em> descriptor of the file, which a second open in the same process would do. For the
- * same reason the lock file {@value #FILE} is only opened after this process has entered the
- * directory in a table of its own. The table is the system properties: they are one per process,
- * where a static field is one per class loader. Its key is the identity of the directory, so that a
- * symbolic link or a bind mount is no second way in.
+ * <p>LevelDB's own lock is not enough. A process loses a POSIX lock when it closes <em>any</em> descriptor of the file, as a second open in the same process would. So {@value #FILE} is opened only after the directory is registered in the system properties, which, unlike a static field, all class loaders share. The key is the directory's identity, so a symbolic link or a bind mount cannot bypass it.
  *
- * <p>The file holds the id of the process that has the lock, for the message to the next one.
+ * <p>The file holds the owner's process id, for the error that the next process gets.
  */
 public final class DirectoryLock implements AutoCloseable {
 
@@ -72,7 +67,9 @@ public final class DirectoryLock implements AutoCloseable {
     }
   }
 
-  /** Whether {@code directory} is still what was locked, and was not replaced meanwhile. */
+  /**
+   * Whether {@code directory} is still the locked directory, and has not been replaced.
+   */
   public boolean isOn(Path directory) throws IOException {
     return entry.equals(entry(directory));
   }
@@ -81,7 +78,9 @@ public final class DirectoryLock implements AutoCloseable {
     return "io.levee.lock." + identity(directory);
   }
 
-  /** Gives the directory back; again, it does nothing. */
+  /**
+   * Releases the lock. Further calls do nothing.
+   */
   @Override
   public void close() throws IOException {
     if (!closed) {
@@ -115,7 +114,7 @@ public final class DirectoryLock implements AutoCloseable {
       }
       return channel;
     } catch (OverlappingFileLockException e) {
-      // The table was tampered with. The channel stays open: its close would give the lock away.
+      // The system property was removed. Closing the channel would release the lock.
       throw new EngineException(Code.LOCKED, directory + " is already open in this process", e);
     } catch (IOException e) {
       channel.close();
@@ -141,7 +140,9 @@ public final class DirectoryLock implements AutoCloseable {
     return owner.isEmpty() ? "" : ", process " + owner;
   }
 
-  /** In place and of one width: on a full disk there is no room for another block. */
+  /**
+   * Overwrites in place with a fixed width, because a full disk has no room for a new block.
+   */
   private static void writeOwner(FileChannel channel) throws IOException {
     String owner = String.format("%-19d\n", ProcessHandle.current().pid());
     channel.write(ByteBuffer.wrap(owner.getBytes(StandardCharsets.US_ASCII)), 0);

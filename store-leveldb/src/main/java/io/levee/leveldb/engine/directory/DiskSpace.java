@@ -9,20 +9,17 @@ import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
 /**
- * The free space of the disk of a store, and its floor.
+ * Measures the free space on a store's disk, and refuses writes that would go below its floor. Thread-safe.
  *
- * <p>LevelDB writes through memory maps: a full disk is no error code but a signal that kills the
- * process. So the question is asked before every write, and the answer is an exception while there
- * is still room. Another process can fill the disk between the question and the write; then the
- * process dies, and what was acknowledged is still there at the next open.
+ * <p>LevelDB writes through memory maps, where a full disk raises a signal that kills the process. So the space is checked before every write. Another process can still fill the disk between the check and the write. This one then dies, but loses no acknowledged commit.
  *
- * <p>Where there is plenty, an answer stands for a moment, in which a disk does not lose that much:
- * the question takes as long as planning a small transaction. On a network mount it takes a round
- * trip, and the server fills more slowly, so an answer stands for longer. Thread-safe.
+ * <p>A measurement takes as long as planning a small transaction, so it is cached briefly while there is plenty of space. On a network mount it costs a round trip and the disk fills more slowly, so it is cached for longer.
  */
 public final class DiskSpace {
 
-  /** An answer of at least {@code plentyBytes} stands for {@code nanos}. */
+  /**
+   * A measurement of at least {@code plentyBytes} is reused for {@code nanos}.
+   */
   private record Caching(long plentyBytes, long nanos) {}
 
   private static final Caching LOCAL = new Caching(8L << 30, 20_000_000);
@@ -90,13 +87,15 @@ public final class DiskSpace {
     }
   }
 
-  /** Refuses an open that needs {@code bytes}; the floor is for writers, not for readers. */
+  /**
+   * Refuses an open unless {@code bytes} or the floor is free, whichever is less.
+   */
   public void requireToOpen(long bytes) {
     requireFree(Math.min(floorBytes, bytes));
   }
 
   /**
-   * Refuses work on what was written before, which may go below the floor, without {@code bytes}.
+   * Refuses maintenance unless {@code bytes} are free. Maintenance may go below the floor.
    */
   public void requireFree(long bytes) {
     if (usableBytes() < bytes) {

@@ -22,11 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forces to stable storage what LevelDB 1.13 leaves in memory: the file {@code CURRENT}, and the
- * entries of files in their directory.
- *
- * <p>An {@code fsync} works on whatever descriptor of the file or directory it is given, so ours
- * covers what LevelDB wrote.
+ * Syncs and deletes files and directories. LevelDB 1.13 syncs neither {@code CURRENT} nor its directory. An {@code fsync} through any descriptor covers the whole file, so this class can do that for it.
  */
 public final class DurableFiles {
 
@@ -36,7 +32,9 @@ public final class DurableFiles {
 
   private DurableFiles() {}
 
-  /** What every open of LevelDB has written anew: its manifest, and the name of it. */
+  /**
+   * Syncs what each open of LevelDB rewrites: the manifest, {@code CURRENT} and the directory.
+   */
   public static void syncRoots(Path directory) throws IOException {
     Path current = directory.resolve("CURRENT");
     sync(directory.resolve(Files.readString(current, ISO_8859_1).strip()));
@@ -57,15 +55,16 @@ public final class DurableFiles {
   }
 
   /**
-   * A channel whose force no interrupt ends. Another kind would be closed by one, also after the
-   * disk has failed; and of that the system tells only who asks first.
+   * Opens a channel whose sync cannot be interrupted. An interrupt closes a {@code FileChannel} and can hide an fsync error, which the kernel reports only once.
    */
   public static AsynchronousFileChannel openToSync(Path path, OpenOption option)
       throws IOException {
     return AsynchronousFileChannel.open(path, option);
   }
 
-  /** Forces a directory that this process may not be allowed to read. */
+  /**
+   * Syncs a directory that this process may not be allowed to read. Returns false if that fails.
+   */
   public static boolean syncIfPossible(Path directory) {
     try {
       sync(directory);

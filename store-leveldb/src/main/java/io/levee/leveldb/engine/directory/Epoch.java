@@ -138,7 +138,7 @@ public final class Epoch {
       Files.writeString(mark.resolve(KEEPER), "A running store needs this file.\n");
     }
     OwnerDirectory.claim(directory, number);
-    confirm(); // or the files may have gone to a later owner, and the store would seem new
+    confirm(); // otherwise a later owner may have taken the files, and the store would look new
   }
 
   /**
@@ -159,7 +159,9 @@ public final class Epoch {
     return false;
   }
 
-  /** The directory that holds the log and the index, under the name that users know. */
+  /**
+   * The directory that holds the log and the index, by a path that is not fenced.
+   */
   public Path files() {
     return network ? OwnerDirectory.of(directory, number) : directory;
   }
@@ -169,7 +171,9 @@ public final class Epoch {
     return network ? files() : fencedDirectory();
   }
 
-  /** The same for the store's directory. A network client may resolve it from its cache. */
+  /**
+   * A fenced path to the store's directory. A network client may resolve it from its cache.
+   */
   public Path fencedDirectory() {
     return mark.resolve("..");
   }
@@ -202,7 +206,7 @@ public final class Epoch {
     } catch (NoSuchFileException e) {
       throw e;
     } catch (FileSystemException e) {
-      // SMB has another answer while a program has the mark open. A new file proves it too,
+      // SMB returns another error while a program has the mark open. Creating a file also works,
       // because the next owner removes this directory before it reads the log.
       log.debug("Cannot tell from {} whether the epoch is current", mark, e);
       Files.delete(Files.createTempFile(files(), "levee.probe.", ""));
@@ -226,7 +230,7 @@ public final class Epoch {
     } catch (NoSuchFileException e) {
       return false;
     } catch (IOException e) {
-      log.debug("Cannot ask the server for {}", mark, e); // and the next write fails too
+      log.debug("Cannot ask the server for {}", mark, e); // the next write fails too
       return true;
     }
   }

@@ -24,8 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The abilities that some file systems and operating systems lack. Each is tried, because a mount's
- * type does not tell what its server allows. {@link Mount} has what the type does tell.
+ * Features that some file systems and operating systems lack. Each is probed, because a mount's type does not show what its server allows. {@link Mount} has what follows from the type.
  */
 public final class FileSystemSupport {
 
@@ -33,8 +32,7 @@ public final class FileSystemSupport {
   public static final boolean MACOS = System.getProperty("os.name").startsWith("Mac");
 
   /**
-   * Where file locks begin. Windows and SMB let nobody else read a locked range, so it lies far
-   * beyond any content and any read-ahead.
+   * The offset of file locks. On Windows and SMB, other processes cannot read a locked range, so it is far beyond any content and any read-ahead.
    */
   public static final long LOCK_POSITION = Integer.MAX_VALUE - 1;
 
@@ -110,7 +108,7 @@ public final class FileSystemSupport {
   /** Whether the file system refuses shared memory maps, through which LevelDB writes. */
   public static boolean lacksSharedMaps(Path directory) {
     if (WINDOWS) {
-      return false; // it has them, and could not delete a mapped file
+      return false; // Windows has them, and could not delete the mapped probe file
     }
     Path probe = directory.resolve("levee.map");
     try {

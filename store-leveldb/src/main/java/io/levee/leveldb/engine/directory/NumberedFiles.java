@@ -10,7 +10,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Files that are named by a number, in its order. */
+/**
+ * Names and lists the files whose names contain a number.
+ */
 public final class NumberedFiles {
 
   public static final Pattern LOG = Pattern.compile("(\\d+)\\.log");
@@ -36,12 +38,16 @@ public final class NumberedFiles {
     return "levee.spare." + number;
   }
 
-  /** The name of the log with that number. */
+  /**
+   * The name of one of the index's WAL files.
+   */
   public static String logName(long number) {
     return String.format(Locale.ROOT, "%06d.log", number);
   }
 
-  /** The files in {@code directory} whose name is {@code name}. */
+  /**
+   * Returns the files in {@code directory} that match {@code name}, by number.
+   */
   public static SortedMap<Long, Path> in(Path directory, Pattern name) throws IOException {
     SortedMap<Long, Path> byNumber = new TreeMap<>();
     try (Stream<Path> files = Files.list(directory)) {

@@ -38,7 +38,9 @@ final class OwnerDirectory {
   /** Exists while the directory has all the files. */
   private static final String COMPLETE = "levee.complete";
 
-  /** What belongs to the store's directory, because other processes look for it there. */
+  /**
+   * The names that stay in the store's directory, because other processes look for them there.
+   */
   private static final Pattern STAYS =
       Pattern.compile(
           String.join(
@@ -113,7 +115,7 @@ final class OwnerDirectory {
       return used.get(0);
     }
     try {
-      release(store, owners.lastKey() + 1); // not a later owner, if this process is paused
+      release(store, owners.lastKey() + 1); // spares a later owner, in case this process was paused
       return store;
     } catch (IOException e) {
       throw new EngineException(
@@ -140,7 +142,7 @@ final class OwnerDirectory {
   /** Files of a restored copy, or of a release without owner directories, must not be mixed in. */
   private static void requireNoRival(Path store, Path owner) throws IOException {
     Optional<Path> rival = movable(store).stream().filter(StoreDirectory::isData).findFirst();
-    // The second look at the file excludes one that was just being moved.
+    // The second check excludes a file that was just being moved.
     if (rival.isPresent() && Files.exists(owner.resolve(COMPLETE)) && Files.exists(rival.get())) {
       throw new EngineException(
           Code.DIRECTORY,

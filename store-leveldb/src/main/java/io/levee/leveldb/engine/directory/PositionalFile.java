@@ -90,7 +90,9 @@ public final class PositionalFile implements AutoCloseable {
     channel.close();
   }
 
-  /** Only Windows has not finished the transfer yet. */
+  /**
+   * Waits through interrupts. Except on Windows, the transfer is already complete.
+   */
   private static int await(Future<Integer> transfer) throws IOException {
     boolean interrupted = false;
     try {

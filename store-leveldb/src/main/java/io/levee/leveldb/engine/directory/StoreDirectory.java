@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The directory of one store, and what may lie in it:
+ * The directory of one store, and the files that it may contain:
  *
  * <pre>
  *   FORMAT-2                                     names the storage format
@@ -23,17 +23,17 @@ import java.util.regex.Pattern;
  *   n.mirror  n.values                           format 1 only, until they are migrated
  *   LOCK  LOG  LOG.old  n.dbtmp  lost            the index's, without data
  *   OPTIONS-n  LOG.old.n                         RocksDB's, without data
- *   levee.creating                               a store is being made here
- *   levee.closed                                 the store was closed, with files of this length
- *   levee.lock  levee.ballast  levee.native/     ours, without data
- *   levee.epoch.n  levee.names.n  levee.former.n who may change the others, see Epoch, EpochSymlink
+ *   levee.creating                               a store is being created here
+ *   levee.closed                                 the files' lengths at a clean close
+ *   levee.lock  levee.ballast  levee.native/     Levee's, without data
+ *   levee.epoch.n  levee.names.n  levee.former.n fencing; see Epoch and EpochSymlink
  *   owner-n/                                     on a network mount, the log and the index of a
  *                                                store that is open or was killed; see OwnerDirectory
  *   lost+found  .*                               the file system's
  * </pre>
  *
- * <p>LevelDB makes a store wherever it finds no {@code CURRENT}, and deletes the tables that lie
- * there. So this class decides whether a store is to be made, and LevelDB is told.
+ * <p>LevelDB creates a database wherever it finds no {@code CURRENT}, and deletes any tables
+ * there. So this class, and not LevelDB, decides whether to create a store.
  */
 public final class StoreDirectory {
 
@@ -89,7 +89,9 @@ public final class StoreDirectory {
     this.files = files;
   }
 
-  /** The directory at {@code path}, made with its parents if it is missing. */
+  /**
+   * Returns the directory at {@code path}. Creates it and its parents if they are missing.
+   */
   public static StoreDirectory at(Path path) throws IOException {
     refuseFile(path);
     refuseBackup(path);
@@ -97,7 +99,9 @@ public final class StoreDirectory {
     return new StoreDirectory(path.toRealPath()).withoutPendingWork().withoutForeignFiles();
   }
 
-  /** The directory at {@code path} if a store is in it; neither is made, and nothing is changed. */
+  /**
+   * Returns the directory at {@code path}, which must hold a store. Changes nothing.
+   */
   public static StoreDirectory existing(Path path) throws IOException {
     refuseFile(path);
     refuseBackup(path);
@@ -186,7 +190,9 @@ public final class StoreDirectory {
     return path;
   }
 
-  /** This store as {@code epoch} owns it. */
+  /**
+   * Returns this directory with the files where the owner of {@code epoch} keeps them.
+   */
   public StoreDirectory ownedBy(Epoch epoch) {
     return new StoreDirectory(path, Optional.of(epoch.files()));
   }
@@ -239,8 +245,7 @@ public final class StoreDirectory {
   }
 
   /**
-   * Whether a store is to be made here. What a creation that never ended has left behind is removed
-   * first: nobody was handed that store, so nothing in it was ever acknowledged.
+   * Whether a new store must be created here. First deletes the files of an interrupted creation, which cannot hold an acknowledged commit.
    */
   public boolean isFresh() throws IOException {
     if (isUnfinished()) {
@@ -305,13 +310,17 @@ public final class StoreDirectory {
     return Files.exists(directory.resolve(ROCKSDB)) ? IndexType.ROCKSDB : IndexType.LEVELDB;
   }
 
-  /** Notes, for good, that a store is being made. */
+  /**
+   * Durably marks the store as being created.
+   */
   public void beginCreation() throws IOException {
     Files.write(files().resolve(CREATING), new byte[0]);
     DurableFiles.sync(files());
   }
 
-  /** Notes, for good, that the store is made; its parents' entries are durable as well. */
+  /**
+   * Durably marks the store as created, and syncs its parent directories.
+   */
   public void endCreation() throws IOException {
     for (Path parent = path.getParent(); parent != null; parent = parent.getParent()) {
       DurableFiles.syncIfPossible(parent);
@@ -320,7 +329,9 @@ public final class StoreDirectory {
     DurableFiles.sync(files());
   }
 
-  /** Whether a creation was begun here and never ended; one that has left data is refused. */
+  /**
+   * Whether a creation was interrupted here. Throws if the directory holds data nevertheless.
+   */
   private boolean isUnfinished() throws IOException {
     List<Path> entries = entries();
     Optional<Path> marker = entries.stream().filter(file -> file.endsWith(CREATING)).findAny();

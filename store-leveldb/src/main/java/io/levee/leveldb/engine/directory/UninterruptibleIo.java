@@ -4,8 +4,7 @@ import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 
 /**
- * Runs file operations on a thread that may be interrupted at any time: a Java file channel closes
- * itself on an interrupt, which must neither fail a write that is on disk nor drop a lock.
+ * Runs file operations on a thread that may be interrupted. An interrupt closes a {@code FileChannel}, which must neither fail a completed write nor release a lock.
  */
 public final class UninterruptibleIo {
 
@@ -17,7 +16,9 @@ public final class UninterruptibleIo {
 
   private UninterruptibleIo() {}
 
-  /** The result of {@code operation}; an interrupt is delivered after it. */
+  /**
+   * Returns the result of {@code operation}, and then restores the thread's interrupt flag.
+   */
   public static <T> T call(Operation<T> operation) throws IOException {
     boolean interrupted = Thread.interrupted();
     try {

@@ -18,7 +18,9 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
-/** The chunks of large bodies against the messages and unfinished streams that own them. */
+/**
+ * Compares the chunks of large bodies with the messages and unfinished streams that own them.
+ */
 final class BodyCheck {
 
   private static final int SEAL_BYTES = 4;
@@ -115,7 +117,9 @@ final class BodyCheck {
     }
   }
 
-  /** The exact comparison of some bodies. */
+  /**
+   * Compares the bodies whose fingerprints differ, one by one.
+   */
   private final class Round {
     private final LongPredicate suspect;
     private final Map<Long, Long> found;

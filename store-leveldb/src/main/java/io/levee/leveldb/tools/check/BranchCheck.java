@@ -19,7 +19,9 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** The part of {@code StoreCheck} that looks at branches, what they promise and what they hold. */
+/**
+ * Checks XA branches, their prepared operations and the messages that they hold.
+ */
 final class BranchCheck {
 
   private final SurvivingRecords records;
@@ -35,7 +37,9 @@ final class BranchCheck {
     this.bodies = bodies;
   }
 
-  /** Looks at every branch, and tells {@code bodies} which they own. */
+  /**
+   * Checks every branch, and notes the bodies that it owns in {@code bodies}.
+   */
   void run() {
     Keys.branchFences().stream()
         .filter(fence -> records.isMissing(fence))
@@ -74,7 +78,7 @@ final class BranchCheck {
     BranchRecord branch = branches.get(Keys.branchOf(key));
     promising.add(Keys.branchOf(key));
     if (branch == null && findings.isDamaged(KeyFamily.BRANCH)) {
-      return; // its branch may be what was lost
+      return; // the branch's record may be among the damaged ones
     }
     if (branch == null || branch.state() != State.PREPARED) {
       findings.add("%s belongs to no prepared branch", key);
@@ -94,7 +98,7 @@ final class BranchCheck {
       checkNeeds(key, hold.targetId());
     }
     if (hold.kind() == Kind.SETTLE) {
-      return; // others may have taken the message from every subscription
+      return; // a held acknowledgement neither excludes others nor keeps the message
     }
     if (!held.add(hold.position())) {
       findings.add("%s holds %s, which is already held", key, hold.position());

@@ -11,7 +11,9 @@ import io.levee.leveldb.tools.check.findings.CheckFindings;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What each collection counts against its items, and the fences between collections. */
+/**
+ * Compares each collection's counters with its items, and checks the fences between collections.
+ */
 final class CollectionCheck {
 
   /** A collection, and what its stored items add up to. */
@@ -36,7 +38,7 @@ final class CollectionCheck {
 
   void run() {
     if (findings.isDamaged(KeyFamily.COLLECTION)) {
-      return; // the items would be blamed for it
+      return; // otherwise intact items would be reported as orphans
     }
     records.scan(
         Keys.family(KeyFamily.COLLECTION),
@@ -62,7 +64,9 @@ final class CollectionCheck {
     return !findings.isFull();
   }
 
-  /** The one before all items belongs to none. */
+  /**
+   * The first fence precedes all items, and belongs to no collection.
+   */
   private boolean checkFence(byte[] key) {
     int collection = Keys.idOf(key) - 1;
     if (collection != 0 && !collections.containsKey(collection)) {

@@ -15,7 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** The dictionary against the counters; and what all other checks ask about destinations. */
+/**
+ * Compares the destination records with their counters, and provides both to the other checks.
+ */
 final class DestinationCheck {
 
   private final SurvivingRecords records;
@@ -33,7 +35,9 @@ final class DestinationCheck {
     return Optional.ofNullable(counters.get(destinationId));
   }
 
-  /** The dictionary entry of a destination; empty when it has none. */
+  /**
+   * Returns a destination's record, or empty if it has none.
+   */
   Optional<DestinationRecord> destination(int destinationId) {
     return Optional.ofNullable(destinations.get(destinationId));
   }
@@ -42,7 +46,9 @@ final class DestinationCheck {
     counters.forEach(visitor);
   }
 
-  /** Reads them, and checks them against each other and against {@code head}. */
+  /**
+   * Loads the records and counters, and compares them with each other and with {@code head}.
+   */
   void run(HeadRecord head) {
     records.scan(
         Keys.family(KeyFamily.COUNTERS),

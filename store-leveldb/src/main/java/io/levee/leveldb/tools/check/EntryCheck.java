@@ -14,10 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The messages of each lane against its counters and watermarks. */
+/**
+ * Compares the messages of each lane with its counters and watermarks.
+ */
 final class EntryCheck {
 
-  /** Looks at one message more closely. */
+  /**
+   * Receives a message for further checks.
+   */
   interface Visitor {
     void visit(Position position, EntryRecord entry);
   }
@@ -27,7 +31,9 @@ final class EntryCheck {
   private final DestinationCheck destinations;
   private final Map<List<Integer>, Tally> tallies = new HashMap<>();
 
-  /** What the messages of a lane add up to. */
+  /**
+   * The totals of one lane's messages.
+   */
   private static final class Tally {
     private long count;
     private long bytes;

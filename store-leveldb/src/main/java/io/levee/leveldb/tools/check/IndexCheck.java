@@ -20,8 +20,7 @@ import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 
 /**
- * Each index against the messages that it leads to, and each message against its indexes. Records
- * are looked up only where the fingerprints of the two sides differ.
+ * Compares the messages with their index records, in both directions. Records are looked up only where the fingerprints of the two sides differ.
  */
 final class IndexCheck {
 
@@ -82,7 +81,9 @@ final class IndexCheck {
     return Fingerprints.hash((long) destinationId << Byte.SIZE | lane, sequence);
   }
 
-  /** Checks that a live message is in every index that it belongs into. */
+  /**
+   * Checks that a live message has all its index records.
+   */
   private void checkFrom(Position position, EntryRecord entry) {
     entry
         .identity()

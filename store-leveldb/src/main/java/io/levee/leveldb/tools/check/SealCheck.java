@@ -15,7 +15,9 @@ import io.levee.leveldb.tools.check.findings.CheckFindings;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Whether every record can be read, is of a known family and has a whole seal. */
+/**
+ * Checks that every record is readable, belongs to a known family and has an intact seal.
+ */
 final class SealCheck implements GapListener {
 
   /** Receives the intact records, in key order. */
@@ -47,7 +49,9 @@ final class SealCheck implements GapListener {
     records.scanAll(EVERYTHING, (key, value) -> checkSeal(key, value, intact), this);
   }
 
-  /** A process that dies while it makes a store may leave one without a record. */
+  /**
+   * A crash during the creation of a store can leave it without any record.
+   */
   private boolean hasAnything() {
     boolean[] any = new boolean[1];
     records.scanAll(

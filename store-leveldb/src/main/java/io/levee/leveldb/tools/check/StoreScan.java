@@ -61,7 +61,9 @@ public final class StoreScan {
     }
   }
 
-  /** Its findings count only if the scan finds the records intact that it relies on. */
+  /**
+   * The comparisons. Their findings are reported only if the records that they rely on are intact.
+   */
   private final class Comparison {
     private final CheckFindings findings = damage.withSameDamage();
     private final DestinationCheck destinations = new DestinationCheck(records, findings);

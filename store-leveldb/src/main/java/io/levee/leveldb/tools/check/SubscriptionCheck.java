@@ -18,7 +18,9 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** What each subscription counts against the messages that wait for it. */
+/**
+ * Compares each subscription's counters with its pending messages.
+ */
 final class SubscriptionCheck {
 
   private final SurvivingRecords records;
@@ -30,7 +32,9 @@ final class SubscriptionCheck {
     this.findings = findings;
   }
 
-  /** A subscription with its ranges, and what the stored messages that wait for it add up to. */
+  /**
+   * A subscription, its acknowledged ranges, and the totals of its pending messages.
+   */
   private static final class CheckedSubscription {
     private final int id;
     private final SubscriptionRecord record;
@@ -85,7 +89,9 @@ final class SubscriptionCheck {
     return subscriptions.getOrDefault(topic, List.of());
   }
 
-  /** Counts a live message for every subscription that it waits for. */
+  /**
+   * Counts a live message for every subscription that has not acknowledged it.
+   */
   void count(Position position, EntryRecord entry) {
     for (CheckedSubscription each : of(position.destinationId())) {
       if (each.waitsFor(position.sequence())) {
@@ -95,7 +101,9 @@ final class SubscriptionCheck {
     }
   }
 
-  /** Compares what was counted with what the records say. */
+  /**
+   * Compares the totals with the stored counters.
+   */
   void checkTotals(DestinationCheck destinations) {
     subscriptions.forEach(
         (topic, ofTopic) ->

@@ -54,7 +54,7 @@ public final class StoreRebuilder {
    * @param damage the findings about files, asked for after all reads
    * @param losses receives every lost message
    * @param earlierLists what the report says about the lists of earlier repairs
-   * @throws StoreException {@code NEWER_FORMAT}
+   * @throws io.levee.store.StoreException {@code NEWER_FORMAT}
    */
   public RepairReport rebuild(
       Engine from,

@@ -20,9 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Passes the next messages of a topic that are old enough, and finds for each the one before it of
- * its key. What is left of messages that were appended together is written anew, each by itself: so
- * that it can go by itself later.
+ * One step of compaction by key. Reads the next messages that are old enough, and removes the previous message of each key. The surviving messages of a pack are rewritten as one pack each, so that a later step can remove them singly.
  */
 final class CompactionPass {
 
@@ -42,7 +40,9 @@ final class CompactionPass {
   private long count;
   private long bytes;
 
-  /** A message and the pack that it lies in. */
+  /**
+   * A message, and the last position of its pack.
+   */
   private record Passed(StoredTopicMessage message, long last) {}
 
   CompactionPass(Engine engine, View view, long nowMillis) {
@@ -55,7 +55,9 @@ final class CompactionPass {
     this.through = topic.compacted().through();
   }
 
-  /** What is to be done; empty when there is nothing. */
+  /**
+   * Returns the step as an intent, or empty if there is nothing to do.
+   */
   Optional<Intent> next() {
     long from = Math.max(topic.first(), through + 1);
     if (from <= topic.last()) {
@@ -72,7 +74,9 @@ final class CompactionPass {
                 view.id(), through, oldest, gone.sizes(), gone.packs(), kept, gone.later()));
   }
 
-  /** What cannot be read stays where it is, for whoever repairs the store. */
+  /**
+   * Skips a damaged pack, which is left for a repair.
+   */
   private boolean take(byte[] key, byte[] value) {
     if (Seal.isIntact(key, value)) {
       MessagePack pack = MessagePack.fromBytes(key, value);
@@ -87,7 +91,9 @@ final class CompactionPass {
     return count < MAX_MESSAGES && bytes < MAX_BYTES;
   }
 
-  /** Without a lag the clock may have gone back. */
+  /**
+   * Without a minimum lag no pack is too young, even if the clock has gone back.
+   */
   private boolean isTooYoung(MessagePack pack) {
     long lagMillis = compaction.minLagMillis();
     return lagMillis > 0 && nowMillis - pack.appendedAtMillis() < lagMillis;
@@ -115,7 +121,9 @@ final class CompactionPass {
     }
   }
 
-  /** The one message of a key that compaction has left so far. */
+  /**
+   * Finds the previous message with this key. The compacted range has at most one.
+   */
   private Optional<StoredTopicMessage> findBefore(Bytes key, long position) {
     long[] found = {0};
     engine.scan(
@@ -128,7 +136,9 @@ final class CompactionPass {
     return held ? readAlone(engine, view.id(), found[0]) : Optional.empty();
   }
 
-  /** A message that compaction has passed; empty when it went, or cannot be read. */
+  /**
+   * Reads a message of the compacted range. Returns empty if it was removed or is damaged.
+   */
   static Optional<StoredTopicMessage> readAlone(Engine engine, int topicId, long position) {
     byte[] key = Keys.pack(topicId, position);
     StoredTopicMessage[] found = new StoredTopicMessage[1];

@@ -13,10 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The messages that one step of compaction removes, and all that finds them. */
+/**
+ * The messages that one step of compaction removes, with their index entries.
+ */
 final class CompactionRemovals {
 
-  /** What is removed with messages that lie together. */
+  /**
+   * The index entries to delete with one pack.
+   */
   private static final class Pack {
     private final Map<String, Long> identities = new HashMap<>();
     private final Map<Bytes, Long> repetitions = new HashMap<>();
@@ -40,12 +44,16 @@ final class CompactionRemovals {
     return sizes.containsKey(position);
   }
 
-  /** Their sizes by their positions. */
+  /**
+   * Returns the sizes of the removed messages, by position.
+   */
   Map<Long, Integer> sizes() {
     return sizes;
   }
 
-  /** What becomes due later, as it is stored. */
+  /**
+   * Returns the keys and values of the removals that are scheduled for later.
+   */
   Map<Bytes, byte[]> later() {
     return later;
   }
@@ -58,12 +66,16 @@ final class CompactionRemovals {
     return erased;
   }
 
-  /** A pack goes, whether its messages do or not. */
+  /**
+   * Deletes the pack that ends at {@code last}. The caller rewrites any messages that survive.
+   */
   void erasePack(long last) {
     packs.computeIfAbsent(last, none -> new Pack());
   }
 
-  /** A message goes that lies in a pack of its own, or in {@code last}. */
+  /**
+   * Removes a message. {@code last} is the last position of its pack.
+   */
   void remove(StoredTopicMessage stored, long last) {
     long position = stored.position();
     TopicMessage message = stored.message();
@@ -77,7 +89,9 @@ final class CompactionRemovals {
     message.deduplicationKey().ifPresent(repeats -> leave(stored, repeats, pack));
   }
 
-  /** It goes on keeping out its repetitions, and goes when its time is over. */
+  /**
+   * Deletes the message's deduplication key, or schedules that for the end of its window.
+   */
   private void leave(StoredTopicMessage stored, Bytes repeats, Pack pack) {
     long forMillis = topic.options().deduplicateMillis();
     if (nowMillis - stored.appendedAtMillis() < forMillis) {
@@ -87,7 +101,9 @@ final class CompactionRemovals {
     }
   }
 
-  /** A tombstone has done its work, and is kept for those who are on their way to it. */
+  /**
+   * Schedules a tombstone's removal. Until then, readers that lag can still see the delete.
+   */
   void removeTombstoneLater(long position, long tombstoneMillis) {
     removeLater(position, after(nowMillis, tombstoneMillis), Bytes.EMPTY);
   }

@@ -7,14 +7,18 @@ import io.levee.leveldb.key.RemovalRecord;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What compaction has put off, and is due now. */
+/**
+ * Finds the removals that compaction has scheduled.
+ */
 final class DueRemovals {
 
   private static final int MAX_REMOVALS = 1_000;
 
   private DueRemovals() {}
 
-  /** The next of them, the longest due first; none when nothing is due at that instant. */
+  /**
+   * Returns a batch of the removals that are due at {@code nowMillis}, earliest first.
+   */
   static List<Removal> find(Engine engine, int topicId, long nowMillis) {
     List<Removal> due = new ArrayList<>();
     engine.scan(

@@ -30,14 +30,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Removes from topics what is beyond its time, and erases what they do not hold any more, a bounded
- * batch at a time. After a crash it goes on where the last batch ended.
+ * Applies the retention of log topics, and erases the removed messages in bounded batches. After a crash it continues from the last batch.
  */
 public final class TopicChore implements Housekeeper.Chore {
 
   private static final int BATCH_PACKS = 500;
 
-  /** The writer looks up each name; about what a transaction with it weighs. */
+  /**
+   * What an identity or a deduplication key adds to a batch, because the writer looks up each.
+   */
   private static final int NAME_WEIGHT = 256;
 
   private static final int BATCH_WEIGHT = 512 << 10;
@@ -46,7 +47,7 @@ public final class TopicChore implements Housekeeper.Chore {
   private final Engine engine;
   private final StoredTopics topics;
   private final TopicPages pages;
-  private int done; // of all topics, when it was stopped: the next run goes on behind them
+  private int done; // topics served in this round; an interrupted round continues after them
 
   public TopicChore(StoreGateway gateway, Engine engine, StoredTopics topics) {
     this.gateway = gateway;
@@ -70,7 +71,9 @@ public final class TopicChore implements Housekeeper.Chore {
     failure.rethrow();
   }
 
-  /** For those who look at the topic without reading. */
+  /**
+   * Appends due delayed messages, so that the counts are current even if the topic has no reader.
+   */
   private void appendDue(View view, Stop stopping) {
     boolean more = true;
     while (more && !stopping.isRequested()) {
@@ -78,7 +81,9 @@ public final class TopicChore implements Housekeeper.Chore {
     }
   }
 
-  /** Removes what is beyond its time; and where a commit gave up at damage, what is too much. */
+  /**
+   * Applies time retention, and the size limits that a commit could not apply because of damage.
+   */
   private void retire(View seen) {
     TopicRecord topic = seen.record();
     if (topic.removed() || (topic.options().retainMillis() == 0 && !topic.exceedsLimits())) {
@@ -125,7 +130,9 @@ public final class TopicChore implements Housekeeper.Chore {
     }
   }
 
-  /** Not while somebody counts messages: those that go meanwhile would be missed. */
+  /**
+   * Takes the lock so that a concurrent count of messages does not miss the erased ones.
+   */
   private void erase(View view, Intent.ErasePacks packs) {
     view.removing().lock();
     try {
@@ -135,7 +142,9 @@ public final class TopicChore implements Housekeeper.Chore {
     }
   }
 
-  /** Before the messages of a dropped topic: the last of those takes its last trace with it. */
+  /**
+   * Must precede the erasing of a dropped topic's packs, whose last batch deletes the topic.
+   */
   private void eraseDelayed(int topicId, Stop stopping) {
     Due from = Due.FIRST;
     while (!from.equals(Due.NEVER) && !stopping.isRequested()) {
@@ -162,7 +171,9 @@ public final class TopicChore implements Housekeeper.Chore {
         : Optional.empty();
   }
 
-  /** Nothing of a dropped topic is left for one that is given its number. */
+  /**
+   * Deletes a dropped topic's scheduled removals, because a new topic may reuse its id.
+   */
   private void forgetRemovals(int id) {
     List<Removal> left = DueRemovals.find(engine, id, Long.MAX_VALUE);
     while (!left.isEmpty()) {
@@ -171,7 +182,9 @@ public final class TopicChore implements Housekeeper.Chore {
     }
   }
 
-  /** A batch of what a topic does not hold any more. */
+  /**
+   * A batch of packs before the topic's first position.
+   */
   private final class EraseBatch {
     private final View view;
     private final List<ErasedPack> packs = new ArrayList<>();
@@ -183,13 +196,17 @@ public final class TopicChore implements Housekeeper.Chore {
       this.view = view;
     }
 
-    /** A pack that is partly held stays. */
+    /**
+     * A pack that still has a retained message stays.
+     */
     void search(Engine searched, long from) {
       long last = view.record().first() - 1;
       exhausted = from > last || searched.scan(Keys.packs(view.id(), from, last), this::take);
     }
 
-    /** Of damaged messages nobody knows the names; the check of a store tells of what is left. */
+    /**
+     * A damaged pack's index entries are unknown, so they stay. The store check reports them.
+     */
     private boolean take(byte[] key, byte[] value) {
       Map<String, Long> identities = new HashMap<>();
       Map<Bytes, Long> repetitions = new HashMap<>();
@@ -223,7 +240,7 @@ public final class TopicChore implements Housekeeper.Chore {
     }
 
     /**
-     * A message is known by what is erased with it, so it stays for as long as it keeps out others.
+     * Whether the message's deduplication key is still within its window. The key is erased with the pack, so the pack must stay until then.
      */
     private boolean stillDeduplicates(Map.Entry<Bytes, Long> repeats) {
       long window = view.record().options().deduplicateMillis();
@@ -244,7 +261,9 @@ public final class TopicChore implements Housekeeper.Chore {
     }
   }
 
-  /** Done again when a power cut takes it. */
+  /**
+   * Does not sync: if a power cut loses the commit, the chore repeats it.
+   */
   private void execute(Intent intent) {
     gateway.execute(List.of(intent), CommitDurability.BUFFERED);
   }

@@ -27,15 +27,15 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Removes from topics that keep the newest message of each key what newer ones have replaced, and
- * tombstones whose time is over. It works in steps of about a thousand messages, each a commit of
- * its own, and costs what was appended since it was there last.
+ * Compacts log topics by key: removes superseded messages and expired tombstones. Each step commits about a thousand messages. The cost depends on what was appended since the last run.
  */
 public final class TopicCompactionChore implements Housekeeper.Chore {
 
   private static final int INDEXED_MESSAGES = 2_000;
 
-  /** Then the other upkeep has its turn. */
+  /**
+   * The time limit of one run, so that the other chores are not delayed.
+   */
   private static final long MAX_WORK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final StoreGateway gateway;
@@ -52,7 +52,9 @@ public final class TopicCompactionChore implements Housekeeper.Chore {
     this.clock = clock;
   }
 
-  /** The topics take turns, and the next run goes on with the one whose turn it was. */
+  /**
+   * Serves the topics round-robin. The next run continues after the last topic served.
+   */
   @Override
   public void run(Stop stopping) {
     FirstFailure failure = new FirstFailure();
@@ -85,7 +87,9 @@ public final class TopicCompactionChore implements Housekeeper.Chore {
     return behind;
   }
 
-  /** Nobody else removes messages while it counts them. Answers whether there was anything. */
+  /**
+   * Runs one step under the lock that excludes other removals. Returns whether there was work.
+   */
   private boolean doStep(View seen) {
     if (seen.record().options().compaction().isEmpty()) {
       return false;
@@ -94,7 +98,7 @@ public final class TopicCompactionChore implements Housekeeper.Chore {
     try {
       List<Intent> step = topics.find(seen.id()).map(this::nextStep).orElse(List.of());
       if (!step.isEmpty()) {
-        gateway.execute(step, CommitDurability.BUFFERED); // done again when a power cut takes it
+        gateway.execute(step, CommitDurability.BUFFERED); // repeated if a power cut loses it
       }
       return !step.isEmpty();
     } finally {
@@ -111,7 +115,9 @@ public final class TopicCompactionChore implements Housekeeper.Chore {
     return next.isPresent() ? List.of(next.get()) : removeDue(view);
   }
 
-  /** What the topic had when its compaction began, the last messages first. */
+  /**
+   * Indexes the keys of messages from before compaction was enabled, newest batch first.
+   */
   private Optional<Intent> nextIndexed(View view) {
     TopicRecord topic = view.record();
     long least = Math.max(topic.first(), topic.compacted().through() + 1);

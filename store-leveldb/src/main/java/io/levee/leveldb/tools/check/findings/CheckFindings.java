@@ -14,12 +14,16 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What a check has found: sentences for people, and which families are not whole. */
+/**
+ * The faults that a check has found, and the key families that are damaged.
+ */
 public final class CheckFindings {
 
   private static final int MAX_FAULTS = 100;
 
-  /** What everything else is judged by: where these are not whole, it would be blamed wrongly. */
+  /**
+   * The families that all comparisons rely on. Damage in them would cause false findings.
+   */
   private static final Set<KeyFamily> ROOTS =
       EnumSet.of(
           KeyFamily.STORE,
@@ -54,8 +58,7 @@ public final class CheckFindings {
   }
 
   /**
-   * Adds a fault, unless there are enough to see that the store is bad. An argument that is a key,
-   * a {@link Position} or a {@link Name} is printed as the name of what it refers to.
+   * Adds a fault, unless there are {@link #MAX_FAULTS} already. An argument that is a key, a {@link Position} or a {@link Name} is printed as the name of what it refers to.
    */
   public void add(String format, Object... arguments) {
     if (!isFull()) {
@@ -101,7 +104,9 @@ public final class CheckFindings {
     return names -> names.subscription(topicId, id);
   }
 
-  /** For an intact record, whose id would look like that of a damaged message. */
+  /**
+   * Names a record without its message id, which would suggest that the message is damaged.
+   */
   public static Name keyWithoutId(byte[] key) {
     return names -> names.locate(key);
   }
@@ -116,7 +121,9 @@ public final class CheckFindings {
     return damaged.contains(family);
   }
 
-  /** Whether what is left can be compared without blaming what is whole. */
+  /**
+   * Whether the families that all comparisons rely on are intact.
+   */
   public boolean canCompare() {
     return Collections.disjoint(damaged, ROOTS);
   }

@@ -15,12 +15,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Compacted topics against their messages: exact counts where positions have gaps, each message
- * found by its key, and of each key one message where compaction has been.
+ * Checks compacted topics: the counters match the messages, each keyed message is in the key index, and the compacted range has at most one message per key.
  */
 final class CompactedTopicCheck {
 
-  /** What was counted of one topic. */
+  /**
+   * The totals of one topic's messages.
+   */
   private static final class Counted {
     private long messages;
     private long bytes;
@@ -83,7 +84,9 @@ final class CompactedTopicCheck {
     }
   }
 
-  /** After all messages were counted. */
+  /**
+   * Compares the totals and the key index, once all messages were counted.
+   */
   void run(TopicCheck.Messages messages) {
     topics.forEach(this::checkCounts);
     records.scan(Keys.family(KeyFamily.TOPIC_KEY), this::checkKey);
@@ -125,7 +128,9 @@ final class CompactedTopicCheck {
     return !findings.isFull();
   }
 
-  /** Those of one key lie together. */
+  /**
+   * Finds a key that occurs twice in the compacted range. Its index entries are adjacent.
+   */
   private void checkNewest(TopicRecord topic, byte[] key) {
     long position = Keys.positionOfTopicKey(key);
     if (position >= topic.first() && position <= topic.compacted().through()) {

@@ -14,7 +14,9 @@ import io.levee.store.topic.TopicMessage;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Topics against the messages that they will have: each one counted, and found by its identity. */
+/**
+ * Compares the delayed messages of log topics with their counters and their identity records.
+ */
 final class DelayCheck {
 
   private final SurvivingRecords records;
@@ -30,7 +32,7 @@ final class DelayCheck {
 
   void run() {
     if (findings.isDamaged(KeyFamily.DELAYED)) {
-      return; // what cannot be read is counted all the same
+      return; // the counters include unreadable messages, so they would not match
     }
     records.scan(Keys.family(KeyFamily.DELAYED), this::checkMessage);
     records.scan(Keys.family(KeyFamily.SCHEDULE), this::checkSchedule);

@@ -21,8 +21,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * Topics against their messages: positions without a gap from the first that is held to the last,
- * exact bytes, each identity where its message lies, and readers and fences that belong to them.
+ * Checks log topics: the retained positions have no gaps, the byte counts are exact, each identity points to its message, and each reader and fence belongs to a topic.
  */
 public final class TopicCheck {
 
@@ -48,7 +47,7 @@ public final class TopicCheck {
 
   public void run() {
     if (findings.isDamaged(KeyFamily.TOPIC)) {
-      return; // their messages would be blamed for it
+      return; // otherwise intact messages would be reported as orphans
     }
     records.scan(
         Keys.family(KeyFamily.TOPIC),
@@ -98,8 +97,7 @@ public final class TopicCheck {
   }
 
   /**
-   * What lies before the first message that is held may be erased in part. Messages may be missing
-   * where compaction has been.
+   * Checks that a pack follows the previous one. Gaps are allowed before the first retained message, and in the compacted range.
    */
   private void checkFollows(int id, TopicRecord topic, MessagePack pack) {
     MessagePack before = lastPacks.put(id, pack);

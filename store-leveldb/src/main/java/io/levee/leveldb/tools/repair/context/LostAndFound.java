@@ -11,7 +11,7 @@ public final class LostAndFound {
 
   public static final String PREFIX = "lost+found";
 
-  /** How many messages or items a {@link NameResolver} is shown. */
+  /** How many messages or items a {@code NameResolver} is shown. */
   public static final int SAMPLES = 32;
 
   private LostAndFound() {}
