@@ -8,6 +8,7 @@ import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.cluster.Cluster;
 import io.levee.leveldb.cluster.Leadership;
 import io.levee.leveldb.cluster.Replica;
+import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.store.cluster.ClusterAdmin;
 import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.Peer;
@@ -147,11 +148,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** Deletes the directory of a stopped node. */
   public void wipe(String id) throws IOException {
-    try (Stream<Path> files = Files.walk(directory(id))) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
+    DurableFiles.deleteTree(directory(id));
   }
 
   public Replica node(String id) {

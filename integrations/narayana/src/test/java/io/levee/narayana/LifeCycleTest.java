@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.dtx.narayana.NamedResource;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.Bytes;
@@ -160,7 +161,7 @@ final class LifeCycleTest {
     Narayana.Work work =
         () -> {
           send();
-          narayana.transactionManager().getTransaction().enlistResource(new StoreCloser(commit));
+          narayana.transactionManager().getTransaction().enlistResource(storeCloser(commit));
         };
     if (commit) {
       narayana.transact(work);
@@ -175,56 +176,15 @@ final class LifeCycleTest {
   }
 
   /** A second resource, which closes the store before it votes. */
-  private final class StoreCloser implements XAResource {
-
-    private final boolean commit;
-
-    StoreCloser(boolean commit) {
-      this.commit = commit;
-    }
-
-    @Override
-    public int prepare(Xid xid) throws XAException {
-      store.close();
-      if (!commit) {
-        throw new XAException(XAException.XA_RBROLLBACK);
-      }
-      return XA_OK;
-    }
-
-    @Override
-    public void start(Xid xid, int flags) {}
-
-    @Override
-    public void end(Xid xid, int flags) {}
-
-    @Override
-    public void commit(Xid xid, boolean onePhase) {}
-
-    @Override
-    public void rollback(Xid xid) {}
-
-    @Override
-    public void forget(Xid xid) {}
-
-    @Override
-    public Xid[] recover(int flags) {
-      return new Xid[0];
-    }
-
-    @Override
-    public boolean isSameRM(XAResource other) {
-      return false;
-    }
-
-    @Override
-    public int getTransactionTimeout() {
-      return 0;
-    }
-
-    @Override
-    public boolean setTransactionTimeout(int seconds) {
-      return false;
-    }
+  private XAResource storeCloser(boolean commit) throws SQLException {
+    StubDatabase database = new StubDatabase();
+    database.afterPrepare =
+        () -> {
+          store.close();
+          if (!commit) {
+            throw new XAException(XAException.XA_RBROLLBACK);
+          }
+        };
+    return new NamedResource("closer", database.source.getXAConnection().getXAResource());
   }
 }
