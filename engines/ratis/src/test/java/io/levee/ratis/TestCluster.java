@@ -19,7 +19,6 @@ import io.levee.store.cluster.TlsOptions;
 import io.levee.store.cluster.Verification;
 import io.levee.testkit.process.Ports;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

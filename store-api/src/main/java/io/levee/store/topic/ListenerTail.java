@@ -1,8 +1,6 @@
 package io.levee.store.topic;
 
-/**
- * Delivers the pages of a topic to a listener until it is closed.
- */
+/** Delivers the pages of a topic to a listener until it is closed. */
 final class ListenerTail implements TopicSubscription, Runnable {
 
   private final TailCursor cursor;

@@ -2,9 +2,7 @@ package io.levee.store.topic;
 
 import java.util.concurrent.Flow;
 
-/**
- * Delivers the messages of a topic to a subscriber, as requested, until it cancels.
- */
+/** Delivers the messages of a topic to a subscriber, as requested, until it cancels. */
 final class PublisherTail implements Flow.Subscription, Runnable {
 
   private final TailCursor cursor;
@@ -25,9 +23,7 @@ final class PublisherTail implements Flow.Subscription, Runnable {
     thread.setDaemon(true);
   }
 
-  /**
-   * Resolves the start now, so that later messages are not missed. Returns null on failure.
-   */
+  /** Resolves the start now, so that later messages are not missed. Returns null on failure. */
   private TailCursor begin(Topic topic, Seek after, Visibility visibility) {
     try {
       return new TailCursor(topic, after, visibility);
@@ -62,9 +58,7 @@ final class PublisherTail implements Flow.Subscription, Runnable {
     }
   }
 
-  /**
-   * Waits for demand and returns it, or 0 once the subscription is cancelled.
-   */
+  /** Waits for demand and returns it, or 0 once the subscription is cancelled. */
   private synchronized long awaitDemand() {
     while (requested == 0 && !cancelled && failure == null) {
       try {
@@ -79,9 +73,7 @@ final class PublisherTail implements Flow.Subscription, Runnable {
     return cancelled ? 0 : requested;
   }
 
-  /**
-   * Counts one message against the demand. Returns false if the subscription is cancelled.
-   */
+  /** Counts one message against the demand. Returns false if the subscription is cancelled. */
   private synchronized boolean take() {
     requested -= requested == Long.MAX_VALUE ? 0 : 1;
     return !cancelled;

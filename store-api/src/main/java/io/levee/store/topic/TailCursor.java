@@ -6,9 +6,7 @@ import io.levee.store.topic.Seek.From;
 import io.levee.store.worker.ConsumerLog;
 import java.util.List;
 
-/**
- * Reads a log topic page by page, and waits at its end. One thread reads; any thread may close.
- */
+/** Reads a log topic page by page, and waits at its end. One thread reads; any thread may close. */
 final class TailCursor {
 
   private static final int PAGE_MESSAGES = 1_000;
@@ -22,9 +20,7 @@ final class TailCursor {
   private Thread waiter;
   private boolean closed;
 
-  /**
-   * Resolves {@code start} at once, so that messages appended from now on are not missed.
-   */
+  /** Resolves {@code start} at once, so that messages appended from now on are not missed. */
   TailCursor(Topic topic, Seek start, Visibility visibility) {
     this.topic = topic;
     this.visibility = visibility;
@@ -33,7 +29,8 @@ final class TailCursor {
   }
 
   /**
-   * Keeps a position as it is, so that the first page reports the messages that retention has removed after it.
+   * Keeps a position as it is, so that the first page reports the messages that retention has
+   * removed after it.
    */
   private Seek requireInRange(Seek start) {
     long last = topic.info().last();
@@ -56,9 +53,11 @@ final class TailCursor {
   }
 
   /**
-   * Returns up to {@code limit} messages. Waits until there is one, or until lapsed messages must be reported.
+   * Returns up to {@code limit} messages. Waits until there is one, or until lapsed messages must
+   * be reported.
    *
-   * @throws StoreException {@code NOT_A_TOPIC} if the topic was dropped and recreated, or {@code INTERRUPTED} if this cursor is closed
+   * @throws StoreException {@code NOT_A_TOPIC} if the topic was dropped and recreated, or {@code
+   *     INTERRUPTED} if this cursor is closed
    */
   TopicPage next(long limit) {
     while (true) {
@@ -97,9 +96,7 @@ final class TailCursor {
     }
   }
 
-  /**
-   * Ensures that a close does not interrupt the subscriber while it processes the page.
-   */
+  /** Ensures that a close does not interrupt the subscriber while it processes the page. */
   private synchronized void endWaiting() {
     waiter = null;
     if (closed) {
@@ -107,9 +104,7 @@ final class TailCursor {
     }
   }
 
-  /**
-   * Ends the current wait, and makes later ones fail.
-   */
+  /** Ends the current wait, and makes later ones fail. */
   synchronized void close() {
     closed = true;
     if (waiter != null) {
@@ -141,9 +136,7 @@ final class TailCursor {
     return visible;
   }
 
-  /**
-   * A recreated topic restarts its positions, so this cursor would skip its first messages.
-   */
+  /** A recreated topic restarts its positions, so this cursor would skip its first messages. */
   private void requireSameTopic() {
     TopicInfo now = topic.info();
     if (now.createdAtMillis() != createdAtMillis || now.last() < lastReturned) {
@@ -164,6 +157,7 @@ final class TailCursor {
         page.messages().stream().filter(message -> message.position() <= last).toList();
     return synced.size() == page.messages().size()
         ? page
-        : new TopicPage(synced, page.lapsed(), Seek.after(positionBefore(page.messages().get(synced.size()))));
+        : new TopicPage(
+            synced, page.lapsed(), Seek.after(positionBefore(page.messages().get(synced.size()))));
   }
 }

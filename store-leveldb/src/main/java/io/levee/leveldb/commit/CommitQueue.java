@@ -134,7 +134,8 @@ final class CommitQueue {
   /**
    * Lets a caller bypass the queue if it is empty, no group is in progress, and no further commits
    * are expected. Callers that completed together tend to return together, and the first of them
-   * must not start a group alone. Commits that arrive during a bypass wait until {@link #completed}.
+   * must not start a group alone. Commits that arrive during a bypass wait until {@link
+   * #completed}.
    */
   boolean pass() {
     lock.lock();

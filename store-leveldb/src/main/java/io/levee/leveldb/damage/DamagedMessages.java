@@ -9,7 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The policy for unreadable messages and collection items. By default a page ends before them; with {@code skipDamagedMessages}, it skips them. They stay in the store and in its counters.
+ * The policy for unreadable messages and collection items. By default a page ends before them; with
+ * {@code skipDamagedMessages}, it skips them. They stay in the store and in its counters.
  *
  * <p>Each skipped location is logged once while the store is open, up to {@link #MAX_REMEMBERED}.
  */
@@ -25,9 +26,7 @@ public final class DamagedMessages {
     this.skipped = skipped;
   }
 
-  /**
-   * Whether {@code failure} reports damage, and damage is to be skipped.
-   */
+  /** Whether {@code failure} reports damage, and damage is to be skipped. */
   public boolean skips(RuntimeException failure) {
     return skipped && isDamage(failure);
   }

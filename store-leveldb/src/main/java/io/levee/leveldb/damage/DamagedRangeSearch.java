@@ -9,11 +9,14 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Finds the end of an unreadable key range. A scan that starts in a damaged block fails, and one that starts after it succeeds. So an exponential search finds the end, with a fixed-length prefix of each key read as a number. A search costs a few hundred seeks.
+ * Finds the end of an unreadable key range. A scan that starts in a damaged block fails, and one
+ * that starts after it succeeds. So an exponential search finds the end, with a fixed-length prefix
+ * of each key read as a number. A search costs a few hundred seeks.
  *
  * <p>If the engine reports that only one key's value is damaged, the range ends with that key.
  *
- * <p>The search can miss a readable block between two damaged ones, if it spans fewer keys than the current step.
+ * <p>The search can miss a readable block between two damaged ones, if it spans fewer keys than the
+ * current step.
  */
 public final class DamagedRangeSearch {
 
@@ -38,9 +41,7 @@ public final class DamagedRangeSearch {
         .orElseGet(() -> new DamagedRangeSearch(engine, range).search());
   }
 
-  /**
-   * Returns the key after the first record if only that record's value is damaged.
-   */
+  /** Returns the key after the first record if only that record's value is damaged. */
   private static Optional<byte[]> afterDamagedValue(Engine engine, KeyRange range) {
     try {
       engine.scan(range, (key, value) -> false);
@@ -69,9 +70,7 @@ public final class DamagedRangeSearch {
     return isBeyond(readable) ? range.end() : key(readable);
   }
 
-  /**
-   * A key beyond the range counts as readable, which ends the search.
-   */
+  /** A key beyond the range counts as readable, which ends the search. */
   private boolean isReadable(BigInteger number) {
     if (isBeyond(number)) {
       return true;
@@ -96,9 +95,7 @@ public final class DamagedRangeSearch {
     return new BigInteger(1, Arrays.copyOf(key, width));
   }
 
-  /**
-   * Returns the shortest key with this number, which is also the smallest.
-   */
+  /** Returns the shortest key with this number, which is also the smallest. */
   private byte[] key(BigInteger number) {
     byte[] digits = number.toByteArray();
     byte[] key = new byte[width];

@@ -1,15 +1,14 @@
 package io.levee.leveldb.damage;
 
 /**
- * Runs several tasks even if some fail, and throws the first failure at the end. So one damaged record does not block unrelated work.
+ * Runs several tasks even if some fail, and throws the first failure at the end. So one damaged
+ * record does not block unrelated work.
  */
 public final class FirstFailure {
 
   private RuntimeException first;
 
-  /**
-   * Runs {@code work}, and records its failure.
-   */
+  /** Runs {@code work}, and records its failure. */
   public void keep(Runnable work) {
     try {
       work.run();
@@ -18,16 +17,12 @@ public final class FirstFailure {
     }
   }
 
-  /**
-   * Records a failure, unless there was an earlier one.
-   */
+  /** Records a failure, unless there was an earlier one. */
   public void keep(RuntimeException failure) {
     first = first == null ? failure : first;
   }
 
-  /**
-   * Throws the first failure, if there was one.
-   */
+  /** Throws the first failure, if there was one. */
   public void rethrow() {
     if (first != null) {
       throw first;

@@ -37,9 +37,7 @@ final class ReverseLookups {
   /** Damage often hits a run of messages, so one search covers this many of them. */
   private static final int WINDOW = 10_000;
 
-  /**
-   * The cost of reading one message, in the byte budget of a bounded search.
-   */
+  /** The cost of reading one message, in the byte budget of a bounded search. */
   private static final int LOOKUP_BYTES = 4096;
 
   final MessageIds ids;

@@ -13,15 +13,15 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
- * Reads the readable records of a damaged store. Where an engine scan fails, this class reports the gap and continues after it.
+ * Reads the readable records of a damaged store. Where an engine scan fails, this class reports the
+ * gap and continues after it.
  *
- * <p>It returns no key inside a gap, even if another table has one: the damaged block may hold a newer value or a tombstone.
+ * <p>It returns no key inside a gap, even if another table has one: the damaged block may hold a
+ * newer value or a tombstone.
  */
 public final class SurvivingRecords {
 
-  /**
-   * Receives the unreadable parts of a scan.
-   */
+  /** Receives the unreadable parts of a scan. */
   public interface GapListener {
     /**
      * Reports an unreadable range between two keys.
@@ -52,9 +52,7 @@ public final class SurvivingRecords {
     new Pass(range, visitor, listener).run();
   }
 
-  /**
-   * Visits every readable record of {@code range} whose seal is intact.
-   */
+  /** Visits every readable record of {@code range} whose seal is intact. */
   public void scan(KeyRange range, ScanVisitor visitor) {
     scanAll(
         range,
@@ -86,9 +84,7 @@ public final class SurvivingRecords {
     return complete[0];
   }
 
-  /**
-   * Whether {@code key} is known to be absent. False if the lookup meets damage.
-   */
+  /** Whether {@code key} is known to be absent. False if the lookup meets damage. */
   public boolean isMissing(byte[] key) {
     try {
       return engine.get(key).isEmpty();
@@ -97,9 +93,7 @@ public final class SurvivingRecords {
     }
   }
 
-  /**
-   * Returns the value of {@code key}, or empty if it is absent or damaged.
-   */
+  /** Returns the value of {@code key}, or empty if it is absent or damaged. */
   public Optional<byte[]> find(byte[] key) {
     return read(key).filter(value -> Seal.isIntact(key, value));
   }
@@ -126,9 +120,7 @@ public final class SurvivingRecords {
     return false;
   }
 
-  /**
-   * One pass over a range. It starts a new engine scan after each gap.
-   */
+  /** One pass over a range. It starts a new engine scan after each gap. */
   private final class Pass {
     private final KeyRange range;
     private final ScanVisitor visitor;
@@ -192,9 +184,7 @@ public final class SurvivingRecords {
       from = resumed;
     }
 
-    /**
-     * Scans only the gap, so that the error names as few tables as possible.
-     */
+    /** Scans only the gap, so that the error names as few tables as possible. */
     private String reason(KeyRange gap) {
       try {
         engine.scan(gap, (key, value) -> true);

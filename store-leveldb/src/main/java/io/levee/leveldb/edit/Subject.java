@@ -14,9 +14,7 @@ import java.util.Optional;
  */
 public sealed interface Subject {
 
-  /**
-   * Describes where the subject is stored, for the log.
-   */
+  /** Describes where the subject is stored, for the log. */
   String location();
 
   /** A stored message, for every reader or for one subscription. */

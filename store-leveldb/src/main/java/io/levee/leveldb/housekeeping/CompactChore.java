@@ -26,25 +26,19 @@ public final class CompactChore implements Housekeeper.Chore {
   /** The other chores run between slices. */
   private static final long MAX_WORK_NANOS = 5_000_000_000L;
 
-  /**
-   * Limits the pause after a long compaction, during which the disk could fill up.
-   */
+  /** Limits the pause after a long compaction, during which the disk could fill up. */
   private static final long MAX_REST_NANOS = 10_000_000_000L;
 
   /** How long one request to {@link #hurry} lasts. */
   private static final long URGENT_NANOS = 3_000_000_000L;
 
-  /**
-   * A backlog that shrinks by this much per round is draining, so compaction waits.
-   */
+  /** A backlog that shrinks by this much per round is draining, so compaction waits. */
   private static final long DRAINED_BYTES = 1 << 20;
 
   private static final long MIN_EXCESS_BYTES = 4 << 20;
   private static final long MIN_URGENT_EXCESS_BYTES = 64 << 10;
 
-  /**
-   * The least time before a full compaction is retried on what the last one could not free.
-   */
+  /** The least time before a full compaction is retried on what the last one could not free. */
   private static final long MIN_RETRY_NANOS = 15_000_000_000L;
 
   private final Engine engine;

@@ -25,9 +25,7 @@ public final class DeadSpace {
   private static final long DUE_WEIGHT = 20_000;
   private static final long WORTH_IT_WEIGHT = 200;
 
-  /**
-   * Bounds the heap. Beyond it, small ranges are dropped and left to the full compaction.
-   */
+  /** Bounds the heap. Beyond it, small ranges are dropped and left to the full compaction. */
   private static final int MAX_SCOPES = 10_000;
 
   /** Counting many keys at once misses the CPU caches less often than a few after each fsync. */
@@ -40,17 +38,13 @@ public final class DeadSpace {
    */
   record Stretch(KeyRange range, double deadShare) {
 
-    /**
-     * Estimates the bytes that a compaction would free. Recent writes are not counted.
-     */
+    /** Estimates the bytes that a compaction would free. Recent writes are not counted. */
     long deadBytes(Engine engine) {
       return (long) (engine.approximateSizeBytes(range) * deadShare);
     }
   }
 
-  /**
-   * The range and the total weight of the deleted keys in one scope.
-   */
+  /** The range and the total weight of the deleted keys in one scope. */
   private static final class Dead {
     private byte[] first;
     private byte[] last;

@@ -24,7 +24,8 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Erases purged messages in bounded batches, and then the remaining keys of removed destinations. The progress is stored in each destination's counters, so it survives a crash.
+ * Erases purged messages in bounded batches, and then the remaining keys of removed destinations.
+ * The progress is stored in each destination's counters, so it survives a crash.
  */
 public final class EraseChore implements Housekeeper.Chore {
 
@@ -65,9 +66,7 @@ public final class EraseChore implements Housekeeper.Chore {
     }
   }
 
-  /**
-   * Erases the purged messages of a lane. Skips unreadable records; the next run retries them.
-   */
+  /** Erases the purged messages of a lane. Skips unreadable records; the next run retries them. */
   private void eraseLane(int destinationId, int lane, Lane counters, Stop stopping) {
     long from = counters.eraseFrom();
     if (from == 0) {
@@ -140,7 +139,8 @@ public final class EraseChore implements Housekeeper.Chore {
       more = findDelayed(left, found, unreadable);
       boolean done = !more && unreadable.first().isEmpty();
       if (done || !found.isEmpty()) {
-        gateway.execute(new Intent.EraseDelayedEntries(queueId, schedule.generation(), found, done));
+        gateway.execute(
+            new Intent.EraseDelayedEntries(queueId, schedule.generation(), found, done));
       }
       if (more) {
         left = KeyRange.closedOpen(found.get(found.size() - 1).key().toArray(), left.end());

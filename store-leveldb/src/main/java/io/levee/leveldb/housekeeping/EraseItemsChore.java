@@ -40,7 +40,8 @@ public final class EraseItemsChore implements Housekeeper.Chore {
   }
 
   /**
-   * Each scan starts at the last erased key, to avoid the tombstones before it. That position is lost at a restart. Skips unreadable records; the next run retries them.
+   * Each scan starts at the last erased key, to avoid the tombstones before it. That position is
+   * lost at a restart. Skips unreadable records; the next run retries them.
    */
   private void erase(int id, Stop stopping) {
     Bytes from = erasedThrough.getOrDefault(id, Bytes.EMPTY);

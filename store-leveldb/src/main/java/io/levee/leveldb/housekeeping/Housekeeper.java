@@ -11,32 +11,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The background thread that runs each chore at an interval. Chores change the store through ordinary transactions, so a crash leaves a committed state. A failed chore is retried at the next interval.
+ * The background thread that runs each chore at an interval. Chores change the store through
+ * ordinary transactions, so a crash leaves a committed state. A failed chore is retried at the next
+ * interval.
  */
 public final class Housekeeper implements Runnable {
 
-  /**
-   * One background task.
-   */
+  /** One background task. */
   @FunctionalInterface
   public interface Chore {
-    /**
-     * Does the work that is due. Returns early when {@code stopping} is requested.
-     */
+    /** Does the work that is due. Returns early when {@code stopping} is requested. */
     void run(Stop stopping);
   }
 
-  /**
-   * Tells a chore to return, because the store is closing or the chore's time is up.
-   */
+  /** Tells a chore to return, because the store is closing or the chore's time is up. */
   @FunctionalInterface
   public interface Stop {
     boolean isRequested();
   }
 
-  /**
-   * The time limit of one chore per interval.
-   */
+  /** The time limit of one chore per interval. */
   private static final long MAX_WORK_NANOS = 5_000_000_000L;
 
   private static final long FULL_HEAP_MILLIS = 100;
@@ -53,9 +47,7 @@ public final class Housekeeper implements Runnable {
   private volatile boolean stopping;
   private volatile boolean idle;
 
-  /**
-   * With an interval of 0, no thread starts, and chores run only in {@link #runOnce()}.
-   */
+  /** With an interval of 0, no thread starts, and chores run only in {@link #runOnce()}. */
   public Housekeeper(long intervalMillis, Stop storeFailed, Chore... chores) {
     this.intervalMillis = intervalMillis;
     this.storeFailed = storeFailed;
@@ -70,9 +62,7 @@ public final class Housekeeper implements Runnable {
     }
   }
 
-  /**
-   * Runs every chore once on the calling thread, without the overall time limit.
-   */
+  /** Runs every chore once on the calling thread, without the overall time limit. */
   public void runOnce() {
     runOnce(Long.MAX_VALUE);
   }
@@ -97,9 +87,7 @@ public final class Housekeeper implements Runnable {
     }
   }
 
-  /**
-   * Requests the chores to return, and waits until they have.
-   */
+  /** Requests the chores to return, and waits until they have. */
   public void stop() {
     lock.lock();
     try {
@@ -111,9 +99,7 @@ public final class Housekeeper implements Runnable {
     waitUntilIdle();
   }
 
-  /**
-   * Takes the lock instead of joining the thread, because a caller may be in {@code runOnce}.
-   */
+  /** Takes the lock instead of joining the thread, because a caller may be in {@code runOnce}. */
   private void waitUntilIdle() {
     working.lock();
     try {

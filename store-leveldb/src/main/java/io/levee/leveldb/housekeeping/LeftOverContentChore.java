@@ -12,9 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/**
- * Erases streamed bodies that belonged to no message when the store last closed or crashed.
- */
+/** Erases streamed bodies that belonged to no message when the store last closed or crashed. */
 public final class LeftOverContentChore implements Housekeeper.Chore {
 
   private final StoreGateway gateway;
@@ -38,9 +36,7 @@ public final class LeftOverContentChore implements Housekeeper.Chore {
     failure.rethrow();
   }
 
-  /**
-   * After a failure the body stays in {@link #contents}, and the next run retries it.
-   */
+  /** After a failure the body stays in {@link #contents}, and the next run retries it. */
   private void erase(long contentId) {
     // No sync: a killed transaction may leave many bodies, and the next open repeats a lost erase.
     gateway.execute(
@@ -50,7 +46,8 @@ public final class LeftOverContentChore implements Housekeeper.Chore {
   }
 
   /**
-   * Chunks are numbered without gaps, so an exponential search finds their count without reading the whole body.
+   * Chunks are numbered without gaps, so an exponential search finds their count without reading
+   * the whole body.
    */
   private int chunkCount(long contentId) {
     int present = 0; // at least this many chunks exist

@@ -78,9 +78,7 @@ public final class LiveData {
     return bytes + count * RECORD_OVERHEAD_BYTES;
   }
 
-  /**
-   * Estimates the size of purged or removed data that is not erased yet.
-   */
+  /** Estimates the size of purged or removed data that is not erased yet. */
   long purgedBytes() {
     long bytes = 0;
     for (int id : visible.collections().removed()) {

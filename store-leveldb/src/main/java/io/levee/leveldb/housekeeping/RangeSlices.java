@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Splits a key range into slices that compact quickly. A compaction cannot be cancelled, and closing the store waits for it.
+ * Splits a key range into slices that compact quickly. A compaction cannot be cancelled, and
+ * closing the store waits for it.
  */
 final class RangeSlices {
 
@@ -53,9 +54,7 @@ final class RangeSlices {
         slices(KeyRange.closedOpen(middle, range.end())));
   }
 
-  /**
-   * Returns the key halfway between two keys, which are read as binary fractions.
-   */
+  /** Returns the key halfway between two keys, which are read as binary fractions. */
   static byte[] middle(byte[] first, byte[] end) {
     BigInteger sum = number(first).add(number(end));
     byte[] half = sum.shiftRight(1).toByteArray();

@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * After a subscription is removed, deletes the messages that all remaining subscriptions have acknowledged. It only proposes candidates: the planner checks them again, because a new subscription may need them by then.
+ * After a subscription is removed, deletes the messages that all remaining subscriptions have
+ * acknowledged. It only proposes candidates: the planner checks them again, because a new
+ * subscription may need them by then.
  */
 public final class SweepChore implements Housekeeper.Chore {
 
@@ -53,9 +55,7 @@ public final class SweepChore implements Housekeeper.Chore {
     return visible.find(topicId).filter(view -> view.counters().sweepFrom() != 0);
   }
 
-  /**
-   * Sweeps one batch.
-   */
+  /** Sweeps one batch. */
   private void sweep(DestinationView topic) {
     CountersRecord.Lane lane = topic.counters().lanes().get(0);
     Collection<SubscriptionView> subscriptions = visible.subscriptions(topic.id());

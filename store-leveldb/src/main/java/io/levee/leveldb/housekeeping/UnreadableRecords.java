@@ -8,7 +8,8 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Remembers the first unreadable record that an erase has skipped. Such a record stays, because the keys that depend on it are unknown. Its destination or collection stays with it.
+ * Remembers the first unreadable record that an erase has skipped. Such a record stays, because the
+ * keys that depend on it are unknown. Its destination or collection stays with it.
  */
 final class UnreadableRecords implements GapListener {
 
@@ -16,9 +17,7 @@ final class UnreadableRecords implements GapListener {
   private byte[] first;
   private String reason;
 
-  /**
-   * For a scan that starts at the key {@code begin}.
-   */
+  /** For a scan that starts at the key {@code begin}. */
   UnreadableRecords(byte[] begin) {
     this.begin = begin;
   }
@@ -28,9 +27,7 @@ final class UnreadableRecords implements GapListener {
     add(before == null ? begin : Arrays.copyOf(before, before.length + 1), why);
   }
 
-  /**
-   * Notes a record whose value is damaged.
-   */
+  /** Notes a record whose value is damaged. */
   void add(byte[] key) {
     add(key, "its value is damaged");
   }
@@ -42,16 +39,12 @@ final class UnreadableRecords implements GapListener {
     }
   }
 
-  /**
-   * Returns a key at or before the first unreadable record, from which a retry can start.
-   */
+  /** Returns a key at or before the first unreadable record, from which a retry can start. */
   Optional<byte[]> first() {
     return Optional.ofNullable(first);
   }
 
-  /**
-   * Throws {@code CORRUPT} if a record was skipped.
-   */
+  /** Throws {@code CORRUPT} if a record was skipped. */
   void rethrow() {
     if (first != null) {
       throw new StoreException(

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Raises a lane's low watermark to its first live message if the lane changes but the watermark does not. That happens at a gap that the writer does not know: one from before the store was opened, or one that it had no room to track. Otherwise every read would scan the tombstones after the watermark.
+ * Raises a lane's low watermark to its first live message if the lane changes but the watermark
+ * does not. That happens at a gap that the writer does not know: one from before the store was
+ * opened, or one that it had no room to track. Otherwise every read would scan the tombstones after
+ * the watermark.
  */
 public final class WatermarkChore implements Housekeeper.Chore {
 

@@ -164,7 +164,8 @@ final class StoredWorkQueue implements WorkQueue, LeaseSource {
       return false;
     }
     Intent mark = new Intent.SetDeliveryState(lease.position(), unfinished, 0);
-    gateway.executeThroughInterrupts(List.of(lease.check(gateway), mark), CommitDurability.BUFFERED);
+    gateway.executeThroughInterrupts(
+        List.of(lease.check(gateway), mark), CommitDurability.BUFFERED);
     return true;
   }
 

@@ -59,7 +59,8 @@ public final class Branches implements DtxStore {
       throw new IllegalArgumentException("The transaction does not belong to this store: " + work);
     }
     gateway.requireMayWait();
-    Receipt receipt = gateway.execute(new Intent.Prepare(branch, transaction.endForPrepare(gateway)));
+    Receipt receipt =
+        gateway.execute(new Intent.Prepare(branch, transaction.endForPrepare(gateway)));
     return receipt.appliedCount() == 0 ? Vote.READ_ONLY : Vote.PREPARED;
   }
 

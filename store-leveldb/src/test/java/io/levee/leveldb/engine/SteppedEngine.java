@@ -39,7 +39,8 @@ public final class SteppedEngine extends ForwardingEngine {
     return open(directory, options, UnaryOperator.identity());
   }
 
-  public static SteppedEngine open(Path directory, EngineOptions options, UnaryOperator<Index> decorator) {
+  public static SteppedEngine open(
+      Path directory, EngineOptions options, UnaryOperator<Index> decorator) {
     ManualScheduler scheduler = new ManualScheduler();
     Opening opening = new Opening(directory, options, decorator, Duration.ofSeconds(60), scheduler);
     return new SteppedEngine(opening.readWrite(true, view -> {}), scheduler);

@@ -36,11 +36,7 @@ class TestKitLayeringTest {
   @Test
   void subpackagesUseOnlyFixtureTypesOfTheRoot() {
     var fixtureTypes =
-        belongToAnyOf(
-            ManualClock.class,
-            StoreFixture.class,
-            StoreLimits.class,
-            StoreText.class);
+        belongToAnyOf(ManualClock.class, StoreFixture.class, StoreLimits.class, StoreText.class);
 
     noClasses()
         .that()

@@ -7,7 +7,8 @@ import java.nio.file.Path;
 import java.util.Random;
 
 /**
- * A file that reserves disk space, and is deleted when the disk is full. LevelDB needs space to open, because it turns its WAL into tables. Without that space, every start would crash.
+ * A file that reserves disk space, and is deleted when the disk is full. LevelDB needs space to
+ * open, because it turns its WAL into tables. Without that space, every start would crash.
  *
  * <p>The file holds random bytes, so that no file system can compress it or make it sparse.
  */
@@ -27,16 +28,12 @@ public final class Ballast {
     this.space = space;
   }
 
-  /**
-   * Deletes the ballast if the disk is below its floor. Returns whether it did.
-   */
+  /** Deletes the ballast if the disk is below its floor. Returns whether it did. */
   public boolean releaseIfNeeded() throws IOException {
     return space.isBelowFloor() && Files.deleteIfExists(file);
   }
 
-  /**
-   * Creates the ballast if it is missing and the disk has room for twice its size.
-   */
+  /** Creates the ballast if it is missing and the disk has room for twice its size. */
   public void refill() throws IOException {
     if (bytes == 0) {
       Files.deleteIfExists(file);

@@ -21,7 +21,11 @@ import java.nio.file.attribute.BasicFileAttributes;
 /**
  * Locks a directory for one engine, against other processes and other engines in this process.
  *
- * <p>LevelDB's own lock is not enough. A process loses a POSIX lock when it closes <em>any</em> descriptor of the file, as a second open in the same process would. So {@value #FILE} is opened only after the directory is registered in the system properties, which, unlike a static field, all class loaders share. The key is the directory's identity, so a symbolic link or a bind mount cannot bypass it.
+ * <p>LevelDB's own lock is not enough. A process loses a POSIX lock when it closes <em>any</em>
+ * descriptor of the file, as a second open in the same process would. So {@value #FILE} is opened
+ * only after the directory is registered in the system properties, which, unlike a static field,
+ * all class loaders share. The key is the directory's identity, so a symbolic link or a bind mount
+ * cannot bypass it.
  *
  * <p>The file holds the owner's process id, for the error that the next process gets.
  */
@@ -67,9 +71,7 @@ public final class DirectoryLock implements AutoCloseable {
     }
   }
 
-  /**
-   * Whether {@code directory} is still the locked directory, and has not been replaced.
-   */
+  /** Whether {@code directory} is still the locked directory, and has not been replaced. */
   public boolean isOn(Path directory) throws IOException {
     return entry.equals(entry(directory));
   }
@@ -78,9 +80,7 @@ public final class DirectoryLock implements AutoCloseable {
     return "io.levee.lock." + identity(directory);
   }
 
-  /**
-   * Releases the lock. Further calls do nothing.
-   */
+  /** Releases the lock. Further calls do nothing. */
   @Override
   public void close() throws IOException {
     if (!closed) {
@@ -140,9 +140,7 @@ public final class DirectoryLock implements AutoCloseable {
     return owner.isEmpty() ? "" : ", process " + owner;
   }
 
-  /**
-   * Overwrites in place with a fixed width, because a full disk has no room for a new block.
-   */
+  /** Overwrites in place with a fixed width, because a full disk has no room for a new block. */
   private static void writeOwner(FileChannel channel) throws IOException {
     String owner = String.format("%-19d\n", ProcessHandle.current().pid());
     channel.write(ByteBuffer.wrap(owner.getBytes(StandardCharsets.US_ASCII)), 0);

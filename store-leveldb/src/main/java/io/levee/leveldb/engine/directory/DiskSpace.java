@@ -9,17 +9,20 @@ import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
 /**
- * Measures the free space on a store's disk, and refuses writes that would go below its floor. Thread-safe.
+ * Measures the free space on a store's disk, and refuses writes that would go below its floor.
+ * Thread-safe.
  *
- * <p>LevelDB writes through memory maps, where a full disk raises a signal that kills the process. So the space is checked before every write. Another process can still fill the disk between the check and the write. This one then dies, but loses no acknowledged commit.
+ * <p>LevelDB writes through memory maps, where a full disk raises a signal that kills the process.
+ * So the space is checked before every write. Another process can still fill the disk between the
+ * check and the write. This one then dies, but loses no acknowledged commit.
  *
- * <p>A measurement takes as long as planning a small transaction, so it is cached briefly while there is plenty of space. On a network mount it costs a round trip and the disk fills more slowly, so it is cached for longer.
+ * <p>A measurement takes as long as planning a small transaction, so it is cached briefly while
+ * there is plenty of space. On a network mount it costs a round trip and the disk fills more
+ * slowly, so it is cached for longer.
  */
 public final class DiskSpace {
 
-  /**
-   * A measurement of at least {@code plentyBytes} is reused for {@code nanos}.
-   */
+  /** A measurement of at least {@code plentyBytes} is reused for {@code nanos}. */
   private record Caching(long plentyBytes, long nanos) {}
 
   private static final Caching LOCAL = new Caching(8L << 30, 20_000_000);
@@ -87,16 +90,12 @@ public final class DiskSpace {
     }
   }
 
-  /**
-   * Refuses an open unless {@code bytes} or the floor is free, whichever is less.
-   */
+  /** Refuses an open unless {@code bytes} or the floor is free, whichever is less. */
   public void requireToOpen(long bytes) {
     requireFree(Math.min(floorBytes, bytes));
   }
 
-  /**
-   * Refuses maintenance unless {@code bytes} are free. Maintenance may go below the floor.
-   */
+  /** Refuses maintenance unless {@code bytes} are free. Maintenance may go below the floor. */
   public void requireFree(long bytes) {
     if (usableBytes() < bytes) {
       throw refusal(bytes);

@@ -22,7 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Syncs and deletes files and directories. LevelDB 1.13 syncs neither {@code CURRENT} nor its directory. An {@code fsync} through any descriptor covers the whole file, so this class can do that for it.
+ * Syncs and deletes files and directories. LevelDB 1.13 syncs neither {@code CURRENT} nor its
+ * directory. An {@code fsync} through any descriptor covers the whole file, so this class can do
+ * that for it.
  */
 public final class DurableFiles {
 
@@ -32,9 +34,7 @@ public final class DurableFiles {
 
   private DurableFiles() {}
 
-  /**
-   * Syncs what each open of LevelDB rewrites: the manifest, {@code CURRENT} and the directory.
-   */
+  /** Syncs what each open of LevelDB rewrites: the manifest, {@code CURRENT} and the directory. */
   public static void syncRoots(Path directory) throws IOException {
     Path current = directory.resolve("CURRENT");
     sync(directory.resolve(Files.readString(current, ISO_8859_1).strip()));
@@ -55,7 +55,8 @@ public final class DurableFiles {
   }
 
   /**
-   * Opens a channel whose sync cannot be interrupted. An interrupt closes a {@code FileChannel} and can hide an fsync error, which the kernel reports only once.
+   * Opens a channel whose sync cannot be interrupted. An interrupt closes a {@code FileChannel} and
+   * can hide an fsync error, which the kernel reports only once.
    */
   public static AsynchronousFileChannel openToSync(Path path, OpenOption option)
       throws IOException {

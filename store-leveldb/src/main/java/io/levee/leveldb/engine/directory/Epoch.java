@@ -159,9 +159,7 @@ public final class Epoch {
     return false;
   }
 
-  /**
-   * The directory that holds the log and the index, by a path that is not fenced.
-   */
+  /** The directory that holds the log and the index, by a path that is not fenced. */
   public Path files() {
     return network ? OwnerDirectory.of(directory, number) : directory;
   }
@@ -171,9 +169,7 @@ public final class Epoch {
     return network ? files() : fencedDirectory();
   }
 
-  /**
-   * A fenced path to the store's directory. A network client may resolve it from its cache.
-   */
+  /** A fenced path to the store's directory. A network client may resolve it from its cache. */
   public Path fencedDirectory() {
     return mark.resolve("..");
   }

@@ -24,7 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Features that some file systems and operating systems lack. Each is probed, because a mount's type does not show what its server allows. {@link Mount} has what follows from the type.
+ * Features that some file systems and operating systems lack. Each is probed, because a mount's
+ * type does not show what its server allows. {@link Mount} has what follows from the type.
  */
 public final class FileSystemSupport {
 
@@ -32,7 +33,8 @@ public final class FileSystemSupport {
   public static final boolean MACOS = System.getProperty("os.name").startsWith("Mac");
 
   /**
-   * The offset of file locks. On Windows and SMB, other processes cannot read a locked range, so it is far beyond any content and any read-ahead.
+   * The offset of file locks. On Windows and SMB, other processes cannot read a locked range, so it
+   * is far beyond any content and any read-ahead.
    */
   public static final long LOCK_POSITION = Integer.MAX_VALUE - 1;
 

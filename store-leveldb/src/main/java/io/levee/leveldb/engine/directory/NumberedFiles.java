@@ -10,9 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Names and lists the files whose names contain a number.
- */
+/** Names and lists the files whose names contain a number. */
 public final class NumberedFiles {
 
   public static final Pattern LOG = Pattern.compile("(\\d+)\\.log");
@@ -38,16 +36,12 @@ public final class NumberedFiles {
     return "levee.spare." + number;
   }
 
-  /**
-   * The name of one of the index's WAL files.
-   */
+  /** The name of one of the index's WAL files. */
   public static String logName(long number) {
     return String.format(Locale.ROOT, "%06d.log", number);
   }
 
-  /**
-   * Returns the files in {@code directory} that match {@code name}, by number.
-   */
+  /** Returns the files in {@code directory} that match {@code name}, by number. */
   public static SortedMap<Long, Path> in(Path directory, Pattern name) throws IOException {
     SortedMap<Long, Path> byNumber = new TreeMap<>();
     try (Stream<Path> files = Files.list(directory)) {

@@ -38,9 +38,7 @@ final class OwnerDirectory {
   /** Exists while the directory has all the files. */
   private static final String COMPLETE = "levee.complete";
 
-  /**
-   * The names that stay in the store's directory, because other processes look for them there.
-   */
+  /** The names that stay in the store's directory, because other processes look for them there. */
   private static final Pattern STAYS =
       Pattern.compile(
           String.join(

@@ -90,9 +90,7 @@ public final class PositionalFile implements AutoCloseable {
     channel.close();
   }
 
-  /**
-   * Waits through interrupts. Except on Windows, the transfer is already complete.
-   */
+  /** Waits through interrupts. Except on Windows, the transfer is already complete. */
   private static int await(Future<Integer> transfer) throws IOException {
     boolean interrupted = false;
     try {

@@ -32,8 +32,8 @@ import java.util.regex.Pattern;
  *   lost+found  .*                               the file system's
  * </pre>
  *
- * <p>LevelDB creates a database wherever it finds no {@code CURRENT}, and deletes any tables
- * there. So this class, and not LevelDB, decides whether to create a store.
+ * <p>LevelDB creates a database wherever it finds no {@code CURRENT}, and deletes any tables there.
+ * So this class, and not LevelDB, decides whether to create a store.
  */
 public final class StoreDirectory {
 
@@ -89,9 +89,7 @@ public final class StoreDirectory {
     this.files = files;
   }
 
-  /**
-   * Returns the directory at {@code path}. Creates it and its parents if they are missing.
-   */
+  /** Returns the directory at {@code path}. Creates it and its parents if they are missing. */
   public static StoreDirectory at(Path path) throws IOException {
     refuseFile(path);
     refuseBackup(path);
@@ -99,9 +97,7 @@ public final class StoreDirectory {
     return new StoreDirectory(path.toRealPath()).withoutPendingWork().withoutForeignFiles();
   }
 
-  /**
-   * Returns the directory at {@code path}, which must hold a store. Changes nothing.
-   */
+  /** Returns the directory at {@code path}, which must hold a store. Changes nothing. */
   public static StoreDirectory existing(Path path) throws IOException {
     refuseFile(path);
     refuseBackup(path);
@@ -190,9 +186,7 @@ public final class StoreDirectory {
     return path;
   }
 
-  /**
-   * Returns this directory with the files where the owner of {@code epoch} keeps them.
-   */
+  /** Returns this directory with the files where the owner of {@code epoch} keeps them. */
   public StoreDirectory ownedBy(Epoch epoch) {
     return new StoreDirectory(path, Optional.of(epoch.files()));
   }
@@ -245,7 +239,8 @@ public final class StoreDirectory {
   }
 
   /**
-   * Whether a new store must be created here. First deletes the files of an interrupted creation, which cannot hold an acknowledged commit.
+   * Whether a new store must be created here. First deletes the files of an interrupted creation,
+   * which cannot hold an acknowledged commit.
    */
   public boolean isFresh() throws IOException {
     if (isUnfinished()) {
@@ -310,17 +305,13 @@ public final class StoreDirectory {
     return Files.exists(directory.resolve(ROCKSDB)) ? IndexType.ROCKSDB : IndexType.LEVELDB;
   }
 
-  /**
-   * Durably marks the store as being created.
-   */
+  /** Durably marks the store as being created. */
   public void beginCreation() throws IOException {
     Files.write(files().resolve(CREATING), new byte[0]);
     DurableFiles.sync(files());
   }
 
-  /**
-   * Durably marks the store as created, and syncs its parent directories.
-   */
+  /** Durably marks the store as created, and syncs its parent directories. */
   public void endCreation() throws IOException {
     for (Path parent = path.getParent(); parent != null; parent = parent.getParent()) {
       DurableFiles.syncIfPossible(parent);
@@ -329,9 +320,7 @@ public final class StoreDirectory {
     DurableFiles.sync(files());
   }
 
-  /**
-   * Whether a creation was interrupted here. Throws if the directory holds data nevertheless.
-   */
+  /** Whether a creation was interrupted here. Throws if the directory holds data nevertheless. */
   private boolean isUnfinished() throws IOException {
     List<Path> entries = entries();
     Optional<Path> marker = entries.stream().filter(file -> file.endsWith(CREATING)).findAny();

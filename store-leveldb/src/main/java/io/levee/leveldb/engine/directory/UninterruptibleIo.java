@@ -4,7 +4,8 @@ import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 
 /**
- * Runs file operations on a thread that may be interrupted. An interrupt closes a {@code FileChannel}, which must neither fail a completed write nor release a lock.
+ * Runs file operations on a thread that may be interrupted. An interrupt closes a {@code
+ * FileChannel}, which must neither fail a completed write nor release a lock.
  */
 public final class UninterruptibleIo {
 
@@ -16,9 +17,7 @@ public final class UninterruptibleIo {
 
   private UninterruptibleIo() {}
 
-  /**
-   * Returns the result of {@code operation}, and then restores the thread's interrupt flag.
-   */
+  /** Returns the result of {@code operation}, and then restores the thread's interrupt flag. */
   public static <T> T call(Operation<T> operation) throws IOException {
     boolean interrupted = Thread.interrupted();
     try {

@@ -306,8 +306,7 @@ public final class IndexFiles {
   /** Opens exactly what was validated, without the native library. Use before {@link #prepare}. */
   public IndexReader openReader() throws IOException {
     return ReadOnlyIndex.open(
-        tables,
-        nonEmptyLogs().stream().map(l -> new WalRun.Wal(l.file(), l.end())).toList());
+        tables, nonEmptyLogs().stream().map(l -> new WalRun.Wal(l.file(), l.end())).toList());
   }
 
   /**

@@ -58,8 +58,7 @@ final class IndexInventory {
   }
 
   /** Reads {@code directory}. {@code allKeys} is the range of a table that no manifest lists. */
-  static IndexInventory of(Path directory, KeyRange allKeys, DamageNotes notes)
-      throws IOException {
+  static IndexInventory of(Path directory, KeyRange allKeys, DamageNotes notes) throws IOException {
     IndexInventory inventory = new IndexInventory(directory, notes);
     inventory.readCloseMarker();
     inventory.choose(inventory.readManifest(), allKeys);

@@ -69,8 +69,7 @@ final class WalSalvage {
   private boolean intactAfterDamage;
 
   /** A reader for one pass over {@code path}. */
-  WalSalvage(
-      Path path, Verdict.Judge judge, DamageNotes notes, Consumer<IndexEntry> sink) {
+  WalSalvage(Path path, Verdict.Judge judge, DamageNotes notes, Consumer<IndexEntry> sink) {
     this.path = path;
     this.judge = judge;
     this.notes = notes;

@@ -18,9 +18,7 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
-/**
- * Compares the chunks of large bodies with the messages and unfinished streams that own them.
- */
+/** Compares the chunks of large bodies with the messages and unfinished streams that own them. */
 final class BodyCheck {
 
   private static final int SEAL_BYTES = 4;
@@ -117,9 +115,7 @@ final class BodyCheck {
     }
   }
 
-  /**
-   * Compares the bodies whose fingerprints differ, one by one.
-   */
+  /** Compares the bodies whose fingerprints differ, one by one. */
   private final class Round {
     private final LongPredicate suspect;
     private final Map<Long, Long> found;

@@ -19,9 +19,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * Checks XA branches, their prepared operations and the messages that they hold.
- */
+/** Checks XA branches, their prepared operations and the messages that they hold. */
 final class BranchCheck {
 
   private final SurvivingRecords records;
@@ -37,9 +35,7 @@ final class BranchCheck {
     this.bodies = bodies;
   }
 
-  /**
-   * Checks every branch, and notes the bodies that it owns in {@code bodies}.
-   */
+  /** Checks every branch, and notes the bodies that it owns in {@code bodies}. */
   void run() {
     Keys.branchFences().stream()
         .filter(fence -> records.isMissing(fence))

@@ -64,9 +64,7 @@ final class CollectionCheck {
     return !findings.isFull();
   }
 
-  /**
-   * The first fence precedes all items, and belongs to no collection.
-   */
+  /** The first fence precedes all items, and belongs to no collection. */
   private boolean checkFence(byte[] key) {
     int collection = Keys.idOf(key) - 1;
     if (collection != 0 && !collections.containsKey(collection)) {

@@ -15,9 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/**
- * Compares the destination records with their counters, and provides both to the other checks.
- */
+/** Compares the destination records with their counters, and provides both to the other checks. */
 final class DestinationCheck {
 
   private final SurvivingRecords records;
@@ -35,9 +33,7 @@ final class DestinationCheck {
     return Optional.ofNullable(counters.get(destinationId));
   }
 
-  /**
-   * Returns a destination's record, or empty if it has none.
-   */
+  /** Returns a destination's record, or empty if it has none. */
   Optional<DestinationRecord> destination(int destinationId) {
     return Optional.ofNullable(destinations.get(destinationId));
   }
@@ -46,9 +42,7 @@ final class DestinationCheck {
     counters.forEach(visitor);
   }
 
-  /**
-   * Loads the records and counters, and compares them with each other and with {@code head}.
-   */
+  /** Loads the records and counters, and compares them with each other and with {@code head}. */
   void run(HeadRecord head) {
     records.scan(
         Keys.family(KeyFamily.COUNTERS),

@@ -14,14 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Compares the messages of each lane with its counters and watermarks.
- */
+/** Compares the messages of each lane with its counters and watermarks. */
 final class EntryCheck {
 
-  /**
-   * Receives a message for further checks.
-   */
+  /** Receives a message for further checks. */
   interface Visitor {
     void visit(Position position, EntryRecord entry);
   }
@@ -31,9 +27,7 @@ final class EntryCheck {
   private final DestinationCheck destinations;
   private final Map<List<Integer>, Tally> tallies = new HashMap<>();
 
-  /**
-   * The totals of one lane's messages.
-   */
+  /** The totals of one lane's messages. */
   private static final class Tally {
     private long count;
     private long bytes;

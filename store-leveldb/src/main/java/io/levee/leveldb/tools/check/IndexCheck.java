@@ -20,7 +20,8 @@ import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 
 /**
- * Compares the messages with their index records, in both directions. Records are looked up only where the fingerprints of the two sides differ.
+ * Compares the messages with their index records, in both directions. Records are looked up only
+ * where the fingerprints of the two sides differ.
  */
 final class IndexCheck {
 
@@ -81,9 +82,7 @@ final class IndexCheck {
     return Fingerprints.hash((long) destinationId << Byte.SIZE | lane, sequence);
   }
 
-  /**
-   * Checks that a live message has all its index records.
-   */
+  /** Checks that a live message has all its index records. */
   private void checkFrom(Position position, EntryRecord entry) {
     entry
         .identity()

@@ -15,9 +15,7 @@ import io.levee.leveldb.tools.check.findings.CheckFindings;
 import java.util.Arrays;
 import java.util.Optional;
 
-/**
- * Checks that every record is readable, belongs to a known family and has an intact seal.
- */
+/** Checks that every record is readable, belongs to a known family and has an intact seal. */
 final class SealCheck implements GapListener {
 
   /** Receives the intact records, in key order. */
@@ -49,9 +47,7 @@ final class SealCheck implements GapListener {
     records.scanAll(EVERYTHING, (key, value) -> checkSeal(key, value, intact), this);
   }
 
-  /**
-   * A crash during the creation of a store can leave it without any record.
-   */
+  /** A crash during the creation of a store can leave it without any record. */
   private boolean hasAnything() {
     boolean[] any = new boolean[1];
     records.scanAll(

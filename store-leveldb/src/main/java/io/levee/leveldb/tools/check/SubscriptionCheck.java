@@ -18,9 +18,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/**
- * Compares each subscription's counters with its pending messages.
- */
+/** Compares each subscription's counters with its pending messages. */
 final class SubscriptionCheck {
 
   private final SurvivingRecords records;
@@ -32,9 +30,7 @@ final class SubscriptionCheck {
     this.findings = findings;
   }
 
-  /**
-   * A subscription, its acknowledged ranges, and the totals of its pending messages.
-   */
+  /** A subscription, its acknowledged ranges, and the totals of its pending messages. */
   private static final class CheckedSubscription {
     private final int id;
     private final SubscriptionRecord record;
@@ -89,9 +85,7 @@ final class SubscriptionCheck {
     return subscriptions.getOrDefault(topic, List.of());
   }
 
-  /**
-   * Counts a live message for every subscription that has not acknowledged it.
-   */
+  /** Counts a live message for every subscription that has not acknowledged it. */
   void count(Position position, EntryRecord entry) {
     for (CheckedSubscription each : of(position.destinationId())) {
       if (each.waitsFor(position.sequence())) {
@@ -101,9 +95,7 @@ final class SubscriptionCheck {
     }
   }
 
-  /**
-   * Compares the totals with the stored counters.
-   */
+  /** Compares the totals with the stored counters. */
   void checkTotals(DestinationCheck destinations) {
     subscriptions.forEach(
         (topic, ofTopic) ->

@@ -20,7 +20,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * One step of compaction by key. Reads the next messages that are old enough, and removes the previous message of each key. The surviving messages of a pack are rewritten as one pack each, so that a later step can remove them singly.
+ * One step of compaction by key. Reads the next messages that are old enough, and removes the
+ * previous message of each key. The surviving messages of a pack are rewritten as one pack each, so
+ * that a later step can remove them singly.
  */
 final class CompactionPass {
 
@@ -40,9 +42,7 @@ final class CompactionPass {
   private long count;
   private long bytes;
 
-  /**
-   * A message, and the last position of its pack.
-   */
+  /** A message, and the last position of its pack. */
   private record Passed(StoredTopicMessage message, long last) {}
 
   CompactionPass(Engine engine, View view, long nowMillis) {
@@ -55,9 +55,7 @@ final class CompactionPass {
     this.through = topic.compacted().through();
   }
 
-  /**
-   * Returns the step as an intent, or empty if there is nothing to do.
-   */
+  /** Returns the step as an intent, or empty if there is nothing to do. */
   Optional<Intent> next() {
     long from = Math.max(topic.first(), through + 1);
     if (from <= topic.last()) {
@@ -74,9 +72,7 @@ final class CompactionPass {
                 view.id(), through, oldest, gone.sizes(), gone.packs(), kept, gone.later()));
   }
 
-  /**
-   * Skips a damaged pack, which is left for a repair.
-   */
+  /** Skips a damaged pack, which is left for a repair. */
   private boolean take(byte[] key, byte[] value) {
     if (Seal.isIntact(key, value)) {
       MessagePack pack = MessagePack.fromBytes(key, value);
@@ -91,9 +87,7 @@ final class CompactionPass {
     return count < MAX_MESSAGES && bytes < MAX_BYTES;
   }
 
-  /**
-   * Without a minimum lag no pack is too young, even if the clock has gone back.
-   */
+  /** Without a minimum lag no pack is too young, even if the clock has gone back. */
   private boolean isTooYoung(MessagePack pack) {
     long lagMillis = compaction.minLagMillis();
     return lagMillis > 0 && nowMillis - pack.appendedAtMillis() < lagMillis;
@@ -121,9 +115,7 @@ final class CompactionPass {
     }
   }
 
-  /**
-   * Finds the previous message with this key. The compacted range has at most one.
-   */
+  /** Finds the previous message with this key. The compacted range has at most one. */
   private Optional<StoredTopicMessage> findBefore(Bytes key, long position) {
     long[] found = {0};
     engine.scan(
@@ -136,9 +128,7 @@ final class CompactionPass {
     return held ? readAlone(engine, view.id(), found[0]) : Optional.empty();
   }
 
-  /**
-   * Reads a message of the compacted range. Returns empty if it was removed or is damaged.
-   */
+  /** Reads a message of the compacted range. Returns empty if it was removed or is damaged. */
   static Optional<StoredTopicMessage> readAlone(Engine engine, int topicId, long position) {
     byte[] key = Keys.pack(topicId, position);
     StoredTopicMessage[] found = new StoredTopicMessage[1];

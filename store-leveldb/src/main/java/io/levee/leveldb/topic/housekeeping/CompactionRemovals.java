@@ -13,14 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * The messages that one step of compaction removes, with their index entries.
- */
+/** The messages that one step of compaction removes, with their index entries. */
 final class CompactionRemovals {
 
-  /**
-   * The index entries to delete with one pack.
-   */
+  /** The index entries to delete with one pack. */
   private static final class Pack {
     private final Map<String, Long> identities = new HashMap<>();
     private final Map<Bytes, Long> repetitions = new HashMap<>();
@@ -44,16 +40,12 @@ final class CompactionRemovals {
     return sizes.containsKey(position);
   }
 
-  /**
-   * Returns the sizes of the removed messages, by position.
-   */
+  /** Returns the sizes of the removed messages, by position. */
   Map<Long, Integer> sizes() {
     return sizes;
   }
 
-  /**
-   * Returns the keys and values of the removals that are scheduled for later.
-   */
+  /** Returns the keys and values of the removals that are scheduled for later. */
   Map<Bytes, byte[]> later() {
     return later;
   }
@@ -66,16 +58,12 @@ final class CompactionRemovals {
     return erased;
   }
 
-  /**
-   * Deletes the pack that ends at {@code last}. The caller rewrites any messages that survive.
-   */
+  /** Deletes the pack that ends at {@code last}. The caller rewrites any messages that survive. */
   void erasePack(long last) {
     packs.computeIfAbsent(last, none -> new Pack());
   }
 
-  /**
-   * Removes a message. {@code last} is the last position of its pack.
-   */
+  /** Removes a message. {@code last} is the last position of its pack. */
   void remove(StoredTopicMessage stored, long last) {
     long position = stored.position();
     TopicMessage message = stored.message();
@@ -89,9 +77,7 @@ final class CompactionRemovals {
     message.deduplicationKey().ifPresent(repeats -> leave(stored, repeats, pack));
   }
 
-  /**
-   * Deletes the message's deduplication key, or schedules that for the end of its window.
-   */
+  /** Deletes the message's deduplication key, or schedules that for the end of its window. */
   private void leave(StoredTopicMessage stored, Bytes repeats, Pack pack) {
     long forMillis = topic.options().deduplicateMillis();
     if (nowMillis - stored.appendedAtMillis() < forMillis) {
@@ -101,9 +87,7 @@ final class CompactionRemovals {
     }
   }
 
-  /**
-   * Schedules a tombstone's removal. Until then, readers that lag can still see the delete.
-   */
+  /** Schedules a tombstone's removal. Until then, readers that lag can still see the delete. */
   void removeTombstoneLater(long position, long tombstoneMillis) {
     removeLater(position, after(nowMillis, tombstoneMillis), Bytes.EMPTY);
   }

@@ -7,18 +7,14 @@ import io.levee.leveldb.key.RemovalRecord;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Finds the removals that compaction has scheduled.
- */
+/** Finds the removals that compaction has scheduled. */
 final class DueRemovals {
 
   private static final int MAX_REMOVALS = 1_000;
 
   private DueRemovals() {}
 
-  /**
-   * Returns a batch of the removals that are due at {@code nowMillis}, earliest first.
-   */
+  /** Returns a batch of the removals that are due at {@code nowMillis}, earliest first. */
   static List<Removal> find(Engine engine, int topicId, long nowMillis) {
     List<Removal> due = new ArrayList<>();
     engine.scan(

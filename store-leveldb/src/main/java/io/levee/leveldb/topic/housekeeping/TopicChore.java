@@ -30,15 +30,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Applies the retention of log topics, and erases the removed messages in bounded batches. After a crash it continues from the last batch.
+ * Applies the retention of log topics, and erases the removed messages in bounded batches. After a
+ * crash it continues from the last batch.
  */
 public final class TopicChore implements Housekeeper.Chore {
 
   private static final int BATCH_PACKS = 500;
 
-  /**
-   * What an identity or a deduplication key adds to a batch, because the writer looks up each.
-   */
+  /** What an identity or a deduplication key adds to a batch, because the writer looks up each. */
   private static final int NAME_WEIGHT = 256;
 
   private static final int BATCH_WEIGHT = 512 << 10;
@@ -130,9 +129,7 @@ public final class TopicChore implements Housekeeper.Chore {
     }
   }
 
-  /**
-   * Takes the lock so that a concurrent count of messages does not miss the erased ones.
-   */
+  /** Takes the lock so that a concurrent count of messages does not miss the erased ones. */
   private void erase(View view, Intent.ErasePacks packs) {
     view.removing().lock();
     try {
@@ -142,9 +139,7 @@ public final class TopicChore implements Housekeeper.Chore {
     }
   }
 
-  /**
-   * Must precede the erasing of a dropped topic's packs, whose last batch deletes the topic.
-   */
+  /** Must precede the erasing of a dropped topic's packs, whose last batch deletes the topic. */
   private void eraseDelayed(int topicId, Stop stopping) {
     Due from = Due.FIRST;
     while (!from.equals(Due.NEVER) && !stopping.isRequested()) {
@@ -171,9 +166,7 @@ public final class TopicChore implements Housekeeper.Chore {
         : Optional.empty();
   }
 
-  /**
-   * Deletes a dropped topic's scheduled removals, because a new topic may reuse its id.
-   */
+  /** Deletes a dropped topic's scheduled removals, because a new topic may reuse its id. */
   private void forgetRemovals(int id) {
     List<Removal> left = DueRemovals.find(engine, id, Long.MAX_VALUE);
     while (!left.isEmpty()) {
@@ -182,9 +175,7 @@ public final class TopicChore implements Housekeeper.Chore {
     }
   }
 
-  /**
-   * A batch of packs before the topic's first position.
-   */
+  /** A batch of packs before the topic's first position. */
   private final class EraseBatch {
     private final View view;
     private final List<ErasedPack> packs = new ArrayList<>();
@@ -196,17 +187,13 @@ public final class TopicChore implements Housekeeper.Chore {
       this.view = view;
     }
 
-    /**
-     * A pack that still has a retained message stays.
-     */
+    /** A pack that still has a retained message stays. */
     void search(Engine searched, long from) {
       long last = view.record().first() - 1;
       exhausted = from > last || searched.scan(Keys.packs(view.id(), from, last), this::take);
     }
 
-    /**
-     * A damaged pack's index entries are unknown, so they stay. The store check reports them.
-     */
+    /** A damaged pack's index entries are unknown, so they stay. The store check reports them. */
     private boolean take(byte[] key, byte[] value) {
       Map<String, Long> identities = new HashMap<>();
       Map<Bytes, Long> repetitions = new HashMap<>();
@@ -240,7 +227,8 @@ public final class TopicChore implements Housekeeper.Chore {
     }
 
     /**
-     * Whether the message's deduplication key is still within its window. The key is erased with the pack, so the pack must stay until then.
+     * Whether the message's deduplication key is still within its window. The key is erased with
+     * the pack, so the pack must stay until then.
      */
     private boolean stillDeduplicates(Map.Entry<Bytes, Long> repeats) {
       long window = view.record().options().deduplicateMillis();
@@ -261,9 +249,7 @@ public final class TopicChore implements Housekeeper.Chore {
     }
   }
 
-  /**
-   * Does not sync: if a power cut loses the commit, the chore repeats it.
-   */
+  /** Does not sync: if a power cut loses the commit, the chore repeats it. */
   private void execute(Intent intent) {
     gateway.execute(List.of(intent), CommitDurability.BUFFERED);
   }

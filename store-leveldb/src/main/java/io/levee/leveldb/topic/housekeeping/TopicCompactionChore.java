@@ -27,15 +27,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Compacts log topics by key: removes superseded messages and expired tombstones. Each step commits about a thousand messages. The cost depends on what was appended since the last run.
+ * Compacts log topics by key: removes superseded messages and expired tombstones. Each step commits
+ * about a thousand messages. The cost depends on what was appended since the last run.
  */
 public final class TopicCompactionChore implements Housekeeper.Chore {
 
   private static final int INDEXED_MESSAGES = 2_000;
 
-  /**
-   * The time limit of one run, so that the other chores are not delayed.
-   */
+  /** The time limit of one run, so that the other chores are not delayed. */
   private static final long MAX_WORK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final StoreGateway gateway;
@@ -52,9 +51,7 @@ public final class TopicCompactionChore implements Housekeeper.Chore {
     this.clock = clock;
   }
 
-  /**
-   * Serves the topics round-robin. The next run continues after the last topic served.
-   */
+  /** Serves the topics round-robin. The next run continues after the last topic served. */
   @Override
   public void run(Stop stopping) {
     FirstFailure failure = new FirstFailure();
@@ -87,9 +84,7 @@ public final class TopicCompactionChore implements Housekeeper.Chore {
     return behind;
   }
 
-  /**
-   * Runs one step under the lock that excludes other removals. Returns whether there was work.
-   */
+  /** Runs one step under the lock that excludes other removals. Returns whether there was work. */
   private boolean doStep(View seen) {
     if (seen.record().options().compaction().isEmpty()) {
       return false;
@@ -115,9 +110,7 @@ public final class TopicCompactionChore implements Housekeeper.Chore {
     return next.isPresent() ? List.of(next.get()) : removeDue(view);
   }
 
-  /**
-   * Indexes the keys of messages from before compaction was enabled, newest batch first.
-   */
+  /** Indexes the keys of messages from before compaction was enabled, newest batch first. */
   private Optional<Intent> nextIndexed(View view) {
     TopicRecord topic = view.record();
     long least = Math.max(topic.first(), topic.compacted().through() + 1);

@@ -120,7 +120,9 @@ final class ManifestGuardTest {
     ManifestGuard guard = new ManifestGuard(Epoch.raise(directory));
     DatabaseSettings settings =
         new DatabaseSettings(64 << 10, 1 << 20, 100, 1024, true, IndexAssumptions.LIBRARIES);
-    IndexLibraries.load(IndexType.LEVELDB, IndexAssumptions.LIBRARIES).open(directory.toFile(), settings, false).close();
+    IndexLibraries.load(IndexType.LEVELDB, IndexAssumptions.LIBRARIES)
+        .open(directory.toFile(), settings, false)
+        .close();
     logFailedSync();
 
     assertThatThrownBy(guard::start).hasMessageContaining(STOPPED);

@@ -34,7 +34,8 @@ import java.util.function.Supplier;
 public final class SalvageSample {
 
   /** What salvaging gave, and the keys in which that differs from the model. */
-  public record Outcome(Findings findings, Set<String> lost, Set<String> back, Set<String> outdated) {
+  public record Outcome(
+      Findings findings, Set<String> lost, Set<String> back, Set<String> outdated) {
 
     public boolean isExact() {
       return lost.isEmpty() && back.isEmpty() && outdated.isEmpty();

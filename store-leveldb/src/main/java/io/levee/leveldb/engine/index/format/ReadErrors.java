@@ -25,7 +25,8 @@ public final class ReadErrors {
     return unreadable(file.toString(), reason, reason.endsWith("Input/output error"), e);
   }
 
-  public static EngineException unreadable(String place, String reason, boolean damaged, Exception cause) {
+  public static EngineException unreadable(
+      String place, String reason, boolean damaged, Exception cause) {
     return new EngineException(
         damaged ? Code.CORRUPT : Code.FAILED,
         place + " cannot be read: " + reason + (damaged ? "" : "; open the store again"),

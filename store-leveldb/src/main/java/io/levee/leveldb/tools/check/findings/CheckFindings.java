@@ -14,16 +14,12 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * The faults that a check has found, and the key families that are damaged.
- */
+/** The faults that a check has found, and the key families that are damaged. */
 public final class CheckFindings {
 
   private static final int MAX_FAULTS = 100;
 
-  /**
-   * The families that all comparisons rely on. Damage in them would cause false findings.
-   */
+  /** The families that all comparisons rely on. Damage in them would cause false findings. */
   private static final Set<KeyFamily> ROOTS =
       EnumSet.of(
           KeyFamily.STORE,
@@ -58,7 +54,8 @@ public final class CheckFindings {
   }
 
   /**
-   * Adds a fault, unless there are {@link #MAX_FAULTS} already. An argument that is a key, a {@link Position} or a {@link Name} is printed as the name of what it refers to.
+   * Adds a fault, unless there are {@link #MAX_FAULTS} already. An argument that is a key, a {@link
+   * Position} or a {@link Name} is printed as the name of what it refers to.
    */
   public void add(String format, Object... arguments) {
     if (!isFull()) {
@@ -104,9 +101,7 @@ public final class CheckFindings {
     return names -> names.subscription(topicId, id);
   }
 
-  /**
-   * Names a record without its message id, which would suggest that the message is damaged.
-   */
+  /** Names a record without its message id, which would suggest that the message is damaged. */
   public static Name keyWithoutId(byte[] key) {
     return names -> names.locate(key);
   }
@@ -121,9 +116,7 @@ public final class CheckFindings {
     return damaged.contains(family);
   }
 
-  /**
-   * Whether the families that all comparisons rely on are intact.
-   */
+  /** Whether the families that all comparisons rely on are intact. */
   public boolean canCompare() {
     return Collections.disjoint(damaged, ROOTS);
   }

@@ -15,13 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Checks compacted topics: the counters match the messages, each keyed message is in the key index, and the compacted range has at most one message per key.
+ * Checks compacted topics: the counters match the messages, each keyed message is in the key index,
+ * and the compacted range has at most one message per key.
  */
 final class CompactedTopicCheck {
 
-  /**
-   * The totals of one topic's messages.
-   */
+  /** The totals of one topic's messages. */
   private static final class Counted {
     private long messages;
     private long bytes;
@@ -84,9 +83,7 @@ final class CompactedTopicCheck {
     }
   }
 
-  /**
-   * Compares the totals and the key index, once all messages were counted.
-   */
+  /** Compares the totals and the key index, once all messages were counted. */
   void run(TopicCheck.Messages messages) {
     topics.forEach(this::checkCounts);
     records.scan(Keys.family(KeyFamily.TOPIC_KEY), this::checkKey);
@@ -128,9 +125,7 @@ final class CompactedTopicCheck {
     return !findings.isFull();
   }
 
-  /**
-   * Finds a key that occurs twice in the compacted range. Its index entries are adjacent.
-   */
+  /** Finds a key that occurs twice in the compacted range. Its index entries are adjacent. */
   private void checkNewest(TopicRecord topic, byte[] key) {
     long position = Keys.positionOfTopicKey(key);
     if (position >= topic.first() && position <= topic.compacted().through()) {

@@ -14,9 +14,7 @@ import io.levee.store.topic.TopicMessage;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * Compares the delayed messages of log topics with their counters and their identity records.
- */
+/** Compares the delayed messages of log topics with their counters and their identity records. */
 final class DelayCheck {
 
   private final SurvivingRecords records;

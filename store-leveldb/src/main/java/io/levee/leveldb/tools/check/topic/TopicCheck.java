@@ -21,7 +21,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * Checks log topics: the retained positions have no gaps, the byte counts are exact, each identity points to its message, and each reader and fence belongs to a topic.
+ * Checks log topics: the retained positions have no gaps, the byte counts are exact, each identity
+ * points to its message, and each reader and fence belongs to a topic.
  */
 public final class TopicCheck {
 
@@ -97,7 +98,8 @@ public final class TopicCheck {
   }
 
   /**
-   * Checks that a pack follows the previous one. Gaps are allowed before the first retained message, and in the compacted range.
+   * Checks that a pack follows the previous one. Gaps are allowed before the first retained
+   * message, and in the compacted range.
    */
   private void checkFollows(int id, TopicRecord topic, MessagePack pack) {
     MessagePack before = lastPacks.put(id, pack);

@@ -16,9 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongPredicate;
 
-/**
- * Compares the identity index of log topics with the messages that have an identity.
- */
+/** Compares the identity index of log topics with the messages that have an identity. */
 final class TopicIdentityCheck {
 
   private record Named(int topicId, long position, String name) {}
