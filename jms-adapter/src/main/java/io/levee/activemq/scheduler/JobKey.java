@@ -16,47 +16,47 @@ import java.nio.ByteBuffer;
  *   N                               how often jobs were numbered anew
  * </pre>
  */
-record JobKey(long dueAtMillis, long number) {
+public record JobKey(long dueAtMillis, long number) {
 
   /** The key of the count that numbers start from. */
-  static final Bytes NUMBERING = Bytes.utf8("N");
+  public static final Bytes NUMBERING = Bytes.utf8("N");
 
   /** The keys of all jobs that are being fired, or were when the broker died. */
-  static final ItemRequest ALL_STORED = ItemRequest.startingWith(Bytes.utf8("S"), 1000);
+  public static final ItemRequest ALL_STORED = ItemRequest.startingWith(Bytes.utf8("S"), 1000);
 
   /** The key of the job itself. */
-  Bytes job() {
+  public Bytes job() {
     return due(dueAtMillis, number);
   }
 
-  static JobKey ofJob(Bytes key) {
+  public static JobKey ofJob(Bytes key) {
     ByteBuffer buffer = key.asBuffer();
     return new JobKey(buffer.getLong(1), buffer.getLong(9));
   }
 
   /** The key that finds the job by its id. */
-  Bytes byId(String id) {
+  public Bytes byId(String id) {
     Bytes prefix = idPrefix(id);
     ByteBuffer key = ByteBuffer.allocate(prefix.size() + Long.BYTES).put(prefix.asBuffer());
     return Bytes.wrap(key.putLong(number).array());
   }
 
-  static Bytes idPrefix(String id) {
+  public static Bytes idPrefix(String id) {
     return Bytes.utf8("I" + id + "\0");
   }
 
   /** The number in a key that finds a job by its id. */
-  static long numberOf(Bytes byId) {
+  public static long numberOf(Bytes byId) {
     return byId.asBuffer().getLong(byId.size() - Long.BYTES);
   }
 
   /** The key of where the job was stored so far. */
-  Bytes stored() {
+  public Bytes stored() {
     return Bytes.wrap(ByteBuffer.allocate(9).put((byte) 'S').putLong(number).array());
   }
 
   /** The jobs that are due from one time to another, both inclusive. */
-  static ItemRequest dueBetween(long fromMillis, long throughMillis, int limit) {
+  public static ItemRequest dueBetween(long fromMillis, long throughMillis, int limit) {
     Bytes until = throughMillis == Long.MAX_VALUE ? Bytes.utf8("E") : due(throughMillis + 1, 0);
     return ItemRequest.between(due(Math.max(0, fromMillis), 0), until, limit);
   }

@@ -24,7 +24,7 @@ import java.util.Set;
  * Jobs are added by many threads at once; one that is there is changed by one thread at a time, so
  * that a job which is removed while it is fired does not come back.
  */
-final class JobTable {
+public final class JobTable {
 
   /** A job that is not stored yet. */
   record NewJob(
@@ -39,12 +39,12 @@ final class JobTable {
   private final Object numbering = new Object();
   private long lastNumber;
 
-  JobTable(StoreAccess store, String collection) {
+  public JobTable(StoreAccess store, String collection) {
     this.store = store;
     this.collection = collection;
   }
 
-  String collection() {
+  public String collection() {
     return collection;
   }
 
@@ -58,7 +58,7 @@ final class JobTable {
    *
    * @param sent which message of its producer it is
    */
-  void add(
+  public void add(
       StoredJob job, long dueAtMillis, Optional<MessageIdentity> sent, CommitDurability durability)
       throws IOException {
     JobKey key = newKey(dueAtMillis);
@@ -87,7 +87,7 @@ final class JobTable {
   }
 
   /** A key that no job has or had. */
-  JobKey newKey(long dueAtMillis) throws IOException {
+  public JobKey newKey(long dueAtMillis) throws IOException {
     synchronized (numbering) {
       if (lastNumber == 0) {
         lastNumber = numberAnew() << NUMBER_BITS;
@@ -126,7 +126,7 @@ final class JobTable {
   }
 
   /** Jobs that are due from one time to another, both inclusive, in their order. */
-  Page<DueJob> due(ItemRequest request) throws IOException {
+  public Page<DueJob> due(ItemRequest request) throws IOException {
     Page<Item> page = browse(request);
     return new Page<>(
         page.items().stream()
@@ -151,7 +151,7 @@ final class JobTable {
   }
 
   /** The job of that id as it is now. */
-  synchronized Optional<StoredJob> find(String id) throws IOException {
+  public synchronized Optional<StoredJob> find(String id) throws IOException {
     for (JobKey key : keys(id)) {
       Optional<DueJob> found = get(key);
       if (found.isPresent()) {
@@ -234,7 +234,7 @@ final class JobTable {
   }
 
   /** Where the message of a job is already, when it was fired before and has to be fired again. */
-  List<Integer> storedIn(JobKey key) throws IOException {
+  public List<Integer> storedIn(JobKey key) throws IOException {
     return store
         .ask(open -> open.collections().get(collection, key.stored()))
         .map(FiredJob::read)

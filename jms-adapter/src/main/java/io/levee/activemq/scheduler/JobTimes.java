@@ -7,7 +7,7 @@ import org.apache.activemq.broker.scheduler.Job;
 import org.apache.activemq.broker.scheduler.JobSupport;
 
 /** When jobs are due, as ActiveMQ's own schedulers have it. */
-final class JobTimes {
+public final class JobTimes {
 
   /** Jobs are due at full half seconds, so that many are fired together. */
   private static final long ROUNDED_TO_MILLIS = 500;
@@ -24,7 +24,7 @@ final class JobTimes {
    *
    * @throws jakarta.jms.MessageFormatException when the cron entry is none
    */
-  static long first(StoredJob job) throws Exception {
+  public static long first(StoredJob job) throws Exception {
     long from =
         job.isCron()
             ? CronParser.getNextScheduledTime(job.cron(), job.startMillis())

@@ -27,7 +27,7 @@ import java.io.UncheckedIOException;
  * @param fired how often it was due before
  * @param payload what is handed to the listeners
  */
-record StoredJob(
+public record StoredJob(
     String id,
     String cron,
     long startMillis,
@@ -39,29 +39,29 @@ record StoredJob(
 
   private static final int VERSION = 1;
 
-  boolean isCron() {
+  public boolean isCron() {
     return !cron.isEmpty();
   }
 
   /** The same under another name. */
-  StoredJob withId(String newId) {
+  public StoredJob withId(String newId) {
     return new StoredJob(
         newId, cron, startMillis, delayMillis, periodMillis, repeat, fired, payload);
   }
 
   /** The same when it waits for its next time. */
-  StoredJob firedOnce() {
+  public StoredJob firedOnce() {
     int left = !isCron() && repeat > 0 ? repeat - 1 : repeat;
     return new StoredJob(
         id, cron, startMillis, delayMillis, periodMillis, left, fired + 1, payload);
   }
 
   /** The job without a cron entry that this one starts. */
-  StoredJob startedAt(long nowMillis) {
+  public StoredJob startedAt(long nowMillis) {
     return new StoredJob(id, "", nowMillis, delayMillis, periodMillis, repeat, 0, payload);
   }
 
-  Bytes toBytes() throws IOException {
+  public Bytes toBytes() throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(128 + payload.size());
     DataOutputStream out = new DataOutputStream(bytes);
     out.writeByte(VERSION);
@@ -76,7 +76,7 @@ record StoredJob(
     return Bytes.wrap(bytes.toByteArray());
   }
 
-  static StoredJob fromBytes(Bytes stored) {
+  public static StoredJob fromBytes(Bytes stored) {
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(stored.toArray()));
     try {
       int version = in.readUnsignedByte();

@@ -24,7 +24,7 @@ import org.apache.activemq.util.ByteSequence;
  */
 public final class StoredJobSchedulers implements JobSchedulerStore {
 
-  static final String COLLECTION_PREFIX = "activemq.scheduler.";
+  public static final String COLLECTION_PREFIX = "activemq.scheduler.";
   private static final long UNIT_BYTES = 64 << 10;
 
   private final StoreAccess store;

@@ -160,7 +160,7 @@ public final class BranchParts {
   }
 
   /** The same, except for the parts of {@code owners}, which the caller will finish. */
-  static void recover(
+  public static void recover(
       MessageStore store, Set<BranchId> owners, ObjIntConsumer<Receipt> announcement) {
     List<BranchId> branches = inDoubt(store);
     Set<Bytes> seen = new HashSet<>();
@@ -201,7 +201,7 @@ public final class BranchParts {
   }
 
   /** All branches of the store, in the order of their prepares. */
-  static List<BranchInfo> branches(MessageStore store) {
+  public static List<BranchInfo> branches(MessageStore store) {
     List<BranchInfo> all = new ArrayList<>();
     Page<BranchInfo> page = new Page<>(List.of(), true);
     while (page.more()) {

@@ -104,7 +104,7 @@ public final class PartIndex {
   }
 
   /** Why {@link #requireComplete} throws, or empty. */
-  Optional<StoreException> commitRefusal(BranchId owner) {
+  public Optional<StoreException> commitRefusal(BranchId owner) {
     return loss(owner)
         .map(
             loss ->
