@@ -1,6 +1,5 @@
 package io.levee.activemq;
 
-import io.levee.activemq.codec.ScheduledPayload;
 import io.levee.activemq.destination.BrokerSequence;
 import io.levee.activemq.edit.BrokerEditor;
 import io.levee.activemq.jmx.AdapterMBean;
@@ -21,6 +20,7 @@ import io.levee.activemq.replication.LeaderLocker;
 import io.levee.activemq.replication.NodeSettings;
 import io.levee.activemq.replication.ReplicationRules;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
+import io.levee.activemq.schema.codec.ScheduledPayload;
 import io.levee.activemq.temporary.TemporaryLists;
 import io.levee.store.Destination;
 import io.levee.store.FlowControlReason;

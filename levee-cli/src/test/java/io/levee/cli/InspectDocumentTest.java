@@ -3,7 +3,7 @@ package io.levee.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.levee.activemq.codec.BrokerXid;
+import io.levee.activemq.schema.codec.BrokerXid;
 import io.levee.cli.console.Exit;
 import jakarta.jms.Message;
 import jakarta.jms.Session;

@@ -1,5 +1,6 @@
 package io.levee.activemq.cursor;
 
+import io.levee.activemq.schema.PriorityBand;
 import io.levee.store.Position;
 import java.util.HashSet;
 import java.util.Iterator;

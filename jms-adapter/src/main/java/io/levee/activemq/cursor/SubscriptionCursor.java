@@ -1,7 +1,8 @@
 package io.levee.activemq.cursor;
 
-import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.memory.TopicMemory;
+import io.levee.activemq.schema.PriorityBand;
+import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.store.StoredMessage;
 import java.util.List;
 import org.apache.activemq.store.MessageRecoveryListener;

@@ -1,6 +1,6 @@
 package io.levee.activemq.destination;
 
-import io.levee.activemq.cursor.PriorityBand;
+import io.levee.activemq.schema.PriorityBand;
 import java.util.Map;
 import java.util.WeakHashMap;
 import org.apache.activemq.command.MessageId;

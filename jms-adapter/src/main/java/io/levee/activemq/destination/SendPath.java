@@ -2,12 +2,12 @@ package io.levee.activemq.destination;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.atomicity.PostponableSend;
-import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.cursor.CursorFeed;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.reflect.PrivateMembers;
 import io.levee.activemq.scheduler.FiredJob;
+import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.activemq.transaction.BrokerTransaction;
 import io.levee.store.CommitDurability;
 import io.levee.store.Message.Inline;

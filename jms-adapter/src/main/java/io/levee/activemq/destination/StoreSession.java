@@ -1,11 +1,11 @@
 package io.levee.activemq.destination;
 
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.cursor.QueueCursors;
 import io.levee.activemq.limit.DiskSpaceCheck;
 import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.memory.MemoryBudget;
+import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.activemq.transaction.TransactionStoreAdapter;
 import io.levee.activemq.xa.InDoubt;
 import io.levee.activemq.xa.PreparedBranches;

@@ -1,10 +1,10 @@
 package io.levee.activemq.edit;
 
-import io.levee.activemq.codec.JmsMessages;
-import io.levee.activemq.codec.JmsSubscriptions;
 import io.levee.activemq.cursor.LaneScan;
 import io.levee.activemq.reflect.CursorMembers;
 import io.levee.activemq.reflect.PrivateMembers;
+import io.levee.activemq.schema.codec.JmsMessages;
+import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.activemq.topic.TopicStoreAdapter;
 import io.levee.leveldb.edit.Edit;
 import io.levee.leveldb.edit.Editor;

@@ -1,7 +1,7 @@
 package io.levee.activemq.failover;
 
-import io.levee.activemq.codec.MessageKey;
 import io.levee.activemq.limit.BrokerTransactions;
+import io.levee.activemq.schema.codec.MessageKey;
 import io.levee.activemq.xa.OverlappingAcks;
 import jakarta.jms.JMSException;
 import java.io.IOException;

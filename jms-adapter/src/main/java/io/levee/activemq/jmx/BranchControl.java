@@ -1,10 +1,10 @@
 package io.levee.activemq.jmx;
 
-import io.levee.activemq.codec.BrokerXid;
 import io.levee.activemq.registry.StoreHandle;
-import io.levee.activemq.xa.BranchParts;
+import io.levee.activemq.schema.BranchParts;
+import io.levee.activemq.schema.PartIndex;
+import io.levee.activemq.schema.codec.BrokerXid;
 import io.levee.activemq.xa.BranchRecovery;
-import io.levee.activemq.xa.PartIndex;
 import io.levee.activemq.xa.PreparedBranches;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;

@@ -1,7 +1,7 @@
 package io.levee.activemq.jmx;
 
-import io.levee.activemq.xa.BranchParts;
-import io.levee.activemq.xa.PartIndex;
+import io.levee.activemq.schema.BranchParts;
+import io.levee.activemq.schema.PartIndex;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import java.time.Instant;

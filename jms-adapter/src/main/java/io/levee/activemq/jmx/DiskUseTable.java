@@ -1,6 +1,6 @@
 package io.levee.activemq.jmx;
 
-import io.levee.activemq.codec.JmsSubscriptions;
+import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.store.Bytes;
 import io.levee.store.DiskHolder;
 import io.levee.store.DiskUse;

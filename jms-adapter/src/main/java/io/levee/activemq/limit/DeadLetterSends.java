@@ -1,6 +1,6 @@
 package io.levee.activemq.limit;
 
-import io.levee.activemq.codec.MessageKey;
+import io.levee.activemq.schema.codec.MessageKey;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.activemq.broker.Broker;

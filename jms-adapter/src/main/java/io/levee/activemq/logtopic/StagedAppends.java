@@ -1,7 +1,7 @@
 package io.levee.activemq.logtopic;
 
-import io.levee.activemq.codec.BrokerXid;
 import io.levee.activemq.registry.StoreHandle;
+import io.levee.activemq.schema.codec.BrokerXid;
 import io.levee.activemq.transaction.BrokerTransaction;
 import io.levee.store.BranchId;
 import io.levee.store.MessageStore;

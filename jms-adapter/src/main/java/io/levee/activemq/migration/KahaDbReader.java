@@ -1,6 +1,6 @@
 package io.levee.activemq.migration;
 
-import io.levee.activemq.codec.ScheduledPayload;
+import io.levee.activemq.schema.codec.ScheduledPayload;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

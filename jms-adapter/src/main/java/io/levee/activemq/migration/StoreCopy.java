@@ -3,7 +3,7 @@ package io.levee.activemq.migration;
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
-import io.levee.activemq.topic.NoLocalNote;
+import io.levee.activemq.schema.NoLocalNote;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;

@@ -1,8 +1,8 @@
 package io.levee.activemq.migration;
 
-import io.levee.activemq.codec.JmsMessages;
-import io.levee.activemq.codec.JmsSubscriptions;
 import io.levee.activemq.cursor.LaneScan;
+import io.levee.activemq.schema.codec.JmsMessages;
+import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.activemq.topic.TopicStoreAdapter;
 import io.levee.store.Bytes;
 import io.levee.store.MessageIdentity;

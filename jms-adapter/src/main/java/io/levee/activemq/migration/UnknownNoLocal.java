@@ -1,9 +1,9 @@
 package io.levee.activemq.migration;
 
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.codec.JmsSubscriptions;
 import io.levee.activemq.registry.BrokerStores;
-import io.levee.activemq.topic.NoLocalNote;
+import io.levee.activemq.schema.NoLocalNote;
+import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.store.Bytes;
 import io.levee.store.StoreTransaction;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.levee.activemq.queue;
 
 import io.levee.activemq.cursor.LaneScan;
-import io.levee.activemq.cursor.PriorityBand;
 import io.levee.activemq.cursor.QueueCursor;
+import io.levee.activemq.schema.PriorityBand;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 

@@ -2,13 +2,13 @@ package io.levee.activemq.queue;
 
 import io.levee.activemq.cursor.DeliveredWatermark;
 import io.levee.activemq.cursor.LaneScan;
-import io.levee.activemq.cursor.PriorityBand;
 import io.levee.activemq.cursor.QueueCursor;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.destination.PendingSend;
 import io.levee.activemq.destination.SendPath;
 import io.levee.activemq.destination.StoreSession;
 import io.levee.activemq.memory.QueueMemory;
+import io.levee.activemq.schema.PriorityBand;
 import io.levee.store.DestinationInfo;
 import io.levee.store.DestinationOptions;
 import io.levee.store.PageRequest;

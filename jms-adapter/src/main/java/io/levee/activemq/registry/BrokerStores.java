@@ -2,7 +2,6 @@ package io.levee.activemq.registry;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.destination.BrokerSequence;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.destination.StoreSession;
@@ -11,6 +10,7 @@ import io.levee.activemq.limit.Refusals;
 import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.queue.QueueStoreAdapter;
 import io.levee.activemq.scheduler.FiredJob;
+import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.activemq.topic.TopicStoreAdapter;
 import io.levee.activemq.transaction.TransactionStoreAdapter;
 import io.levee.activemq.xa.InDoubt;

@@ -2,9 +2,9 @@ package io.levee.activemq.registry;
 
 import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.quota.StoreQuotas;
+import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.activemq.transaction.TransactionStoreAdapter;
 import io.levee.activemq.xa.BranchAccess;
 import io.levee.activemq.xa.PreparedBranches;

@@ -1,11 +1,11 @@
 package io.levee.activemq.repair;
 
 import io.levee.activemq.access.AdapterLog;
-import io.levee.activemq.codec.HeaderIds;
-import io.levee.activemq.codec.JmsMessages;
-import io.levee.activemq.codec.JmsSubscriptions;
-import io.levee.activemq.codec.OpenWire;
 import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.activemq.schema.codec.HeaderIds;
+import io.levee.activemq.schema.codec.JmsMessages;
+import io.levee.activemq.schema.codec.JmsSubscriptions;
+import io.levee.activemq.schema.codec.OpenWire;
 import io.levee.activemq.topic.TopicStoreAdapter;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;

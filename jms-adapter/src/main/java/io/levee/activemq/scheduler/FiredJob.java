@@ -1,5 +1,7 @@
 package io.levee.activemq.scheduler;
 
+import io.levee.activemq.schema.DueJob;
+import io.levee.activemq.schema.JobKey;
 import io.levee.store.Bytes;
 import io.levee.store.StoreTransaction;
 import java.io.IOException;

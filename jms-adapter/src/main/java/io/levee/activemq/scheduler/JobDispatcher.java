@@ -1,5 +1,7 @@
 package io.levee.activemq.scheduler;
 
+import io.levee.activemq.schema.DueJob;
+import io.levee.activemq.schema.JobKey;
 import io.levee.store.ItemRequest;
 import io.levee.store.Page;
 import java.io.IOException;

@@ -1,6 +1,9 @@
 package io.levee.activemq.scheduler;
 
 import io.levee.activemq.access.StoreAccess;
+import io.levee.activemq.schema.DueJob;
+import io.levee.activemq.schema.JobKey;
+import io.levee.activemq.schema.StoredJob;
 import io.levee.store.Bytes;
 import io.levee.store.Collections;
 import io.levee.store.CommitDurability;

@@ -1,5 +1,8 @@
 package io.levee.activemq.scheduler;
 
+import io.levee.activemq.schema.DueJob;
+import io.levee.activemq.schema.JobKey;
+import io.levee.activemq.schema.StoredJob;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.activemq.broker.scheduler.CronParser;

@@ -1,6 +1,8 @@
 package io.levee.activemq.scheduler;
 
-import io.levee.activemq.codec.Payload;
+import io.levee.activemq.schema.DueJob;
+import io.levee.activemq.schema.StoredJob;
+import io.levee.activemq.schema.codec.Payload;
 import io.levee.store.CommitDurability;
 import java.io.IOException;
 import java.util.List;

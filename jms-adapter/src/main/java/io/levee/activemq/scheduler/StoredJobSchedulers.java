@@ -1,7 +1,7 @@
 package io.levee.activemq.scheduler;
 
 import io.levee.activemq.access.StoreAccess;
-import io.levee.activemq.codec.Payload;
+import io.levee.activemq.schema.codec.Payload;
 import io.levee.store.CollectionInfo;
 import io.levee.store.MessageStore;
 import java.io.File;

@@ -1,5 +1,6 @@
 package io.levee.activemq.scheduler;
 
+import io.levee.activemq.schema.JobKey;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

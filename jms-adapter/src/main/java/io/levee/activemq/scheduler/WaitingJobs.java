@@ -1,5 +1,6 @@
 package io.levee.activemq.scheduler;
 
+import io.levee.activemq.schema.JobKey;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.levee.activemq.topic;
 
-import io.levee.activemq.codec.JmsMessages;
-import io.levee.activemq.codec.JmsSubscriptions;
 import io.levee.activemq.destination.DestinationStore;
+import io.levee.activemq.schema.codec.JmsMessages;
+import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.StoredMessage;

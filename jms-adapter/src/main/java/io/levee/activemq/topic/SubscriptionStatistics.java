@@ -1,7 +1,7 @@
 package io.levee.activemq.topic;
 
-import io.levee.activemq.codec.JmsSubscriptions;
 import io.levee.activemq.destination.LiveStatistics;
+import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.store.SubscriptionInfo;
 import java.util.List;
 import java.util.Optional;

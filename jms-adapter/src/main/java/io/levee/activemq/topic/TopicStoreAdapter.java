@@ -1,6 +1,5 @@
 package io.levee.activemq.topic;
 
-import io.levee.activemq.codec.JmsSubscriptions;
 import io.levee.activemq.cursor.LaneScan;
 import io.levee.activemq.cursor.SubscriptionCursor;
 import io.levee.activemq.destination.DestinationStore;
@@ -10,6 +9,8 @@ import io.levee.activemq.destination.StoreSession;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.memory.TopicMemory;
 import io.levee.activemq.reflect.PrivateMembers;
+import io.levee.activemq.schema.NoLocalNote;
+import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.activemq.transaction.BrokerTransaction;
 import io.levee.store.Bytes;
 import io.levee.store.DestinationInfo;

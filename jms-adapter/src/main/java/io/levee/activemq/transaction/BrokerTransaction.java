@@ -2,7 +2,7 @@ package io.levee.activemq.transaction;
 
 import io.levee.activemq.access.RemovalLocks;
 import io.levee.activemq.limit.TransactionLimits;
-import io.levee.activemq.xa.BranchParts;
+import io.levee.activemq.schema.BranchParts;
 import io.levee.activemq.xa.BranchWork;
 import io.levee.activemq.xa.DurableAck;
 import io.levee.store.BranchId;

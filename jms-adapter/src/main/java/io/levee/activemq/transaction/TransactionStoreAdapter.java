@@ -1,8 +1,8 @@
 package io.levee.activemq.transaction;
 
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.codec.BrokerXid;
 import io.levee.activemq.limit.TransactionLimits;
+import io.levee.activemq.schema.codec.BrokerXid;
 import io.levee.activemq.xa.BranchRecovery;
 import io.levee.activemq.xa.InDoubt;
 import io.levee.activemq.xa.PreparedBranches;

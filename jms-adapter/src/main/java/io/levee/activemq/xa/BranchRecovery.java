@@ -1,8 +1,10 @@
 package io.levee.activemq.xa;
 
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.codec.BrokerXid;
-import io.levee.activemq.codec.JmsMessages;
+import io.levee.activemq.schema.BranchParts;
+import io.levee.activemq.schema.PartIndex;
+import io.levee.activemq.schema.codec.BrokerXid;
+import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.BranchInfo.State;

@@ -1,5 +1,6 @@
 package io.levee.activemq.xa;
 
+import io.levee.activemq.schema.BranchParts;
 import io.levee.store.BranchId;
 import io.levee.store.Receipt;
 import java.util.Set;

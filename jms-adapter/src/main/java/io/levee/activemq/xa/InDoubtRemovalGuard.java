@@ -1,6 +1,6 @@
 package io.levee.activemq.xa;
 
-import io.levee.activemq.codec.JmsSubscriptions;
+import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.Bytes;

@@ -2,6 +2,8 @@ package io.levee.activemq.xa;
 
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.cursor.QueueCursors;
+import io.levee.activemq.schema.BranchParts;
+import io.levee.activemq.schema.PartIndex;
 import io.levee.dtx.BranchTurns;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;

@@ -1,7 +1,8 @@
 package io.levee.activemq.xa;
 
-import io.levee.activemq.codec.BrokerXid;
 import io.levee.activemq.limit.BrokerTransactions;
+import io.levee.activemq.schema.BranchParts;
+import io.levee.activemq.schema.codec.BrokerXid;
 import io.levee.dtx.BranchTurns;
 import io.levee.dtx.XaErrors;
 import io.levee.store.BranchId;

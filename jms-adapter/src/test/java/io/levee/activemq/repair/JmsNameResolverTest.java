@@ -7,7 +7,7 @@ import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.StartedAdapter;
 import io.levee.activemq.TopicLogPlugin;
 import io.levee.activemq.TopicLogPolicy;
-import io.levee.activemq.codec.JmsMessages;
+import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
 import io.levee.engine.Engine;

@@ -9,6 +9,7 @@ import io.levee.activemq.StartedAdapter;
 import io.levee.activemq.XaBrokerCase;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.jmx.BranchControl;
+import io.levee.activemq.schema.BranchParts;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.Bytes;

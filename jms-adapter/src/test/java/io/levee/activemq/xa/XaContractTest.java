@@ -11,8 +11,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.RecordingRecoveryListener;
 import io.levee.activemq.StartedAdapter;
-import io.levee.activemq.codec.BrokerXid;
 import io.levee.activemq.destination.DestinationStore;
+import io.levee.activemq.schema.codec.BrokerXid;
 import io.levee.store.BranchId;
 import io.levee.store.Position;
 import io.levee.store.StoreTransaction;

@@ -1,8 +1,8 @@
 package io.levee.cli.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.levee.activemq.scheduler.JobEntry;
-import io.levee.activemq.scheduler.OfflineJobs;
+import io.levee.activemq.offline.OfflineJobs;
+import io.levee.activemq.schema.JobEntry;
 import io.levee.engine.Engine;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.store.Bytes;

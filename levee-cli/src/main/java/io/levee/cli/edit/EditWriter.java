@@ -1,6 +1,6 @@
 package io.levee.cli.edit;
 
-import io.levee.activemq.scheduler.JobEntry;
+import io.levee.activemq.schema.JobEntry;
 import io.levee.cli.admin.OnlineEditor;
 import io.levee.cli.edit.Action.Change;
 import io.levee.cli.message.FoundMessage;

@@ -1,9 +1,9 @@
 package io.levee.cli.edit;
 
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.codec.DetachedContent;
-import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.activemq.schema.codec.DetachedContent;
+import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.cli.edit.Action.Change;
 import io.levee.cli.edit.Action.Leave;
 import io.levee.cli.edit.Action.Step;

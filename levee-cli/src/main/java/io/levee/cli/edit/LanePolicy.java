@@ -1,6 +1,6 @@
 package io.levee.cli.edit;
 
-import io.levee.activemq.cursor.PriorityBand;
+import io.levee.activemq.schema.PriorityBand;
 import io.levee.engine.Engine;
 import io.levee.leveldb.key.CountersRecord;
 import io.levee.leveldb.key.KeyFamily;

@@ -1,6 +1,6 @@
 package io.levee.cli.edit;
 
-import io.levee.activemq.codec.JmsSubscriptions;
+import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.cli.message.Selector;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;

@@ -1,7 +1,7 @@
 package io.levee.cli.message;
 
-import io.levee.activemq.scheduler.JobEntry;
-import io.levee.activemq.scheduler.OfflineJobs;
+import io.levee.activemq.offline.OfflineJobs;
+import io.levee.activemq.schema.JobEntry;
 import io.levee.store.CollectionInfo;
 import io.levee.store.MessageStore;
 import java.time.Instant;

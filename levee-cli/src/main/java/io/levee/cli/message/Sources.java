@@ -1,6 +1,6 @@
 package io.levee.cli.message;
 
-import io.levee.activemq.scheduler.OfflineJobs;
+import io.levee.activemq.offline.OfflineJobs;
 import io.levee.cli.admin.StoreFigures;
 import io.levee.cli.console.Printable;
 import io.levee.store.Bytes;

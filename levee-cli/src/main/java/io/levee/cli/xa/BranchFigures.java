@@ -1,8 +1,8 @@
 package io.levee.cli.xa;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.levee.activemq.xa.BranchParts;
-import io.levee.activemq.xa.PartIndex;
+import io.levee.activemq.schema.BranchParts;
+import io.levee.activemq.schema.PartIndex;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 

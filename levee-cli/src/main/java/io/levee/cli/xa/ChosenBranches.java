@@ -1,6 +1,6 @@
 package io.levee.cli.xa;
 
-import io.levee.activemq.xa.PartIndex;
+import io.levee.activemq.schema.PartIndex;
 import io.levee.cli.admin.BranchPages;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;

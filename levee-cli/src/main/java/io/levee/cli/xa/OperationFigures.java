@@ -2,7 +2,7 @@ package io.levee.cli.xa;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.levee.activemq.StoredHeader;
-import io.levee.activemq.xa.BranchParts;
+import io.levee.activemq.schema.BranchParts;
 import io.levee.cli.admin.StoreFigures;
 import io.levee.store.BranchId;
 import io.levee.store.BranchOperation;

@@ -1,7 +1,7 @@
 package io.levee.cli.xa;
 
-import io.levee.activemq.xa.BranchParts;
-import io.levee.activemq.xa.PartIndex;
+import io.levee.activemq.schema.BranchParts;
+import io.levee.activemq.schema.PartIndex;
 import io.levee.cli.admin.BranchPages;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.PartialFailureException;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SequenceWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
-import io.levee.activemq.xa.PartIndex;
+import io.levee.activemq.schema.PartIndex;
 import io.levee.cli.admin.BranchPages;
 import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.StorePlace;

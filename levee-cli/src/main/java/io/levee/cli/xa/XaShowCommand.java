@@ -1,8 +1,8 @@
 package io.levee.cli.xa;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.levee.activemq.xa.BranchParts;
-import io.levee.activemq.xa.PartIndex;
+import io.levee.activemq.schema.BranchParts;
+import io.levee.activemq.schema.PartIndex;
 import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;

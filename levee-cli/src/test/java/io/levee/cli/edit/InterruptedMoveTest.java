@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.cli.FileTree;
 import io.levee.cli.Levee;
 import io.levee.cli.Main;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.levee.activemq.xa.BranchParts;
+import io.levee.activemq.schema.BranchParts;
 import io.levee.cli.BranchStore;
 import io.levee.cli.Levee;
 import io.levee.cli.console.Exit;

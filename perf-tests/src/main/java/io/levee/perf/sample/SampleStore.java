@@ -1,12 +1,12 @@
 package io.levee.perf.sample;
 
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.codec.JmsSubscriptions;
-import io.levee.activemq.codec.ScheduledPayload;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
+import io.levee.activemq.schema.codec.JmsSubscriptions;
+import io.levee.activemq.schema.codec.ScheduledPayload;
 import io.levee.activemq.topic.TopicStoreAdapter;
 import io.levee.activemq.xa.InDoubt;
 import io.levee.leveldb.LevelDbMessageStore;

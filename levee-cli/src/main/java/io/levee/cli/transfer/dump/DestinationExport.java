@@ -1,6 +1,7 @@
 package io.levee.cli.transfer.dump;
 
-import io.levee.activemq.cursor.PriorityBand;
+import io.levee.activemq.offline.MessageScan;
+import io.levee.activemq.schema.PriorityBand;
 import io.levee.cli.message.JmsMessage;
 import io.levee.cli.message.RawBody;
 import io.levee.cli.transfer.format.Address;
@@ -15,7 +16,6 @@ import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.format.Totals.Unit;
 import io.levee.cli.transfer.scan.DelayedJobScan;
 import io.levee.cli.transfer.scan.ExportSource;
-import io.levee.cli.transfer.scan.MessageScan;
 import io.levee.cli.transfer.scan.SubscriptionScan;
 import io.levee.store.DeadLetter;
 import io.levee.store.DelayedJob;

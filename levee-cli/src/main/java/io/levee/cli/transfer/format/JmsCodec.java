@@ -1,9 +1,9 @@
 package io.levee.cli.transfer.format;
 
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.codec.DetachedContent;
-import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.activemq.schema.codec.DetachedContent;
+import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.activemq.topic.TopicStoreAdapter;
 import io.levee.cli.message.JmsDecoder;
 import io.levee.cli.message.JmsMessage;

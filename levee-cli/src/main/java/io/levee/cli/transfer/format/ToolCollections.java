@@ -3,8 +3,8 @@ package io.levee.cli.transfer.format;
 import io.levee.activemq.destination.BrokerSequence;
 import io.levee.activemq.failover.FenceTable;
 import io.levee.activemq.migration.StoreCopy;
-import io.levee.activemq.scheduler.OfflineJobs;
-import io.levee.activemq.xa.BranchParts;
+import io.levee.activemq.offline.OfflineJobs;
+import io.levee.activemq.schema.BranchParts;
 
 /** The collections in which Levee's tools keep their own state. They are never exported. */
 public final class ToolCollections {

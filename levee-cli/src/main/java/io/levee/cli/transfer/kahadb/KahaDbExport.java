@@ -1,6 +1,7 @@
 package io.levee.cli.transfer.kahadb;
 
-import io.levee.activemq.cursor.PriorityBand;
+import io.levee.activemq.offline.MessageScan;
+import io.levee.activemq.schema.PriorityBand;
 import io.levee.cli.console.Plural;
 import io.levee.cli.message.JmsMessage;
 import io.levee.cli.message.RawBody;
@@ -8,7 +9,6 @@ import io.levee.cli.transfer.format.JmsCodec;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.format.Totals.Unit;
 import io.levee.cli.transfer.scan.ExportSource;
-import io.levee.cli.transfer.scan.MessageScan;
 import io.levee.cli.transfer.scan.SubscriptionScan;
 import io.levee.store.DestinationInfo;
 import io.levee.store.ProgressListener;

@@ -1,6 +1,6 @@
 package io.levee.cli.transfer.load;
 
-import io.levee.activemq.topic.NoLocalNote;
+import io.levee.activemq.schema.NoLocalNote;
 import io.levee.cli.transfer.format.Address;
 import io.levee.cli.transfer.format.Fields;
 import io.levee.cli.transfer.format.ToolCollections;

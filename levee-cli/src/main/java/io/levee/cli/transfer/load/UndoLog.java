@@ -1,7 +1,7 @@
 package io.levee.cli.transfer.load;
 
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.scheduler.OfflineJobs;
+import io.levee.activemq.offline.OfflineJobs;
 import io.levee.cli.transfer.format.Address;
 import io.levee.cli.transfer.format.Fields;
 import io.levee.cli.transfer.format.JsonObject;

@@ -1,7 +1,7 @@
 package io.levee.cli.transfer.scan;
 
-import io.levee.activemq.xa.BranchParts;
-import io.levee.activemq.xa.PartIndex;
+import io.levee.activemq.schema.BranchParts;
+import io.levee.activemq.schema.PartIndex;
 import io.levee.cli.admin.BranchPages;
 import io.levee.cli.console.Plural;
 import io.levee.cli.transfer.format.Totals;

@@ -2,7 +2,7 @@ package io.levee.cli.transfer.scan;
 
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.migration.StoreCopy;
-import io.levee.activemq.scheduler.OfflineJobs;
+import io.levee.activemq.offline.OfflineJobs;
 import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.message.JmsMessage;

@@ -1,4 +1,4 @@
-package io.levee.activemq.xa;
+package io.levee.activemq.schema;
 
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;

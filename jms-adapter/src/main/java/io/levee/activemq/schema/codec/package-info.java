@@ -3,6 +3,6 @@
  * back. The OpenWire encoding on disk is defined here.
  */
 @Internal
-package io.levee.activemq.codec;
+package io.levee.activemq.schema.codec;
 
 import io.levee.store.Internal;

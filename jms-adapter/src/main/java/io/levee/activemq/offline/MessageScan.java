@@ -1,4 +1,4 @@
-package io.levee.cli.transfer.scan;
+package io.levee.activemq.offline;
 
 import io.levee.activemq.cursor.LaneScan;
 import io.levee.store.DestinationInfo;

@@ -1,6 +1,6 @@
-package io.levee.activemq.topic;
+package io.levee.activemq.schema;
 
-import io.levee.activemq.codec.JmsSubscriptions;
+import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.MessageStore;

@@ -1,4 +1,4 @@
-package io.levee.activemq.codec;
+package io.levee.activemq.schema.codec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package io.levee.activemq.cursor;
+package io.levee.activemq.schema;
 
 import jakarta.jms.Message;
 

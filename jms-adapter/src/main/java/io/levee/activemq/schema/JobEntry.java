@@ -1,4 +1,4 @@
-package io.levee.activemq.scheduler;
+package io.levee.activemq.schema;
 
 import static io.levee.activemq.scheduler.StoredJobSchedulers.COLLECTION_PREFIX;
 

@@ -1,4 +1,4 @@
-package io.levee.activemq.scheduler;
+package io.levee.activemq.schema;
 
 /** A job and when it is due. */
 public record DueJob(JobKey key, StoredJob job) {}

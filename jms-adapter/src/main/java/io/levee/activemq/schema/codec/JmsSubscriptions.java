@@ -1,4 +1,4 @@
-package io.levee.activemq.codec;
+package io.levee.activemq.schema.codec;
 
 import io.levee.store.Bytes;
 import java.io.ByteArrayInputStream;

@@ -1,6 +1,12 @@
-package io.levee.activemq.scheduler;
+package io.levee.activemq.offline;
 
 import io.levee.activemq.access.StoreAccess;
+import io.levee.activemq.scheduler.JobTable;
+import io.levee.activemq.scheduler.JobTimes;
+import io.levee.activemq.scheduler.StoredJobSchedulers;
+import io.levee.activemq.schema.DueJob;
+import io.levee.activemq.schema.JobKey;
+import io.levee.activemq.schema.StoredJob;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.ItemRequest;

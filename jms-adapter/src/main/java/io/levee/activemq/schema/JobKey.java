@@ -1,4 +1,4 @@
-package io.levee.activemq.scheduler;
+package io.levee.activemq.schema;
 
 import io.levee.store.Bytes;
 import io.levee.store.ItemRequest;

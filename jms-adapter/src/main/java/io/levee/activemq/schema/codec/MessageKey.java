@@ -1,4 +1,4 @@
-package io.levee.activemq.codec;
+package io.levee.activemq.schema.codec;
 
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.MessageId;
