@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.TransactedClient.Kind;
-import io.levee.activemq.schema.BranchParts;
+import io.levee.activemq.schema.BrokerCollections;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.Destination;
@@ -138,7 +138,7 @@ final class SmallHeapTest {
         LevelDbMessageStore.openExisting(directory.resolve("levee/store"), StoreOptions.DEFAULT)) {
       assertThat(store.find(Destination.queue("input")).orElseThrow().messageCount()).isZero();
       assertThat(store.dtx().list(0, 1).items()).isEmpty();
-      assertThat(store.collections().find(BranchParts.COLLECTION).orElseThrow().count()).isZero();
+      assertThat(store.collections().find(BrokerCollections.PARTS).orElseThrow().count()).isZero();
     }
   }
 

@@ -1,4 +1,4 @@
-/** Read positions of queues and durable subscriptions, and the priority lanes that they scan. */
+/** Read positions of queues and durable subscriptions, and the scans of their lanes. */
 @Internal
 package io.levee.activemq.cursor;
 

@@ -1,5 +1,7 @@
 package io.levee.activemq.destination;
 
+import static io.levee.activemq.schema.BrokerCollections.SEQUENCE;
+
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.StoreGate;
 import io.levee.store.Bytes;
@@ -25,9 +27,6 @@ import org.slf4j.LoggerFactory;
  * numbers of all its messages.
  */
 public final class BrokerSequence {
-
-  /** The collection that holds the limit. */
-  public static final String COLLECTION = "activemq.sequence";
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
   private static final Bytes LIMIT = Bytes.utf8("limit");
@@ -111,19 +110,19 @@ public final class BrokerSequence {
   private static long readLimit(MessageStore store) {
     return store
         .collections()
-        .find(COLLECTION)
-        .flatMap(found -> store.collections().get(COLLECTION, LIMIT))
+        .find(SEQUENCE)
+        .flatMap(found -> store.collections().get(SEQUENCE, LIMIT))
         .map(value -> Long.parseLong(value.toUtf8()))
         .orElse(0L);
   }
 
   private static void writeLimit(MessageStore store, long limit) {
-    if (store.collections().find(COLLECTION).isEmpty()) {
-      store.collections().declare(COLLECTION);
+    if (store.collections().find(SEQUENCE).isEmpty()) {
+      store.collections().declare(SEQUENCE);
     }
     StoreTransaction transaction = store.begin();
     transaction.useReserve();
-    transaction.put(COLLECTION, LIMIT, Bytes.utf8(Long.toString(limit)));
+    transaction.put(SEQUENCE, LIMIT, Bytes.utf8(Long.toString(limit)));
     transaction.commit(CommitDurability.BUFFERED);
   }
 }

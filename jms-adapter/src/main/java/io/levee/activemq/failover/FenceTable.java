@@ -1,5 +1,7 @@
 package io.levee.activemq.failover;
 
+import static io.levee.activemq.schema.BrokerCollections.FENCES;
+
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
@@ -25,9 +27,6 @@ import org.apache.activemq.command.ConnectionId;
  */
 public final class FenceTable {
 
-  /** The key is a connection id, and the value "NUMBER MILLIS", with the time of the write. */
-  public static final String COLLECTION = "activemq.fences";
-
   static final int CAPACITY = 100_000;
 
   /** The first replication format whose brokers write fences. */
@@ -51,8 +50,8 @@ public final class FenceTable {
           Optional<Bytes> stored =
               store
                   .collections()
-                  .find(COLLECTION)
-                  .flatMap(found -> store.collections().get(COLLECTION, key(connection)));
+                  .find(FENCES)
+                  .flatMap(found -> store.collections().get(FENCES, key(connection)));
           return stored.isPresent()
               ? OptionalLong.of(number(stored.get()))
               : store.lastProducerSequence(Bytes.utf8("xa-fence:" + connection)); // older form
@@ -77,13 +76,13 @@ public final class FenceTable {
 
   private static StoreTransaction putting(
       MessageStore store, ConnectionId connection, long number) {
-    if (store.collections().find(COLLECTION).isEmpty()) {
-      store.collections().declare(COLLECTION);
+    if (store.collections().find(FENCES).isEmpty()) {
+      store.collections().declare(FENCES);
     }
     StoreTransaction transaction = store.begin();
     transaction.useWholeReserve(); // consumers must be able to drain a full disk
     transaction.put(
-        COLLECTION, key(connection), Bytes.utf8(number + " " + System.currentTimeMillis()));
+        FENCES, key(connection), Bytes.utf8(number + " " + System.currentTimeMillis()));
     return transaction;
   }
 
@@ -91,8 +90,8 @@ public final class FenceTable {
     return handle.ask(
         store -> {
           StoreTransaction transaction = store.begin();
-          if (store.collections().find(COLLECTION).isPresent()) { // not with only the older form
-            transaction.delete(COLLECTION, key(connection));
+          if (store.collections().find(FENCES).isPresent()) { // not with only the older form
+            transaction.delete(FENCES, key(connection));
           }
           return transaction.commitAsync(CommitDurability.BUFFERED);
         });
@@ -106,7 +105,7 @@ public final class FenceTable {
             store -> {
               if (store
                   .collections()
-                  .find(COLLECTION)
+                  .find(FENCES)
                   .filter(c -> c.count() >= capacity)
                   .isPresent()) {
                 evictOldest(store);
@@ -124,7 +123,7 @@ public final class FenceTable {
           StoreTransaction transaction = store.begin();
           page.stream()
               .filter(item -> writtenAt(item.value()) <= newest)
-              .forEach(item -> transaction.delete(COLLECTION, item.key()));
+              .forEach(item -> transaction.delete(FENCES, item.key()));
           transaction.commit(CommitDurability.BUFFERED);
         });
   }
@@ -132,7 +131,7 @@ public final class FenceTable {
   private void scanDisconnected(MessageStore store, Consumer<List<Item>> visitor) {
     ItemRequest request = ItemRequest.first(PAGE_ITEMS);
     while (true) {
-      Page<Item> page = store.collections().browse(COLLECTION, request);
+      Page<Item> page = store.collections().browse(FENCES, request);
       visitor.accept(
           page.items().stream()
               .filter(item -> !isConnected.test(new ConnectionId(item.key().toUtf8())))

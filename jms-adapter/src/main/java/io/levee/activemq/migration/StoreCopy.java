@@ -1,16 +1,18 @@
 package io.levee.activemq.migration;
 
+import static io.levee.activemq.schema.MigrationNotes.BEGUN;
+import static io.levee.activemq.schema.MigrationNotes.RETIRED;
+import static io.levee.activemq.schema.MigrationNotes.STATE;
+
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
-import io.levee.activemq.schema.NoLocalNote;
+import io.levee.activemq.schema.MigrationNotes;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.store.Bytes;
-import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
-import io.levee.store.StoreTransaction;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -29,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Copies all that a broker's former store has into a new store, before the broker uses that: the
  * queues, the durable subscriptions with what they wait for, and the scheduled messages.
  *
- * <p>The new store notes in the collection {@value #NOTES} that it is being copied to, and then the
+ * <p>The new store records in its {@link MigrationNotes} that it is being copied to, and then the
  * checksum of what it has. What a copy has left that was cut off is deleted, and the next one
  * begins anew. The former store is marked as copied, and nobody else can open it until this is
  * closed. Its retirement keeps them out for good, and is noted too.
@@ -37,11 +39,6 @@ import org.slf4j.LoggerFactory;
 public final class StoreCopy implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
-
-  public static final String NOTES = NoLocalNote.COLLECTION;
-  private static final Bytes STATE = Bytes.utf8("state");
-  private static final Bytes BEGUN = Bytes.utf8("begun");
-  private static final Bytes RETIRED = Bytes.utf8("retired");
 
   private static final String JDBC = "org.apache.activemq.store.jdbc.JDBCPersistenceAdapter";
   private static final Set<String> KAHADB =
@@ -75,10 +72,10 @@ public final class StoreCopy implements AutoCloseable {
    */
   public static MessageStore openWhole(Path place, Callable<MessageStore> opening, boolean again)
       throws Exception {
-    Path partial = partialOf(place);
+    Path partial = MigrationNotes.partialOf(place);
     if (!Files.exists(partial)) {
       MessageStore store = opening.call();
-      if (!isIncomplete(store)) {
+      if (!MigrationNotes.isIncomplete(store)) {
         return store;
       }
       store.close();
@@ -102,17 +99,13 @@ public final class StoreCopy implements AutoCloseable {
     Files.createDirectories(place);
     MessageStore empty = opening.call();
     try {
-      note(empty, STATE, BEGUN);
+      MigrationNotes.write(empty, STATE, BEGUN);
       DurableFiles.deleteTree(partial);
       return empty;
     } catch (Exception e) {
       empty.close();
       throw e;
     }
-  }
-
-  private static Path partialOf(Path place) {
-    return place.resolveSibling(place.getFileName() + ".partial");
   }
 
   /** Refuses a source that cannot be copied. Compares names, because its jar may be missing. */
@@ -134,35 +127,6 @@ public final class StoreCopy implements AutoCloseable {
     return false;
   }
 
-  /** Whether a broker was discarding an earlier attempt at {@code place}, which may be missing. */
-  public static boolean wasRestarting(Path place) {
-    Path absolute = place.toAbsolutePath().normalize();
-    return absolute.endsWith("store") && Files.exists(partialOf(absolute));
-  }
-
-  /** Whether a migration into {@code store}, which is in {@code place}, has begun but not ended. */
-  public static boolean isIncomplete(Path place, MessageStore store) {
-    return wasRestarting(place) || isIncomplete(store);
-  }
-
-  /** Whether {@code store} holds only part of a migration. */
-  public static boolean isIncomplete(MessageStore store) {
-    return noted(store, STATE).equals(Optional.of(BEGUN));
-  }
-
-  static Optional<Bytes> noted(MessageStore store, Bytes key) {
-    return store.collections().find(NOTES).isEmpty()
-        ? Optional.empty()
-        : store.collections().get(NOTES, key);
-  }
-
-  private static void note(MessageStore store, Bytes key, Bytes value) {
-    store.collections().declare(NOTES);
-    StoreTransaction transaction = store.begin();
-    transaction.put(NOTES, key, value);
-    transaction.commit(CommitDurability.SYNC);
-  }
-
   /**
    * Copies what {@code former} has, unless that was done before or there is nothing.
    *
@@ -173,10 +137,10 @@ public final class StoreCopy implements AutoCloseable {
       throws Exception {
     source =
         isA(former, KAHADB) ? new KahaDbSource(former, broker) : new JdbcSource(former, broker);
-    Optional<Bytes> state = stores.gate().ask(store -> noted(store, STATE));
+    Optional<Bytes> state = stores.gate().ask(store -> MigrationNotes.read(store, STATE));
     boolean begun = state.equals(Optional.of(BEGUN));
     boolean copied = state.isPresent() && !begun;
-    boolean mustRetire = retire && stores.gate().ask(store -> noted(store, RETIRED)).isEmpty();
+    boolean mustRetire = retire && stores.gate().ask(store -> MigrationNotes.read(store, RETIRED)).isEmpty();
     boolean exists;
     try {
       exists = source.exists();
@@ -237,7 +201,7 @@ public final class StoreCopy implements AutoCloseable {
           source);
     }
     String checksum = source.checksum();
-    stores.gate().tell(store -> note(store, STATE, Bytes.utf8(checksum)));
+    stores.gate().tell(store -> MigrationNotes.write(store, STATE, Bytes.utf8(checksum)));
     return checksum;
   }
 
@@ -256,7 +220,7 @@ public final class StoreCopy implements AutoCloseable {
     try {
       source.lock();
       source.requirePlausible();
-      stores.gate().tell(store -> note(store, STATE, BEGUN));
+      stores.gate().tell(store -> MigrationNotes.write(store, STATE, BEGUN));
       try (FormerStore open = source.open()) {
         copied = content.run(open, withMessages);
       }
@@ -296,7 +260,7 @@ public final class StoreCopy implements AutoCloseable {
       throw cannotRetire(e instanceof FileSystemException ? e + "." : e.getMessage(), e);
     }
     if (first) {
-      stores.gate().tell(store -> note(store, RETIRED, Bytes.utf8(checksum)));
+      stores.gate().tell(store -> MigrationNotes.write(store, RETIRED, Bytes.utf8(checksum)));
     }
     source.close();
     LOG.info(

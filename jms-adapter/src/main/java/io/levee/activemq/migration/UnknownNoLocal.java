@@ -2,6 +2,7 @@ package io.levee.activemq.migration;
 
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.registry.BrokerStores;
+import io.levee.activemq.schema.BrokerCollections;
 import io.levee.activemq.schema.NoLocalNote;
 import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.store.Bytes;
@@ -37,7 +38,7 @@ public final class UnknownNoLocal extends BrokerFilter {
   /** Notes that the flag of {@code subscription} is unknown. */
   static void note(StoreTransaction transaction, SubscriptionInfo subscription) {
     transaction.put(
-        NoLocalNote.COLLECTION,
+        BrokerCollections.MIGRATION,
         NoLocalNote.key(JmsSubscriptions.name(subscription)),
         NoLocalNote.UNKNOWN.value());
   }

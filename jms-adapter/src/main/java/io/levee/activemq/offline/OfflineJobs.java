@@ -3,7 +3,7 @@ package io.levee.activemq.offline;
 import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.scheduler.JobTable;
 import io.levee.activemq.scheduler.JobTimes;
-import io.levee.activemq.scheduler.StoredJobSchedulers;
+import io.levee.activemq.schema.BrokerCollections;
 import io.levee.activemq.schema.DueJob;
 import io.levee.activemq.schema.JobKey;
 import io.levee.activemq.schema.StoredJob;
@@ -50,16 +50,9 @@ public final class OfflineJobs {
   private final StoreAccess store;
   private final JobTable table;
 
-  public OfflineJobs(StoreAccess store, String scheduler) {
+  OfflineJobs(StoreAccess store, String scheduler) {
     this.store = store;
-    this.table = new JobTable(store, StoredJobSchedulers.COLLECTION_PREFIX + scheduler);
-  }
-
-  /** The scheduler whose jobs {@code collection} holds, or empty for any other collection. */
-  public static Optional<String> schedulerOf(String collection) {
-    return collection.startsWith(StoredJobSchedulers.COLLECTION_PREFIX)
-        ? Optional.of(collection.substring(StoredJobSchedulers.COLLECTION_PREFIX.length()))
-        : Optional.empty();
+    this.table = new JobTable(store, BrokerCollections.jobsOf(scheduler));
   }
 
   public void forEach(Visitor visitor) throws IOException {

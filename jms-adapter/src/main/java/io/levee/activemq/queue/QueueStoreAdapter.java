@@ -10,7 +10,6 @@ import io.levee.activemq.destination.StoreSession;
 import io.levee.activemq.memory.QueueMemory;
 import io.levee.activemq.schema.PriorityBand;
 import io.levee.store.DestinationInfo;
-import io.levee.store.DestinationOptions;
 import io.levee.store.PageRequest;
 import io.levee.store.Position;
 import io.levee.store.StoredMessage;
@@ -36,10 +35,6 @@ import org.slf4j.LoggerFactory;
  * contain it. A message is paged in only after the queue has processed its announcement.
  */
 public final class QueueStoreAdapter extends DestinationStore {
-
-  /** The store keeps expired messages, because the broker handles expiry. */
-  public static final DestinationOptions OPTIONS =
-      DestinationOptions.DEFAULT.withLanes(PriorityBand.SERVED.length).keepingExpired();
 
   private static final Logger LOG = LoggerFactory.getLogger(QueueStoreAdapter.class);
 

@@ -10,6 +10,7 @@ import io.levee.activemq.limit.Refusals;
 import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.queue.QueueStoreAdapter;
 import io.levee.activemq.scheduler.FiredJob;
+import io.levee.activemq.schema.BrokerDestinations;
 import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.activemq.topic.TopicStoreAdapter;
 import io.levee.activemq.transaction.TransactionStoreAdapter;
@@ -71,7 +72,7 @@ public final class BrokerStores implements AutoCloseable {
     if (known != null && !known.isRemoved()) {
       return known;
     }
-    DestinationInfo declared = declare(place, QueueStoreAdapter.OPTIONS);
+    DestinationInfo declared = declare(place, BrokerDestinations.QUEUE_OPTIONS);
     QueueStoreAdapter created = new QueueStoreAdapter(queue, declared, session);
     stores.put(place, created);
     return created;
@@ -83,7 +84,7 @@ public final class BrokerStores implements AutoCloseable {
     if (known != null && !known.isRemoved()) {
       return known;
     }
-    DestinationInfo declared = declare(place, TopicStoreAdapter.OPTIONS);
+    DestinationInfo declared = declare(place, BrokerDestinations.TOPIC_OPTIONS);
     TopicStoreAdapter created = new TopicStoreAdapter(topic, declared, session, () -> find(place));
     stores.put(place, created);
     return created;
@@ -163,8 +164,8 @@ public final class BrokerStores implements AutoCloseable {
     for (DestinationInfo info : session.gate().ask(MessageStore::destinations)) {
       String name = info.destination().name();
       switch (info.destination().kind()) {
-        case QUEUE -> addIfOwn(info, QueueStoreAdapter.OPTIONS, new ActiveMQQueue(name), known);
-        case TOPIC -> addIfOwn(info, TopicStoreAdapter.OPTIONS, new ActiveMQTopic(name), known);
+        case QUEUE -> addIfOwn(info, BrokerDestinations.QUEUE_OPTIONS, new ActiveMQQueue(name), known);
+        case TOPIC -> addIfOwn(info, BrokerDestinations.TOPIC_OPTIONS, new ActiveMQTopic(name), known);
         case DEAD_LETTER_CHANNEL -> {
           // Made by applications on the store itself; the broker's own are queues.
         }

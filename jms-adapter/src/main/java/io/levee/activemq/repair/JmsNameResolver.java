@@ -1,12 +1,13 @@
 package io.levee.activemq.repair;
 
 import io.levee.activemq.access.AdapterLog;
-import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.activemq.schema.BrokerCollections;
+import io.levee.activemq.schema.BrokerDestinations;
+import io.levee.activemq.schema.MigrationNotes;
 import io.levee.activemq.schema.codec.HeaderIds;
 import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.activemq.schema.codec.OpenWire;
-import io.levee.activemq.topic.TopicStoreAdapter;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.Item;
@@ -38,9 +39,7 @@ public final class JmsNameResolver implements NameResolver {
 
   private static final String JMS_HEADER = "jms";
   private static final String STAGED_HEADER = "topic";
-  private static final String SCHEDULERS = "activemq.scheduler.";
-  private static final String JOBS = SCHEDULERS + "JMS";
-  private static final String MIGRATION_NOTES = "activemq.copy";
+  private static final String JOBS = BrokerCollections.jobsOf("JMS");
   private static final String MIGRATION_STATE = "begun|[0-9a-f]{1,8}";
 
   /** The client id of a subscription that replaces a lost one. */
@@ -87,9 +86,9 @@ public final class JmsNameResolver implements NameResolver {
     Item first = firstItems.get(0);
     boolean note =
         firstItems.size() == 1
-            && first.key().equals(Bytes.utf8("state"))
+            && first.key().equals(MigrationNotes.STATE)
             && first.value().toUtf8().matches(MIGRATION_STATE);
-    return note ? Optional.of(MIGRATION_NOTES) : Optional.empty();
+    return note ? Optional.of(BrokerCollections.MIGRATION) : Optional.empty();
   }
 
   @Override
@@ -101,7 +100,7 @@ public final class JmsNameResolver implements NameResolver {
   @Override
   public Optional<String> positionOf(String collection, Bytes key) {
     ByteBuffer job = key.asBuffer();
-    return collection.startsWith(SCHEDULERS) && key.size() == 17 && job.get() == 'D'
+    return BrokerCollections.schedulerOf(collection).isPresent() && key.size() == 17 && job.get() == 'D'
         ? Optional.of(job.getLong() + "/" + job.getLong())
         : Optional.empty();
   }
@@ -120,7 +119,7 @@ public final class JmsNameResolver implements NameResolver {
 
   @Override
   public Optional<Subscriber> subscriber(Declaration topic, String name) {
-    if (!topic.options().equals(TopicStoreAdapter.OPTIONS)) {
+    if (!topic.options().equals(BrokerDestinations.TOPIC_OPTIONS)) {
       return Optional.empty();
     }
     SubscriptionInfo info = new SubscriptionInfo(CLIENT_ID, name);
@@ -140,8 +139,8 @@ public final class JmsNameResolver implements NameResolver {
     }
     return Optional.of(
         destination.isQueue()
-            ? new Declaration(Destination.queue(name), QueueStoreAdapter.OPTIONS)
-            : new Declaration(Destination.topic(name), TopicStoreAdapter.OPTIONS));
+            ? new Declaration(Destination.queue(name), BrokerDestinations.QUEUE_OPTIONS)
+            : new Declaration(Destination.topic(name), BrokerDestinations.TOPIC_OPTIONS));
   }
 
   /**

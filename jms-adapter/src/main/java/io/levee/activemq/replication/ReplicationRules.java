@@ -2,7 +2,7 @@ package io.levee.activemq.replication;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.lifecycle.StartSettings;
-import io.levee.activemq.migration.StoreCopy;
+import io.levee.activemq.schema.MigrationNotes;
 import io.levee.activemq.xa.InDoubt;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.store.MessageStore;
@@ -58,14 +58,14 @@ public final class ReplicationRules {
 
   private static boolean holdsIncompleteMigration(StartSettings settings) {
     Path place = settings.place();
-    if (StoreCopy.wasRestarting(place)) {
+    if (MigrationNotes.wasRestarting(place)) {
       return true;
     }
     if (!Files.isDirectory(place)) {
       return false;
     }
     try (MessageStore store = LevelDbMessageStore.openReadOnly(place, settings.options())) {
-      return StoreCopy.isIncomplete(store);
+      return MigrationNotes.isIncomplete(store);
     } catch (StoreException e) { // the node opens it next, and reports why it cannot
       LOG.debug("Cannot check {} for an incomplete migration", place, e);
       return false;

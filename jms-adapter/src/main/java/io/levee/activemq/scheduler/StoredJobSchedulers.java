@@ -1,6 +1,7 @@
 package io.levee.activemq.scheduler;
 
 import io.levee.activemq.access.StoreAccess;
+import io.levee.activemq.schema.BrokerCollections;
 import io.levee.activemq.schema.codec.Payload;
 import io.levee.store.CollectionInfo;
 import io.levee.store.MessageStore;
@@ -24,7 +25,6 @@ import org.apache.activemq.util.ByteSequence;
  */
 public final class StoredJobSchedulers implements JobSchedulerStore {
 
-  public static final String COLLECTION_PREFIX = "activemq.scheduler.";
   private static final long UNIT_BYTES = 64 << 10;
 
   private final StoreAccess store;
@@ -81,7 +81,7 @@ public final class StoredJobSchedulers implements JobSchedulerStore {
 
   /** Whether a scheduler keeps its jobs in {@code collection}. */
   public static boolean isOfJobs(CollectionInfo collection) {
-    return collection.name().startsWith(COLLECTION_PREFIX);
+    return BrokerCollections.schedulerOf(collection.name()).isPresent();
   }
 
   /**
@@ -102,7 +102,7 @@ public final class StoredJobSchedulers implements JobSchedulerStore {
         name,
         known ->
             new StoredJobScheduler(
-                known, new JobTable(store, COLLECTION_PREFIX + known), brokerStarted, payloads));
+                known, new JobTable(store, BrokerCollections.jobsOf(known)), brokerStarted, payloads));
   }
 
   /** Removes the jobs with these ids durably, and returns the ids that had any. */
@@ -117,7 +117,7 @@ public final class StoredJobSchedulers implements JobSchedulerStore {
     if (removed != null) {
       removed.stopDispatching();
     }
-    return store.ask(open -> open.collections().remove(COLLECTION_PREFIX + name))
+    return store.ask(open -> open.collections().remove(BrokerCollections.jobsOf(name)))
         || removed != null;
   }
 

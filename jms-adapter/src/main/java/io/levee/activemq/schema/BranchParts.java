@@ -1,5 +1,7 @@
 package io.levee.activemq.schema;
 
+import static io.levee.activemq.schema.BrokerCollections.PARTS;
+
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.BranchInfo.State;
@@ -33,9 +35,6 @@ import org.slf4j.LoggerFactory;
  * is neither there nor in doubt.
  */
 public final class BranchParts {
-
-  /** The collection that holds the markers. */
-  public static final String COLLECTION = "activemq.parts";
 
   /** The format id of a part's XID: "LVPT". */
   private static final int FORMAT = 0x4C565054;
@@ -102,8 +101,8 @@ public final class BranchParts {
   /** Clears what an earlier use of the XID has left, and returns the marker's transaction. */
   public StoreTransaction begin() {
     finish((receipt, number) -> {});
-    if (store.collections().find(COLLECTION).isEmpty()) {
-      store.collections().declare(COLLECTION);
+    if (store.collections().find(PARTS).isEmpty()) {
+      store.collections().declare(PARTS);
     }
     decision = store.begin();
     return decision;
@@ -117,7 +116,7 @@ public final class BranchParts {
   public boolean add(StoreTransaction part) {
     boolean prepared = store.dtx().prepare(id(count + 1), part) == Vote.PREPARED;
     if (prepared && ++count == 1) { // not earlier: an owner with a marker and no part has lost them
-      decision.put(COLLECTION, key, Bytes.EMPTY);
+      decision.put(PARTS, key, Bytes.EMPTY);
     }
     return prepared;
   }
@@ -130,8 +129,8 @@ public final class BranchParts {
    */
   public void finish(ObjIntConsumer<Receipt> announcement) {
     boolean committed =
-        store.collections().find(COLLECTION).isPresent()
-            && store.collections().get(COLLECTION, key).isPresent();
+        store.collections().find(PARTS).isPresent()
+            && store.collections().get(PARTS, key).isPresent();
     for (BranchId part : inDoubt(store)) {
       if (!isPart(part) || !part.globalId().equals(key)) {
         continue;
@@ -150,7 +149,7 @@ public final class BranchParts {
 
   private static void removeMarker(MessageStore store, Bytes key) {
     StoreTransaction removal = store.begin();
-    removal.delete(COLLECTION, key);
+    removal.delete(PARTS, key);
     removal.commit(CommitDurability.BUFFERED);
   }
 
@@ -176,11 +175,11 @@ public final class BranchParts {
 
   /** A crash after the last part leaves its marker. That must not keep a broker from starting. */
   private static void removeMarkersExcept(MessageStore store, Set<Bytes> kept) {
-    if (store.collections().find(COLLECTION).isEmpty()) {
+    if (store.collections().find(PARTS).isEmpty()) {
       return;
     }
     try {
-      for (Item marker : store.collections().browse(COLLECTION, ItemRequest.first(PAGE)).items()) {
+      for (Item marker : store.collections().browse(PARTS, ItemRequest.first(PAGE)).items()) {
         if (!kept.contains(marker.key())) {
           removeMarker(store, marker.key());
         }
@@ -189,7 +188,7 @@ public final class BranchParts {
       if (e.category() == Category.FATAL) {
         throw e;
       }
-      LOG.warn("Cannot clean up {}; the next start retries: {}", COLLECTION, e.getMessage());
+      LOG.warn("Cannot clean up {}; the next start retries: {}", PARTS, e.getMessage());
     }
   }
 

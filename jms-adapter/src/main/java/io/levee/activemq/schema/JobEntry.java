@@ -1,7 +1,5 @@
 package io.levee.activemq.schema;
 
-import static io.levee.activemq.scheduler.StoredJobSchedulers.COLLECTION_PREFIX;
-
 import io.levee.leveldb.edit.Subject;
 import io.levee.store.Bytes;
 import io.levee.store.CollectionInfo;
@@ -38,7 +36,7 @@ public record JobEntry(
       MessageStore store, String scheduler, long dueAtMillis, long number, int limit) {
     ItemRequest request =
         JobKey.dueBetween(0, Long.MAX_VALUE, limit).after(new JobKey(dueAtMillis, number).job());
-    return store.collections().browse(COLLECTION_PREFIX + scheduler, request).items().stream()
+    return store.collections().browse(BrokerCollections.jobsOf(scheduler), request).items().stream()
         .map(item -> of(scheduler, JobKey.ofJob(item.key()), StoredJob.fromBytes(item.value())))
         .toList();
   }
@@ -64,7 +62,7 @@ public record JobEntry(
   public static void delete(Subject.Scheduled job, StoreTransaction transaction) {
     JobKey key = new JobKey(job.dueAtMillis(), job.number());
     for (Bytes each : List.of(key.job(), key.byId(job.id()), key.stored())) {
-      transaction.delete(COLLECTION_PREFIX + job.scheduler(), each);
+      transaction.delete(BrokerCollections.jobsOf(job.scheduler()), each);
     }
   }
 }

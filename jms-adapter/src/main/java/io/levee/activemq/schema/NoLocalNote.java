@@ -1,5 +1,7 @@
 package io.levee.activemq.schema;
 
+import static io.levee.activemq.schema.BrokerCollections.MIGRATION;
+
 import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
@@ -19,9 +21,6 @@ public enum NoLocalNote {
   /** The first consumer had the flag. */
   SET("true");
 
-  /** The collection of a migration's notes. */
-  public static final String COLLECTION = "activemq.copy";
-
   private final String text;
 
   NoLocalNote(String text) {
@@ -40,8 +39,8 @@ public enum NoLocalNote {
   public static Optional<NoLocalNote> find(MessageStore store, Bytes subscription) {
     return store
         .collections()
-        .find(COLLECTION)
-        .flatMap(notes -> store.collections().get(COLLECTION, key(subscription)))
+        .find(MIGRATION)
+        .flatMap(notes -> store.collections().get(MIGRATION, key(subscription)))
         .map(value -> value.equals(SET.value()) ? SET : UNKNOWN);
   }
 
@@ -57,7 +56,7 @@ public enum NoLocalNote {
   public void write(MessageStore store, Bytes subscription) {
     StoreTransaction transaction = store.begin();
     transaction.useReserve();
-    transaction.put(COLLECTION, key(subscription), value());
+    transaction.put(MIGRATION, key(subscription), value());
     transaction.commit(CommitDurability.SYNC);
   }
 
@@ -66,7 +65,7 @@ public enum NoLocalNote {
     if (find(store, subscription).isPresent()) {
       StoreTransaction transaction = store.begin();
       transaction.useReserve();
-      transaction.delete(COLLECTION, key(subscription));
+      transaction.delete(MIGRATION, key(subscription));
       transaction.commit(CommitDurability.SYNC);
     }
   }

@@ -136,7 +136,7 @@ public final class PartIndex {
   }
 
   private boolean writesMarker(BranchId owner) {
-    if (store.collections().find(BranchParts.COLLECTION).isEmpty()) {
+    if (store.collections().find(BrokerCollections.PARTS).isEmpty()) {
       return false;
     }
     Page<BranchOperation> page = new Page<>(List.of(), true);
@@ -144,7 +144,7 @@ public final class PartIndex {
     while (page.more()) {
       page = store.dtx().operations(owner, after, PAGE);
       for (BranchOperation operation : page.items()) {
-        if (operation.kind() == Kind.PUT && operation.place().equals(BranchParts.COLLECTION)) {
+        if (operation.kind() == Kind.PUT && operation.place().equals(BrokerCollections.PARTS)) {
           return true;
         }
         after = operation.ordinal();

@@ -14,7 +14,6 @@ import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.activemq.transaction.BrokerTransaction;
 import io.levee.store.Bytes;
 import io.levee.store.DestinationInfo;
-import io.levee.store.DestinationOptions;
 import io.levee.store.MessageStore;
 import io.levee.store.Position;
 import io.levee.store.Subscriptions.Start;
@@ -49,9 +48,6 @@ import org.apache.activemq.util.SubscriptionKey;
  * waits for them, and how far each subscription has read them.
  */
 public final class TopicStoreAdapter extends DestinationStore implements TopicMessageStore {
-
-  /** The broker looks after expiry itself. */
-  public static final DestinationOptions OPTIONS = DestinationOptions.DEFAULT.keepingExpired();
 
   private static final int LANE = 0;
 

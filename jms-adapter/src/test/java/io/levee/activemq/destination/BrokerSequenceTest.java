@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.levee.activemq.BrokerProcess;
 import io.levee.activemq.FaultCase;
 import io.levee.activemq.StartedAdapter;
+import io.levee.activemq.schema.BrokerCollections;
 import jakarta.jms.Connection;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
@@ -119,7 +120,7 @@ final class BrokerSequenceTest extends FaultCase {
     for (long number : new long[] {201, 202, 1, 2, 201, 202}) {
       store.addMessage(StartedAdapter.CONTEXT, numbered(to, ++id, number));
     }
-    handle(adapter).ask(open -> open.collections().remove(BrokerSequence.COLLECTION));
+    handle(adapter).ask(open -> open.collections().remove(BrokerCollections.SEQUENCE));
     stop();
     start();
     publish(to, 2);

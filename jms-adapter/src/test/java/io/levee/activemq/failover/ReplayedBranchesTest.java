@@ -7,6 +7,7 @@ import io.levee.activemq.AdapterInternals;
 import io.levee.activemq.FailoverCase;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.XaBrokerCase;
+import io.levee.activemq.schema.BrokerCollections;
 import io.levee.leveldb.StoreOptions;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
@@ -189,7 +190,7 @@ final class ReplayedBranchesTest extends FailoverCase {
 
   private long storedFences() throws IOException {
     return AdapterInternals.handle((LeveePersistenceAdapter) broker.getPersistenceAdapter())
-        .ask(store -> store.collections().find(FenceTable.COLLECTION).orElseThrow().count());
+        .ask(store -> store.collections().find(BrokerCollections.FENCES).orElseThrow().count());
   }
 
   @Test

@@ -13,8 +13,8 @@ import io.levee.activemq.AdapterInternals;
 import io.levee.activemq.BrokerSupervisor;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.migration.StoreCopy;
 import io.levee.activemq.quota.Quotas;
+import io.levee.activemq.schema.BrokerCollections;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.cluster.Cluster;
@@ -172,9 +172,9 @@ final class ReplicatedBrokerTest {
   void anIncompleteMigrationCannotStartACluster() throws Exception {
     Path place = Files.createDirectories(node.directory).resolve("store");
     try (MessageStore store = LevelDbMessageStore.open(place, StoreOptions.DEFAULT)) {
-      store.collections().declare(StoreCopy.NOTES);
+      store.collections().declare(BrokerCollections.MIGRATION);
       StoreTransaction note = store.begin();
-      note.put(StoreCopy.NOTES, Bytes.utf8("state"), Bytes.utf8("begun"));
+      note.put(BrokerCollections.MIGRATION, Bytes.utf8("state"), Bytes.utf8("begun"));
       note.commit();
     }
 

@@ -10,6 +10,7 @@ import io.levee.activemq.XaBrokerCase;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.jmx.BranchControl;
 import io.levee.activemq.schema.BranchParts;
+import io.levee.activemq.schema.BrokerCollections;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.Bytes;
@@ -77,7 +78,7 @@ final class BranchPartsTest extends FaultCase {
     assertThat(handle(adapter).<List<BranchInfo>>ask(open -> open.dtx().list(0, 10).items()))
         .noneMatch(branch -> BranchParts.isPart(branch.id()));
     MessageStore open = handle(adapter).ask(Function.identity());
-    assertThat(open.collections().find(BranchParts.COLLECTION).orElseThrow().count()).isZero();
+    assertThat(open.collections().find(BrokerCollections.PARTS).orElseThrow().count()).isZero();
   }
 
   @Test

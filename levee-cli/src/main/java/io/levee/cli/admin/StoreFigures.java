@@ -1,7 +1,7 @@
 package io.levee.cli.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.levee.activemq.offline.OfflineJobs;
+import io.levee.activemq.schema.BrokerCollections;
 import io.levee.activemq.schema.JobEntry;
 import io.levee.engine.Engine;
 import io.levee.leveldb.LevelDbMessageStore;
@@ -152,7 +152,7 @@ public record StoreFigures(
   private static Map<String, Long> schedulers(MessageStore store) {
     Map<String, Long> jobs = new TreeMap<>();
     for (CollectionInfo collection : store.collections().list()) {
-      OfflineJobs.schedulerOf(collection.name())
+      BrokerCollections.schedulerOf(collection.name())
           .ifPresent(name -> jobs.put(name, JobEntry.count(collection)));
     }
     return jobs;

@@ -1,6 +1,6 @@
 package io.levee.cli.admin;
 
-import io.levee.activemq.migration.StoreCopy;
+import io.levee.activemq.schema.MigrationNotes;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.LevelDbMessageStore;
@@ -92,7 +92,7 @@ public record StorePlace(Path path, Consumer<String> warnings) {
 
   /** Says that {@code store} holds only part of a migration; empty if it does not. */
   Optional<String> incompleteMigration(MessageStore store) {
-    return StoreCopy.isIncomplete(path, store)
+    return MigrationNotes.isIncomplete(path, store)
         ? Optional.of(
             path
                 + " holds an incomplete migration, which a broker with copyFrom"

@@ -1,7 +1,7 @@
 package io.levee.cli.edit;
 
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.activemq.schema.BrokerDestinations;
 import io.levee.activemq.schema.codec.DetachedContent;
 import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.cli.edit.Action.Change;
@@ -95,7 +95,7 @@ final class JmsMover {
     } else if (name.isQueue()
         && target
             .info()
-            .filter(it -> !it.options().equals(QueueStoreAdapter.OPTIONS))
+            .filter(it -> !it.options().equals(BrokerDestinations.QUEUE_OPTIONS))
             .isPresent()) {
       problem = "was not created by the broker";
     }
@@ -124,7 +124,7 @@ final class JmsMover {
         Optional.of(
             tx -> {
               if (store.find(queue).isEmpty()) {
-                store.declare(queue, QueueStoreAdapter.OPTIONS);
+                store.declare(queue, BrokerDestinations.QUEUE_OPTIONS);
               }
               tx.consume(stored.position());
               if (!duplicate) {

@@ -1,6 +1,6 @@
 package io.levee.cli.message;
 
-import io.levee.activemq.offline.OfflineJobs;
+import io.levee.activemq.schema.BrokerCollections;
 import io.levee.activemq.schema.JobEntry;
 import io.levee.store.CollectionInfo;
 import io.levee.store.MessageStore;
@@ -25,7 +25,7 @@ final class JobSource implements MessageSource {
   JobSource(MessageStore store, CollectionInfo collection) {
     this.store = store;
     this.collection = collection;
-    this.scheduler = OfflineJobs.schedulerOf(collection.name()).orElseThrow();
+    this.scheduler = BrokerCollections.schedulerOf(collection.name()).orElseThrow();
   }
 
   @Override

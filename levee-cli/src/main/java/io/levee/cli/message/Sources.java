@@ -1,6 +1,6 @@
 package io.levee.cli.message;
 
-import io.levee.activemq.offline.OfflineJobs;
+import io.levee.activemq.schema.BrokerCollections;
 import io.levee.cli.admin.StoreFigures;
 import io.levee.cli.console.Printable;
 import io.levee.store.Bytes;
@@ -68,7 +68,7 @@ public final class Sources {
       }
     }
     for (CollectionInfo collection : store.collections().list()) {
-      OfflineJobs.schedulerOf(collection.name())
+      BrokerCollections.schedulerOf(collection.name())
           .ifPresent(
               name -> all.put(JobSource.SCHEME + name, () -> new JobSource(store, collection)));
     }

@@ -2,7 +2,8 @@ package io.levee.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.activemq.migration.StoreCopy;
+import io.levee.activemq.schema.BrokerCollections;
+import io.levee.activemq.schema.MigrationNotes;
 import io.levee.cli.Levee;
 import io.levee.cli.console.Exit;
 import io.levee.leveldb.LevelDbMessageStore;
@@ -36,12 +37,12 @@ final class IncompleteMigrationTest {
     broker = Files.createDirectory(directory.resolve("levee"));
     Files.createFile(broker.resolve("lock"));
     try (MessageStore store = open()) {
-      note(store, StoreCopy.NOTES, "begun");
+      note(store, BrokerCollections.MIGRATION, "begun");
       store.declare(QUEUE);
       StoreTransaction copy = store.begin();
       copy.enqueue(QUEUE, Message.of(Bytes.EMPTY, Bytes.utf8("first")));
       copy.commit();
-      assertThat(StoreCopy.isIncomplete(store)).isTrue();
+      assertThat(MigrationNotes.isIncomplete(store)).isTrue();
     }
   }
 
@@ -103,7 +104,7 @@ final class IncompleteMigrationTest {
     try (MessageStore store = open()) {
       assertNotice(Exit.FAILED, "backup", broker, directory.resolve("backup"));
 
-      note(store, StoreCopy.NOTES, "c0ffe");
+      note(store, BrokerCollections.MIGRATION, "c0ffe");
       note(store, "deployments", "begun"); // an application's own item
 
       assertThat(Levee.run("backup", broker, directory.resolve("backup")).status())
@@ -133,7 +134,7 @@ final class IncompleteMigrationTest {
   @Test
   void theRemainsOfAnEarlierAttemptCountToo() throws IOException {
     try (MessageStore store = open()) {
-      store.collections().remove(StoreCopy.NOTES);
+      store.collections().remove(BrokerCollections.MIGRATION);
     }
     Files.createDirectory(broker.resolve("store.partial"));
 

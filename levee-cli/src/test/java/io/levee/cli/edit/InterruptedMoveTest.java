@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.activemq.schema.BrokerDestinations;
 import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.cli.FileTree;
 import io.levee.cli.Levee;
@@ -84,7 +84,7 @@ final class InterruptedMoveTest {
 
   private void fill() throws IOException {
     try (MessageStore store = LevelDbMessageStore.open(directory, OPTIONS)) {
-      store.declare(ORDERS, QueueStoreAdapter.OPTIONS);
+      store.declare(ORDERS, BrokerDestinations.QUEUE_OPTIONS);
       JmsMessages codec = new JmsMessages(new StoreGate(store, failure -> {}));
       StoreTransaction sends = store.begin();
       for (long sequence : all()) {

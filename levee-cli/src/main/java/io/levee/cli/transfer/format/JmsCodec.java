@@ -1,10 +1,9 @@
 package io.levee.cli.transfer.format;
 
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.activemq.schema.BrokerDestinations;
 import io.levee.activemq.schema.codec.DetachedContent;
 import io.levee.activemq.schema.codec.JmsMessages;
-import io.levee.activemq.topic.TopicStoreAdapter;
 import io.levee.cli.message.JmsDecoder;
 import io.levee.cli.message.JmsMessage;
 import io.levee.cli.message.RawBody;
@@ -43,8 +42,8 @@ public final class JmsCodec {
   /** The options that the broker gives a destination; empty for a dead-letter channel. */
   public static Optional<DestinationOptions> brokerOptions(Destination destination) {
     return switch (destination.kind()) {
-      case QUEUE -> Optional.of(QueueStoreAdapter.OPTIONS);
-      case TOPIC -> Optional.of(TopicStoreAdapter.OPTIONS);
+      case QUEUE -> Optional.of(BrokerDestinations.QUEUE_OPTIONS);
+      case TOPIC -> Optional.of(BrokerDestinations.TOPIC_OPTIONS);
       case DEAD_LETTER_CHANNEL -> Optional.empty();
     };
   }

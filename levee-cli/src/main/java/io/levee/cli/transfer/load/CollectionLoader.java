@@ -1,5 +1,6 @@
 package io.levee.cli.transfer.load;
 
+import io.levee.activemq.schema.BrokerCollections;
 import io.levee.activemq.schema.NoLocalNote;
 import io.levee.cli.transfer.format.Address;
 import io.levee.cli.transfer.format.Fields;
@@ -54,7 +55,7 @@ final class CollectionLoader {
 
   /** Stores a {@link NoLocalNote}. */
   void note(Item note) throws IOException {
-    putIfAbsent(new Address(Address.Kind.COLLECTION, NoLocalNote.COLLECTION), note);
+    putIfAbsent(new Address(Address.Kind.COLLECTION, BrokerCollections.MIGRATION), note);
   }
 
   private static Address address(Fields in) {

@@ -1,7 +1,7 @@
 package io.levee.cli.transfer.load;
 
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.migration.StoreCopy;
+import io.levee.activemq.schema.MigrationNotes;
 import io.levee.cli.admin.StorePlace;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
@@ -94,7 +94,7 @@ final class ImportTarget implements AutoCloseable {
   }
 
   void begin() throws IOException {
-    if (StoreCopy.isIncomplete(place.path(), store)) {
+    if (MigrationNotes.isIncomplete(place.path(), store)) {
       throw new IOException(
           place.path() + " holds an incomplete migration. Start the broker to finish it first.");
     }

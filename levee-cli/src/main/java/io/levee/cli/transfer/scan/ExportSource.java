@@ -1,8 +1,9 @@
 package io.levee.cli.transfer.scan;
 
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.migration.StoreCopy;
 import io.levee.activemq.offline.OfflineJobs;
+import io.levee.activemq.schema.BrokerCollections;
+import io.levee.activemq.schema.MigrationNotes;
 import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.message.JmsMessage;
@@ -62,7 +63,7 @@ public final class ExportSource implements AutoCloseable {
         new ExportSource(
             engine, openOver(new OverlayEngine(engine), engine, inDoubt, totals), names, totals);
     try {
-      if (StoreCopy.isIncomplete(place.path(), source.store)) {
+      if (MigrationNotes.isIncomplete(place.path(), source.store)) {
         throw new IOException(
             place.path()
                 + " holds an incomplete migration. The old store still has every message.");
@@ -178,7 +179,7 @@ public final class ExportSource implements AutoCloseable {
   private void forEachJob(JobVisitor visitor, boolean warn) throws IOException {
     JmsCodec codec = newCodec();
     for (CollectionInfo collection : store.collections().list()) {
-      Optional<String> scheduler = OfflineJobs.schedulerOf(collection.name());
+      Optional<String> scheduler = BrokerCollections.schedulerOf(collection.name());
       if (scheduler.isEmpty()) {
         continue;
       }
