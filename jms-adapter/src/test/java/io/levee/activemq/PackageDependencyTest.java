@@ -18,6 +18,7 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.StoreAccess;
 import io.levee.store.Internal;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +45,31 @@ final class PackageDependencyTest {
         .resideOutsideOfPackage(ROOT)
         .should()
         .dependOnClassesThat(resideInAPackage(ROOT).and(not(equivalentTo(StoreFiguresMBean.class))))
+        .check(MAIN);
+  }
+
+  @Test
+  void theSchemaNeedsNoRunningBroker() {
+    noClasses()
+        .that()
+        .resideInAPackage(ROOT + ".schema..")
+        .should()
+        .dependOnClassesThat(
+            resideInAPackage(ROOT + "..")
+                .and(not(resideInAPackage(ROOT + ".schema..")))
+                .and(not(equivalentTo(StoreAccess.class)))
+                .or(resideInAPackage("org.apache.activemq.broker..")))
+        .check(MAIN);
+  }
+
+  @Test
+  void onlyToolsUseTheOfflineFacade() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage(ROOT + ".offline")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(ROOT + ".offline")
         .check(MAIN);
   }
 

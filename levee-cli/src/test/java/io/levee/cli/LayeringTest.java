@@ -35,6 +35,20 @@ final class LayeringTest {
   }
 
   @Test
+  void ofTheAdapterOnlyTheApiTheSchemaAndTheOfflineFacadeAreUsed() {
+    noClasses()
+        .should()
+        .dependOnClassesThat(
+            resideInAPackage("io.levee.activemq..")
+                .and(
+                    resideOutsideOfPackages(
+                        "io.levee.activemq",
+                        "io.levee.activemq.schema..",
+                        "io.levee.activemq.offline")))
+        .check(CLI);
+  }
+
+  @Test
   void noSubpackageDependsOnTheRoot() {
     noClasses()
         .that()

@@ -1,6 +1,6 @@
 package io.levee.cli.edit;
 
-import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.offline.OfflineStore;
 import io.levee.activemq.schema.BrokerDestinations;
 import io.levee.activemq.schema.codec.DetachedContent;
 import io.levee.activemq.schema.codec.JmsMessages;
@@ -49,7 +49,7 @@ final class JmsMover {
   JmsMover(MessageStore store, LanePolicy lanes) {
     this.store = store;
     this.lanes = lanes;
-    this.codec = new JmsMessages(new StoreGate(store, failure -> {}));
+    this.codec = new OfflineStore(store).newMessageCodec();
   }
 
   Step plan(FoundMessage found, Destination destination) throws IOException {

@@ -1,6 +1,6 @@
 package io.levee.cli.repair;
 
-import io.levee.activemq.repair.JmsNameResolver;
+import io.levee.activemq.offline.OfflineStore;
 import io.levee.cli.admin.Ownership;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
@@ -125,7 +125,7 @@ public final class RepairCommand implements Callable<Integer> {
         RepairLayout layout = RepairLayout.of(directory, source, newDirectory);
         ProgressBar progress = output.progressBar()) {
       RepairReport report =
-          StoreRepair.repair(source, layout.store(), options, new JmsNameResolver(), progress);
+          StoreRepair.repair(source, layout.store(), options, OfflineStore.nameResolver(), progress);
       layout.complete(output::warn);
       return report;
     }

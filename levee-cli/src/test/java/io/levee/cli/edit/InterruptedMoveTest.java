@@ -4,7 +4,7 @@ import static io.levee.cli.BranchStore.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.offline.OfflineStore;
 import io.levee.activemq.schema.BrokerDestinations;
 import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.cli.FileTree;
@@ -85,7 +85,7 @@ final class InterruptedMoveTest {
   private void fill() throws IOException {
     try (MessageStore store = LevelDbMessageStore.open(directory, OPTIONS)) {
       store.declare(ORDERS, BrokerDestinations.QUEUE_OPTIONS);
-      JmsMessages codec = new JmsMessages(new StoreGate(store, failure -> {}));
+      JmsMessages codec = new OfflineStore(store).newMessageCodec();
       StoreTransaction sends = store.begin();
       for (long sequence : all()) {
         ActiveMQMessage message = new ActiveMQMessage();

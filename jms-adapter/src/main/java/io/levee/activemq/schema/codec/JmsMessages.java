@@ -1,6 +1,6 @@
 package io.levee.activemq.schema.codec;
 
-import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.access.StoreAccess;
 import io.levee.store.Bytes;
 import io.levee.store.Content;
 import io.levee.store.ContentWriter;
@@ -49,10 +49,10 @@ public final class JmsMessages {
   /** From here on a content is streamed into the store, so that no commit has to carry it. */
   private static final int STREAMED_BYTES = 1 << 20;
 
-  private final StoreGate gate;
+  private final StoreAccess gate;
   private final OpenWire openWire = new OpenWire();
 
-  public JmsMessages(StoreGate gate) {
+  public JmsMessages(StoreAccess gate) {
     this.gate = gate;
   }
 

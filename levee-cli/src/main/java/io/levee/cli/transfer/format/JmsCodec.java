@@ -1,6 +1,6 @@
 package io.levee.cli.transfer.format;
 
-import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.offline.OfflineStore;
 import io.levee.activemq.schema.BrokerDestinations;
 import io.levee.activemq.schema.codec.DetachedContent;
 import io.levee.activemq.schema.codec.JmsMessages;
@@ -34,8 +34,8 @@ public final class JmsCodec {
   private final DetachedContent detached;
   private final OpenWireFormat jobs = new OpenWireFormat(); // as in the broker's scheduler
 
-  public JmsCodec(StoreGate gate) {
-    messages = new JmsMessages(gate);
+  public JmsCodec(OfflineStore offline) {
+    messages = offline.newMessageCodec();
     detached = new DetachedContent(messages);
   }
 

@@ -1,6 +1,6 @@
 package io.levee.cli.transfer.kahadb;
 
-import io.levee.activemq.migration.CopySelector;
+import io.levee.activemq.offline.OfflineStore;
 import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.cli.console.Plural;
 import io.levee.cli.transfer.format.Totals;
@@ -98,7 +98,7 @@ final class SubscriptionCopy {
 
   private static boolean selects(SubscriptionInfo subscription, Message message) {
     try {
-      return CopySelector.of(subscription).takes(message);
+      return OfflineStore.selects(subscription, message);
     } catch (JMSException cannotTell) {
       return true; // it only decides on a warning
     }

@@ -1,6 +1,6 @@
 package io.levee.cli.transfer.load;
 
-import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.offline.OfflineStore;
 import io.levee.activemq.schema.MigrationNotes;
 import io.levee.cli.admin.StorePlace;
 import io.levee.leveldb.LevelDbMessageStore;
@@ -28,7 +28,7 @@ final class ImportTarget implements AutoCloseable {
   private final ImportMarker marker;
   private final ImportClock clock = new ImportClock();
   private final LevelDbMessageStore store;
-  private final StoreGate gate;
+  private final OfflineStore offline;
   private final UndoLog undo;
 
   /** Opens the store, or creates it in its empty directory. */
@@ -63,16 +63,16 @@ final class ImportTarget implements AutoCloseable {
             && store.destinations().isEmpty()
             && store.collections().list().isEmpty()
             && store.topics().list().isEmpty();
-    gate = new StoreGate(store, failure -> {}); // the gate also throws each failure
-    undo = new UndoLog(store, gate);
+    offline = new OfflineStore(store);
+    undo = new UndoLog(store, offline);
   }
 
   LevelDbMessageStore store() {
     return store;
   }
 
-  StoreGate gate() {
-    return gate;
+  OfflineStore offline() {
+    return offline;
   }
 
   ImportClock clock() {

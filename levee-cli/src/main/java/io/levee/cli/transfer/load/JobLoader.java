@@ -1,7 +1,7 @@
 package io.levee.cli.transfer.load;
 
-import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.offline.OfflineJobs;
+import io.levee.activemq.offline.OfflineStore;
 import io.levee.cli.message.JmsMessage;
 import io.levee.cli.transfer.format.Fields;
 import io.levee.cli.transfer.format.JmsCodec;
@@ -23,12 +23,12 @@ final class JobLoader {
   private static final String BROKER_SCHEDULER = "JMS";
 
   private final LoadContext context;
-  private final StoreGate gate;
+  private final OfflineStore offline;
   private final Map<String, OfflineJobs> schedulers = new HashMap<>();
 
-  JobLoader(LoadContext context, StoreGate gate) {
+  JobLoader(LoadContext context, OfflineStore offline) {
     this.context = context;
-    this.gate = gate;
+    this.offline = offline;
   }
 
   void load(Fields in) throws IOException {
@@ -90,7 +90,7 @@ final class JobLoader {
   private OfflineJobs scheduler(String name) throws IOException {
     OfflineJobs jobs = schedulers.get(name);
     if (jobs == null) {
-      jobs = new OfflineJobs(gate, name);
+      jobs = offline.openJobs(name);
       context.undo().beforeScheduling(name, jobs.mark());
       schedulers.put(name, jobs);
     }

@@ -28,14 +28,14 @@ final class RecordLoader {
             batch,
             target.undoLog(),
             totals,
-            new JmsCodec(target.gate()),
+            new JmsCodec(target.offline()),
             new JmsFields());
     destinations = new DestinationLoader(context);
     collections = new CollectionLoader(context);
     subscriptions =
         new SubscriptionLoader(context, destinations, new NoLocalLoader(context, collections));
     messages = new MessageLoader(context, destinations, subscriptions);
-    jobs = new JobLoader(context, target.gate());
+    jobs = new JobLoader(context, target.offline());
     logs = new LogTopicLoader(context);
   }
 

@@ -1,7 +1,6 @@
 package io.levee.cli.transfer.load;
 
-import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.offline.OfflineJobs;
+import io.levee.activemq.offline.OfflineStore;
 import io.levee.cli.transfer.format.Address;
 import io.levee.cli.transfer.format.Fields;
 import io.levee.cli.transfer.format.JsonObject;
@@ -49,12 +48,12 @@ final class UndoLog {
   }
 
   private final LevelDbMessageStore store;
-  private final StoreGate gate;
+  private final OfflineStore offline;
   private long entries;
 
-  UndoLog(LevelDbMessageStore store, StoreGate gate) {
+  UndoLog(LevelDbMessageStore store, OfflineStore offline) {
     this.store = store;
-    this.gate = gate;
+    this.offline = offline;
   }
 
   void begin() {
@@ -165,7 +164,7 @@ final class UndoLog {
         store.topics().drop(name);
         store.topics().create(name, entry.required("options").object(OptionFields::topic));
       }
-      case REMOVE_JOBS -> new OfflineJobs(gate, name).removeAfter(entry.count("after"));
+      case REMOVE_JOBS -> offline.openJobs(name).removeAfter(entry.count("after"));
       case REMOVE_DELAYED ->
           store
               .find(address.toDestination())

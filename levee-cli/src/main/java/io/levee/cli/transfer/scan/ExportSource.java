@@ -1,7 +1,7 @@
 package io.levee.cli.transfer.scan;
 
-import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.offline.OfflineJobs;
+import io.levee.activemq.offline.OfflineStore;
 import io.levee.activemq.schema.BrokerCollections;
 import io.levee.activemq.schema.MigrationNotes;
 import io.levee.cli.admin.Inspection;
@@ -36,7 +36,7 @@ public final class ExportSource implements AutoCloseable {
 
   private final Engine engine;
   private final LevelDbMessageStore store;
-  private final StoreGate gate;
+  private final OfflineStore offline;
   private final List<String> names;
   private final Totals totals;
 
@@ -44,7 +44,7 @@ public final class ExportSource implements AutoCloseable {
       Engine engine, LevelDbMessageStore store, List<String> names, Totals totals) {
     this.engine = engine;
     this.store = store;
-    this.gate = new StoreGate(store, failure -> {}); // the gate also throws each failure
+    this.offline = new OfflineStore(store);
     this.names = names;
     this.totals = totals;
   }
@@ -143,7 +143,7 @@ public final class ExportSource implements AutoCloseable {
   }
 
   public JmsCodec newCodec() {
-    return new JmsCodec(gate);
+    return new JmsCodec(offline);
   }
 
   public List<DestinationInfo> destinations() {
@@ -183,7 +183,7 @@ public final class ExportSource implements AutoCloseable {
       if (scheduler.isEmpty()) {
         continue;
       }
-      new OfflineJobs(gate, scheduler.get())
+      offline.openJobs(scheduler.get())
           .forEach(
               (job, sent) -> {
                 Optional<JmsMessage> message = codec.decodeJob(job.payload());
