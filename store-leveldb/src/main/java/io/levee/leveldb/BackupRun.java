@@ -8,6 +8,7 @@ import io.levee.leveldb.engine.backup.ContentAddressedPiece;
 import io.levee.leveldb.engine.backup.PieceId;
 import io.levee.leveldb.engine.backup.Snapshot;
 import io.levee.leveldb.engine.backup.SourceDirectory;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.key.FormatRecord;
 import io.levee.leveldb.key.HeadRecord;
 import io.levee.leveldb.key.KeyText;

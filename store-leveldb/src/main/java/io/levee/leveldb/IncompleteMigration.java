@@ -1,6 +1,7 @@
 package io.levee.leveldb;
 
 import io.levee.engine.EngineException;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.key.CollectionRecord;
 import io.levee.leveldb.key.ItemRecord;
 import io.levee.leveldb.key.KeyFamily;
@@ -31,9 +32,11 @@ final class IncompleteMigration {
         store.filter(BrokerLayout::isBrokersStore).map(path -> path.toAbsolutePath().normalize());
     // Earlier releases let a cluster start from such a store. It needs backups all the same.
     node =
-        store.filter(path -> Files.exists(path.resolveSibling("replica.properties"))).isPresent();
+        store.filter(path -> Files.exists(path.resolveSibling(BrokerLayout.NODE_FILE))).isPresent();
     if (!node
-        && brokers.filter(path -> Files.exists(path.resolveSibling("store.partial"))).isPresent()) {
+        && brokers
+            .filter(path -> Files.exists(path.resolveSibling(BrokerLayout.PARTIAL_STORE)))
+            .isPresent()) {
       throw refusal();
     }
   }

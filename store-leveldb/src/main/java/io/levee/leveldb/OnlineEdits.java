@@ -4,6 +4,7 @@ import io.levee.engine.Engine;
 import io.levee.leveldb.edit.EditRequests;
 import io.levee.leveldb.edit.Editor;
 import io.levee.leveldb.engine.backup.EditEndpoint;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import java.util.Optional;
 
 /** Connects an open store's editor to the request channel of its engine. Thread-safe. */

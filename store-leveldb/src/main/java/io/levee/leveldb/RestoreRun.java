@@ -11,6 +11,7 @@ import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.StoreCopier;
 import io.levee.leveldb.engine.backup.BackupManifest;
 import io.levee.leveldb.engine.backup.BackupReader;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.store.ProgressListener;
 import java.io.IOException;
 import java.nio.file.Files;

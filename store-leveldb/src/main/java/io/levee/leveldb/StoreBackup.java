@@ -12,6 +12,7 @@ import io.levee.leveldb.engine.backup.BackupReader;
 import io.levee.leveldb.engine.backup.LocalSnapshot;
 import io.levee.leveldb.engine.backup.RemoteSnapshot;
 import io.levee.leveldb.engine.backup.Snapshot;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.key.Keys;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;

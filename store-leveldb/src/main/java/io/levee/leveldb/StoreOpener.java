@@ -10,6 +10,7 @@ import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.OpenReport;
 import io.levee.leveldb.engine.OpenedEngine;
 import io.levee.leveldb.engine.ReplicaKey;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.key.FormatRecord;
 import io.levee.leveldb.measure.StoreLog;
 import io.levee.leveldb.recovery.Recovery;
@@ -59,7 +60,7 @@ final class StoreOpener {
 
   /** Loads the image before the engine changes any file, so that a refusal changes nothing. */
   private static StoreComponents open(Path directory, StoreOptions options, EngineOpener how) {
-    if (Files.exists(directory.resolve("replica.properties"))) {
+    if (Files.exists(directory.resolve(BrokerLayout.NODE_FILE))) {
       throw belongsToNode(directory);
     }
     AtomicReference<Optional<Image>> loaded = new AtomicReference<>(Optional.empty());

@@ -20,6 +20,7 @@ import io.levee.leveldb.change.DestinationImage;
 import io.levee.leveldb.change.Image;
 import io.levee.leveldb.change.SubscriptionImage;
 import io.levee.leveldb.commit.Committer;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.recovery.Recovery;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -189,6 +190,7 @@ class LayeringTest {
         .mayOnlyBeAccessedByLayers("store")
         .whereLayer("resync")
         .mayOnlyBeAccessedByLayers("salvage", "log", "index", "migration")
+        .ignoreDependency(resideInAnyPackage("io.levee.leveldb"), type(BrokerLayout.class))
         .because("the log must work with any index")
         .check(STORE);
   }

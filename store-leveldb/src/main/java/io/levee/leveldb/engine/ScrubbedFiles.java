@@ -6,6 +6,7 @@ import io.levee.engine.EngineException.Code;
 import io.levee.engine.ForwardingEngine;
 import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.engine.directory.FileDamage;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.index.IndexReader;
@@ -300,7 +301,7 @@ final class ScrubbedFiles {
     try {
       return throttle.guarded(() -> sources.engine().get(ReplicaKey.bytes())).isPresent();
     } catch (EngineException e) { // the index is too damaged to ask
-      return Files.exists(location.directory().resolveSibling("replica.properties"));
+      return Files.exists(location.directory().resolveSibling(BrokerLayout.NODE_FILE));
     }
   }
 

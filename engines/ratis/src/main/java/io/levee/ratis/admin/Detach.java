@@ -9,6 +9,7 @@ import io.levee.leveldb.commit.EngineErrors;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.OpenedEngine;
 import io.levee.leveldb.engine.ReplicaKey;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.ratis.directory.Identity;
 import io.levee.ratis.directory.NodeState;
 import io.levee.ratis.directory.RaftFiles;
@@ -80,7 +81,7 @@ public final class Detach {
     if (Files.exists(path.resolve(ReplicaDirectory.IDENTITY))) {
       return path;
     }
-    if (absolute.endsWith("store")
+    if (absolute.endsWith(BrokerLayout.STORE)
         && Files.exists(absolute.resolveSibling(ReplicaDirectory.IDENTITY))) {
       return absolute.getParent();
     }

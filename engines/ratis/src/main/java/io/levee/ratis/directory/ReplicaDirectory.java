@@ -1,7 +1,9 @@
 package io.levee.ratis.directory;
 
+import static io.levee.leveldb.engine.directory.BrokerLayout.STORE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.engine.directory.DirectoryLock;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.StoreDirectory;
@@ -29,9 +31,8 @@ import java.util.UUID;
  */
 public final class ReplicaDirectory implements AutoCloseable {
 
-  public static final String IDENTITY = "replica.properties";
+  public static final String IDENTITY = BrokerLayout.NODE_FILE;
 
-  private static final String STORE = "store";
   private static final String RAFT = "raft";
   private static final String SET_ASIDE = "set-aside";
 

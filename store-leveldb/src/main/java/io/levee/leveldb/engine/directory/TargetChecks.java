@@ -51,10 +51,10 @@ public final class TargetChecks {
 
   private static boolean isReserved(Path path) throws IOException {
     return switch (path.getFileName().toString()) {
-      case "lock", "store.partial", "replica.properties" ->
-          StoreDirectory.holdsStore(path.resolveSibling("store"));
+      case BrokerLayout.LOCK_FILE, BrokerLayout.PARTIAL_STORE, BrokerLayout.NODE_FILE ->
+          StoreDirectory.holdsStore(path.resolveSibling(BrokerLayout.STORE));
       case "raft", "incoming", "installed" ->
-          Files.exists(path.resolveSibling("replica.properties"));
+          Files.exists(path.resolveSibling(BrokerLayout.NODE_FILE));
       case "pieces", "backup.new", "backup.manifest" ->
           Files.exists(path.resolveSibling("backup.manifest"))
               || (Files.isDirectory(path.resolveSibling("pieces"))

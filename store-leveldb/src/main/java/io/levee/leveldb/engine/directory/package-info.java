@@ -3,7 +3,7 @@
  * what its file system can do, file access that interrupts cannot break, and the targets that
  * commands write.
  *
- * <p>This package knows the names of the store's files, but not their contents.
+ * <p>This package knows the names of a store's and a broker's files, but not the store's formats.
  */
 @Internal
 package io.levee.leveldb.engine.directory;
