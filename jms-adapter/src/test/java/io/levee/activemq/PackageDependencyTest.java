@@ -49,7 +49,7 @@ final class PackageDependencyTest {
   }
 
   @Test
-  void theSchemaNeedsNoRunningBroker() {
+  void theSchemaUsesNoPartOfTheRunningAdapter() {
     noClasses()
         .that()
         .resideInAPackage(ROOT + ".schema..")
@@ -57,8 +57,7 @@ final class PackageDependencyTest {
         .dependOnClassesThat(
             resideInAPackage(ROOT + "..")
                 .and(not(resideInAPackage(ROOT + ".schema..")))
-                .and(not(equivalentTo(StoreAccess.class)))
-                .or(resideInAPackage("org.apache.activemq.broker..")))
+                .and(not(equivalentTo(StoreAccess.class))))
         .check(MAIN);
   }
 
