@@ -22,6 +22,7 @@ import io.levee.activemq.replication.ReplicationRules;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.schema.codec.ScheduledPayload;
 import io.levee.activemq.temporary.TemporaryLists;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.store.Destination;
 import io.levee.store.FlowControlReason;
 import io.levee.store.StoreMetrics;
@@ -91,9 +92,6 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     implements PersistenceAdapter, NoLocalSubscriptionAware, PListStore {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeveePersistenceAdapter.class);
-
-  // Apart from the broker's lock file, whose name differs from the store's only in its case.
-  private static final String STORE_DIRECTORY = "store";
 
   private static final long LOCK_KEEP_ALIVE_MILLIS = 2_000;
   private static final long LOCK_ACQUIRE_MILLIS = 1_000;
@@ -302,7 +300,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   }
 
   private Path place() {
-    return getDirectory().toPath().toAbsolutePath().resolve(STORE_DIRECTORY);
+    return getDirectory().toPath().toAbsolutePath().resolve(BrokerLayout.STORE);
   }
 
   private void registerMBean() throws Exception {

@@ -1,6 +1,7 @@
 package io.levee.activemq.lifecycle;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -10,15 +11,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What becomes of a store that a broker of another name has written. The name of the last one lies
- * beside the store, in the file {@value #FILE}, for an operator to read.
+ * beside the store, in the file {@value BrokerLayout#NAME_FILE}, for an operator to read.
  */
 public enum OtherBroker {
   /** It is taken over, with a warning, and belongs to this broker from then on. */
   ADOPT,
   /** The broker does not start. */
   REFUSE;
-
-  static final String FILE = "broker";
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
@@ -46,11 +45,11 @@ public enum OtherBroker {
           before,
           name);
     }
-    note(name, directory.resolve(FILE));
+    note(name, directory.resolve(BrokerLayout.NAME_FILE));
   }
 
   private static String lastIn(Path directory) throws IOException {
-    Path file = directory.resolve(FILE);
+    Path file = directory.resolve(BrokerLayout.NAME_FILE);
     if (!Files.exists(file)) {
       return "";
     }

@@ -1,5 +1,7 @@
 package io.levee.activemq.replication;
 
+import static io.levee.leveldb.engine.directory.BrokerLayout.NODE_FILE;
+
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.lifecycle.StartSettings;
 import io.levee.activemq.schema.MigrationNotes;
@@ -17,7 +19,6 @@ import org.slf4j.LoggerFactory;
 public final class ReplicationRules {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
-  private static final String NODE_FILE = "replica.properties";
 
   private ReplicationRules() {}
 

@@ -2,6 +2,7 @@ package io.levee.activemq.schema;
 
 import static io.levee.activemq.schema.BrokerCollections.MIGRATION;
 
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.MessageStore;
@@ -45,7 +46,7 @@ public final class MigrationNotes {
   /** Whether a broker was discarding an earlier attempt in {@code directory}, which may be gone. */
   public static boolean wasRestarting(Path directory) {
     Path absolute = directory.toAbsolutePath().normalize();
-    return absolute.endsWith("store") && Files.exists(partialOf(absolute));
+    return absolute.endsWith(BrokerLayout.STORE) && Files.exists(partialOf(absolute));
   }
 
   /** Whether a migration into {@code store}, in {@code directory}, has begun but not ended. */

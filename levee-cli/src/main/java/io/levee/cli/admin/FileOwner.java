@@ -5,6 +5,7 @@ import static java.nio.file.attribute.PosixFilePermission.OWNER_EXECUTE;
 import static java.nio.file.attribute.PosixFilePermission.OWNER_READ;
 import static java.nio.file.attribute.PosixFilePermission.OWNER_WRITE;
 
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.engine.directory.DirectoryLock;
 import java.io.IOException;
 import java.nio.file.FileSystems;
@@ -57,7 +58,7 @@ record FileOwner(
   /** A store's files come first: its directory may be a mount point that belongs to root. */
   private static Optional<FileOwner> of(Path path) throws IOException {
     PosixFileAttributes directory = Files.readAttributes(path, PosixFileAttributes.class);
-    Optional<Path> sample = storeFile(path).or(() -> storeFile(path.resolve("store")));
+    Optional<Path> sample = storeFile(path).or(() -> storeFile(path.resolve(BrokerLayout.STORE)));
     if (sample.isPresent()) {
       PosixFileAttributes file =
           Files.readAttributes(sample.get(), PosixFileAttributes.class, NOFOLLOW_LINKS);

@@ -6,6 +6,7 @@ import io.levee.engine.EngineException;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.engine.backup.BackupManifest;
 import io.levee.leveldb.engine.backup.OpenedSnapshot;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -120,7 +121,7 @@ public final class Inspection implements AutoCloseable {
   public boolean isBrokers() throws IOException {
     return backup().isPresent()
         ? backup().get().broker().isPresent()
-        : place.path().toRealPath().endsWith("store") || place.path().endsWith("store");
+        : place.path().toRealPath().endsWith(BrokerLayout.STORE) || place.path().endsWith(BrokerLayout.STORE);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.levee.cli.admin;
 
+import static io.levee.leveldb.engine.directory.BrokerLayout.NODE_FILE;
+
 import io.levee.activemq.schema.MigrationNotes;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
@@ -9,6 +11,7 @@ import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.OpenedEngine;
 import io.levee.leveldb.engine.ReplicaKey;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.leveldb.engine.directory.TargetChecks;
@@ -39,15 +42,13 @@ public record StorePlace(Path path, Consumer<String> warnings) {
   private static final long LOOKING_BYTES = 48L << 20;
 
   private static final String BALLAST = "levee.ballast";
-  private static final String NODE_FILE = "replica.properties";
 
   /**
    * The store in {@code directory}, which is that of a broker's adapter or of the store itself.
    * Whether there is one, and what is wrong with it, opening tells.
    */
   public static StorePlace in(Path directory, Consumer<String> warnings) {
-    Path ofAdapter = directory.resolve("store");
-    return new StorePlace(Files.isDirectory(ofAdapter) ? ofAdapter : directory, warnings);
+    return new StorePlace(BrokerLayout.storeIn(directory), warnings);
   }
 
   boolean isBackup() throws IOException {
@@ -127,8 +128,8 @@ public record StorePlace(Path path, Consumer<String> warnings) {
     requireNoBackup();
     Path real = Files.exists(path) ? path.toRealPath() : path;
     if (Files.exists(real.resolve(NODE_FILE))
-        || (path.endsWith("store") && Files.exists(path.resolveSibling(NODE_FILE)))
-        || (real.endsWith("store") && Files.exists(real.resolveSibling(NODE_FILE)))) {
+        || (path.endsWith(BrokerLayout.STORE) && Files.exists(path.resolveSibling(NODE_FILE)))
+        || (real.endsWith(BrokerLayout.STORE) && Files.exists(real.resolveSibling(NODE_FILE)))) {
       throw replicaRefused();
     }
   }

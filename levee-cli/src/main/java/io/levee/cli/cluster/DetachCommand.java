@@ -8,6 +8,7 @@ import io.levee.cli.console.Plural;
 import io.levee.cli.console.Printable;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.cluster.Cluster;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.engine.directory.StoreDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,6 +72,6 @@ final class DetachCommand implements Callable<Integer> {
 
   /** The argument can be the node's directory or its store. */
   private boolean hasStore() {
-    return Files.exists(directory.resolve("store")) || StoreDirectory.hasIndex(directory);
+    return Files.exists(directory.resolve(BrokerLayout.STORE)) || StoreDirectory.hasIndex(directory);
   }
 }

@@ -1,5 +1,6 @@
 package io.levee.cli.repair;
 
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.engine.directory.StagedTarget;
 import io.levee.leveldb.engine.directory.TargetChecks;
 import java.io.IOException;
@@ -12,8 +13,6 @@ import java.util.function.Consumer;
  * directory has the store in a subdirectory, and the broker's name beside it.
  */
 final class RepairLayout implements AutoCloseable {
-
-  private static final String BROKER_NAME = "broker";
 
   private final Path source;
   private final StagedTarget target;
@@ -48,10 +47,10 @@ final class RepairLayout implements AutoCloseable {
 
   /** Copies the broker's name. The store is usable without it. */
   void complete(Consumer<String> warnings) {
-    Path name = source.resolve(BROKER_NAME);
+    Path name = source.resolve(BrokerLayout.NAME_FILE);
     if (!store.equals(target.path()) && Files.isRegularFile(name)) {
       try {
-        Files.copy(name, target.path().resolve(BROKER_NAME));
+        Files.copy(name, target.path().resolve(BrokerLayout.NAME_FILE));
       } catch (IOException e) {
         warnings.accept("Cannot copy the broker's name from " + name + ": " + e);
       }

@@ -11,6 +11,7 @@ import io.levee.activemq.topic.TopicStoreAdapter;
 import io.levee.activemq.xa.InDoubt;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.MessageStore;
@@ -79,7 +80,7 @@ public final class SampleStore {
    * @param written receives the number of messages written so far
    */
   public static void write(Path directory, Shape shape, LongConsumer written) throws Exception {
-    Path place = directory.resolve("store");
+    Path place = directory.resolve(BrokerLayout.STORE);
     if (Files.exists(place)) {
       throw new IOException(directory + " already holds a store. Choose a new directory.");
     }

@@ -1,5 +1,9 @@
 package io.levee.cli.transfer.load;
 
+import static io.levee.leveldb.engine.directory.BrokerLayout.LOCK_FILE;
+import static io.levee.leveldb.engine.directory.BrokerLayout.NAME_FILE;
+import static io.levee.leveldb.engine.directory.BrokerLayout.STORE;
+
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Printable;
@@ -27,10 +31,8 @@ import java.util.regex.Pattern;
 /** Runs an import: it either applies every line or leaves the store as it was. */
 public final class JsonImport {
 
-  private static final String STORE = "store";
-
   /** What a broker creates beside its store. */
-  private static final Set<String> BROKER_FILES = Set.of("lock", "broker");
+  private static final Set<String> BROKER_FILES = Set.of(LOCK_FILE, NAME_FILE);
 
   /** What remains if the creation of a store fails or is killed before it writes any data. */
   private static final Pattern LEFTOVERS =
