@@ -170,9 +170,9 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   @Override
   public void init() throws IOException {
     PrivateMembers.requireAll();
-    StoreOpening.requireNotABackup(place());
+    StoreOpening.requireNotABackup(storeDirectory());
     if (copyFrom().isEmpty()) {
-      StoreOpening.requireNotKahaDb(place());
+      StoreOpening.requireNotKahaDb(storeDirectory());
     } else if (quotaRules().isEmpty()) {
       FormerLimits.warnIfAny(copyFrom().get());
     }
@@ -201,8 +201,8 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   }
 
   private void prepareDirectory() throws IOException {
-    ReplicationRules.checkSingle(place().getParent());
-    StoreOpening.requireNotAStore(place());
+    ReplicationRules.checkSingle(storeDirectory().getParent());
+    StoreOpening.requireNotAStore(storeDirectory());
     StoreOpening.requireWritable(getDirectory().toPath().toAbsolutePath());
     if (isUseLock()) {
       getLocker().configure(this);
@@ -211,7 +211,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
 
   private void startNode() throws IOException {
     NodeSettings settings =
-        new NodeSettings(place().getParent().normalize(), replication().options(), options());
+        new NodeSettings(storeDirectory().getParent().normalize(), replication().options(), options());
     Locker locker = getLocker();
     boolean customLocker = !locker.equals(defaultLocker) && !(locker instanceof LeaderLocker);
     ReplicationRules.checkReplicated(startSettings(), customLocker, lifecycle.deletesAtStart());
@@ -255,7 +255,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
 
   private Exception stoppedMeanwhile(Exception e) {
     return new BrokerStoppedException(
-        "The broker was stopped while opening the store in " + place(), e);
+        "The broker was stopped while opening the store in " + storeDirectory(), e);
   }
 
   private void openStores() throws Exception {
@@ -281,12 +281,12 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     }
     usageWatch.ifPresent(UsageWatch::start);
     registerMBean();
-    LOG.info("{}", lifecycle.startLine(place()));
+    LOG.info("{}", lifecycle.startLine(storeDirectory()));
   }
 
   private StartSettings startSettings() {
     return new StartSettings(
-        place(),
+        storeDirectory(),
         options(),
         isUseLock(),
         brokerName,
@@ -299,7 +299,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
         usage);
   }
 
-  private Path place() {
+  private Path storeDirectory() {
     return getDirectory().toPath().toAbsolutePath().resolve(BrokerLayout.STORE);
   }
 
@@ -416,11 +416,11 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     remove(Destination.topic(topic.getPhysicalName()));
   }
 
-  private void remove(Destination place) {
+  private void remove(Destination destination) {
     try {
-      handle.opened().remove(place);
+      handle.opened().remove(destination);
     } catch (IOException e) {
-      throw new UncheckedIOException("Cannot remove " + place, e);
+      throw new UncheckedIOException("Cannot remove " + destination, e);
     }
   }
 
@@ -445,7 +445,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   @Override
   public void checkpoint(boolean cleanup) throws IOException {
     if (cleanup && !replication().isSet()) {
-      lifecycle.reopenIfAllowed(place());
+      lifecycle.reopenIfAllowed(storeDirectory());
     }
     handle.opened().flush();
   }

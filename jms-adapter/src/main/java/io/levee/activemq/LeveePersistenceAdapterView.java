@@ -78,7 +78,7 @@ final class LeveePersistenceAdapterView extends StoreFigures
   @Override
   public Optional<Scrubber> scrubber() {
     try {
-      return handle.ask(MessageStore::scrubber);
+      return handle.call(MessageStore::scrubber);
     } catch (IOException e) {
       throw new IllegalStateException(e.getMessage()); // a client may lack the cause's class
     }

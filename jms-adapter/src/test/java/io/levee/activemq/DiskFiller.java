@@ -53,12 +53,12 @@ final class DiskFiller {
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = in.readLine(); line != null; line = in.readLine()) {
       int blank = (line + " ").indexOf(' ');
-      System.out.println(filler.answer(line.substring(0, blank), line.substring(blank).strip()));
+      System.out.println(filler.execute(line.substring(0, blank), line.substring(blank).strip()));
     }
     System.exit(0); // the client leaves threads behind that wait for brokers that are gone
   }
 
-  private String answer(String command, String argument) throws InterruptedException {
+  private String execute(String command, String argument) throws InterruptedException {
     return switch (command) {
       case "url" -> {
         url = argument;

@@ -160,7 +160,7 @@ final class EmbeddedBrokerTest extends FaultCase {
   /** Keeps the committer busy until this thread waits for it. */
   private void interruptWhenWaitingForTheStore() throws IOException {
     Thread caller = Thread.currentThread();
-    StoreTransaction blocker = adapter.handle().gate().ask(store -> store.begin());
+    StoreTransaction blocker = adapter.handle().gate().call(store -> store.begin());
     blocker.beforeVisible(
         receipt -> {
           await().until(() -> caller.getState() == Thread.State.WAITING);

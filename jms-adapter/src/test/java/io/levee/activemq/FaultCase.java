@@ -33,7 +33,7 @@ public abstract class FaultCase {
 
   @TempDir public Path directory;
   private final int port = Ports.free();
-  private Path place;
+  private Path adapterDirectory;
   public final Logged log = Logged.fromNowOn();
   public LeveePersistenceAdapter adapter = newAdapter();
   public BrokerService broker = newBroker("fault");
@@ -54,21 +54,21 @@ public abstract class FaultCase {
   }
 
   /** The directory of the adapter. */
-  public final Path place() {
-    return place == null ? directory.resolve("levee") : place;
+  public final Path adapterDirectory() {
+    return adapterDirectory == null ? directory.resolve("levee") : adapterDirectory;
   }
 
   public final void moveTo(Path other) {
-    place = other;
+    adapterDirectory = other;
   }
 
   public final Path store() {
-    return place().resolve("store");
+    return adapterDirectory().resolve("store");
   }
 
   public final void start() throws Exception {
     broker.setDataDirectoryFile(directory.resolve("data").toFile());
-    adapter.setDirectory(place().toFile());
+    adapter.setDirectory(adapterDirectory().toFile());
     broker.setPersistenceAdapter(adapter);
     broker.addConnector(address());
     broker.start();

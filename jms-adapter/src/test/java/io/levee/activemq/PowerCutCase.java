@@ -84,7 +84,7 @@ public abstract class PowerCutCase extends FaultCase {
     broker.setDestinationPolicy(policies);
     start();
     gate = AdapterInternals.handle(adapter).gate();
-    gate.tell(MessageStore::close);
+    gate.run(MessageStore::close);
     gate.resume(() -> LevelDbMessageStore.open(new SimulatedDisk(), OPTIONS));
   }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 final class RunningFaultsTest extends FaultCase {
 
   private Path gone() {
-    return place().resolve("gone");
+    return adapterDirectory().resolve("gone");
   }
 
   /** As when the disk of the store drops out, and comes back. */
@@ -101,7 +101,7 @@ final class RunningFaultsTest extends FaultCase {
   private void bringTheDiskBackWhenItIsMissed() {
     try {
       await().until(() -> log.has("waiting for broker persistence adapter checkpoint to succeed"));
-      try (Stream<Path> files = Files.list(place())) {
+      try (Stream<Path> files = Files.list(adapterDirectory())) {
         assertThat(files).as("no store in place of the one that is gone").doesNotContain(store());
       }
       bringTheDiskBack();

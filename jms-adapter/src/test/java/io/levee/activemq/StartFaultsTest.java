@@ -72,7 +72,7 @@ final class StartFaultsTest extends FaultCase {
   @Test
   void aStoreAsTheAdaptersDirectoryIsRefusedAndLeftAsItIs() throws Exception {
     sendBefore();
-    Path right = place();
+    Path right = adapterDirectory();
     Path wrong = store();
     moveTo(wrong);
 
@@ -123,14 +123,14 @@ final class StartFaultsTest extends FaultCase {
   @Test
   void kahaDbsFilesBesideAnExistingStoreAreAccepted() throws Exception {
     sendBefore();
-    Files.createFile(place().resolve("db.data"));
+    Files.createFile(adapterDirectory().resolve("db.data"));
 
     assertNothingIsLost();
   }
 
   @Test
   void kahaDbsFilesAreAcceptedWithCopyFrom(@TempDir Path other) throws Exception {
-    Files.createFile(Files.createDirectories(place()).resolve("db.data"));
+    Files.createFile(Files.createDirectories(adapterDirectory()).resolve("db.data"));
     KahaDBPersistenceAdapter former = new KahaDBPersistenceAdapter();
     former.setDirectory(other.toFile());
     adapter.setCopyFrom(former);
@@ -157,7 +157,7 @@ final class StartFaultsTest extends FaultCase {
 
     assertNothingIsLost();
     assertThat(log.has("belonged to broker 'fault' and now belongs to 'renamed'")).isTrue();
-    assertThat(place().resolve("broker")).hasContent("renamed");
+    assertThat(adapterDirectory().resolve("broker")).hasContent("renamed");
   }
 
   @Test
@@ -177,13 +177,13 @@ final class StartFaultsTest extends FaultCase {
   @Test
   void aDamagedBrokerNameCountsAsAnotherBrokers() throws Exception {
     sendBefore();
-    Files.write(place().resolve("broker"), new byte[] {(byte) 0xff, 0x1b, 'x'});
+    Files.write(adapterDirectory().resolve("broker"), new byte[] {(byte) 0xff, 0x1b, 'x'});
     adapter.setOtherBroker("refuse");
 
     assertThat(refusal()).hasStackTraceContaining("?x', not to 'fault'");
 
     assertNothingIsLost();
-    assertThat(place().resolve("broker")).hasContent("fault");
+    assertThat(adapterDirectory().resolve("broker")).hasContent("fault");
   }
 
   @Test
@@ -194,7 +194,7 @@ final class StartFaultsTest extends FaultCase {
     broker = newBroker("renamed");
 
     assertThat(refusal()).hasStackTraceContaining("NEWER_FORMAT");
-    assertThat(place().resolve("broker")).hasContent("fault");
+    assertThat(adapterDirectory().resolve("broker")).hasContent("fault");
 
     replace(key, before);
     adapter.setOtherBroker("refuse");

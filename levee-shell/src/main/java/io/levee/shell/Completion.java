@@ -53,7 +53,7 @@ final class Completion implements Completer {
   }
 
   private Stream<String> databases() {
-    String namespace = session.place().replaceFirst("/.*", "") + "/";
+    String namespace = session.location().replaceFirst("/.*", "") + "/";
     return session.shell().catalogue().names(Kind.DATABASE, namespace).stream()
         .map(name -> name.substring(namespace.length()));
   }

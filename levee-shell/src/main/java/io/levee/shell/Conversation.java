@@ -48,7 +48,7 @@ final class Conversation {
     boolean more = true;
     while (more) {
       try {
-        more = answer(lines.readLine(prompt()));
+        more = handleLine(lines.readLine(prompt()));
       } catch (UserInterruptException e) {
         // What was typed is forgotten, and nothing else.
       } catch (EndOfFileException e) {
@@ -58,17 +58,17 @@ final class Conversation {
     try {
       session.close();
     } catch (ShellException | StoreException e) {
-      tell(e);
+      printError(e);
     }
   }
 
   private String prompt() {
-    String place = session.place().isEmpty() ? "levee" : session.place();
-    return place + (session.isInTransaction() ? "*> " : "> ");
+    String location = session.location().isEmpty() ? "levee" : session.location();
+    return location + (session.isInTransaction() ? "*> " : "> ");
   }
 
   /** Runs what was typed up to the first error; whether the store answers any more. */
-  private boolean answer(String typed) {
+  private boolean handleLine(String typed) {
     try {
       StatementSource statements = new StatementSource(new StringReader(typed));
       for (List<Token> next = statements.next(); !next.isEmpty(); next = statements.next()) {
@@ -84,7 +84,7 @@ final class Conversation {
         throw e;
       }
       session.failTransaction();
-      tell(e);
+      printError(e);
       return !(e instanceof StoreException refused) || refused.category() != Category.FATAL;
     } finally {
       terminal.flush();
@@ -92,7 +92,7 @@ final class Conversation {
     return true;
   }
 
-  private void tell(RuntimeException e) {
+  private void printError(RuntimeException e) {
     new AttributedString(ErrorText.of(e), RED).println(terminal);
     terminal.flush();
   }

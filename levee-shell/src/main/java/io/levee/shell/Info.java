@@ -16,7 +16,7 @@ final class Info {
   static ObjectNode database(Session session) {
     String database = session.inDatabase("");
     Databases databases = session.shell().databases();
-    ObjectNode answer = Json.object().put("name", session.place());
+    ObjectNode answer = Json.object().put("name", session.location());
     addAll(answer.putArray("topics"), databases.topics(database), session);
     addAll(answer.putArray("collections"), databases.collections(database), session);
     return answer;

@@ -59,12 +59,12 @@ final class Script {
         throw e;
       }
       int at = e instanceof ShellException refused && refused.line() > 0 ? refused.line() : line;
-      tell(at, ErrorText.of(e));
+      printError(at, ErrorText.of(e));
       return !(e instanceof StoreException refused) || refused.category() != Category.FATAL;
     }
   }
 
-  private void tell(int at, String error) {
+  private void printError(int at, String error) {
     sound = false;
     errors.println("line " + at + ": " + error);
     errors.flush();
@@ -82,14 +82,14 @@ final class Script {
       if (e.refusal() != Refusal.SYNTAX_ERROR || !Quoting.isSuspect(statement)) {
         throw e;
       }
-      tell(Math.max(line, e.line()), ErrorText.of(e));
-      tell(
+      printError(Math.max(line, e.line()), ErrorText.of(e));
+      printError(
           line,
           "A quote in this statement is missing or needs a backslash. Nothing after it was run.");
       return false;
     }
     if (answers.checkError()) {
-      tell(line, "Cannot write to the output. The script was stopped.");
+      printError(line, "Cannot write to the output. The script was stopped.");
       return false;
     }
     return true;

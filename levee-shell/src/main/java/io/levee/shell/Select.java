@@ -33,11 +33,11 @@ record Select(TableName table, Optional<String> identity, int limit) implements 
           "%s is a log topic, and SELECT reads collections. Use READ FROM.".formatted(collection));
     }
     return identity
-        .map(one -> session.change(tx -> answer(find(tx, collection, Bytes.utf8(one)))))
+        .map(one -> session.change(tx -> outcomeOf(find(tx, collection, Bytes.utf8(one)))))
         .orElseGet(() -> browse(session, collection));
   }
 
-  private static Session.Outcome answer(List<Item> items) {
+  private static Session.Outcome outcomeOf(List<Item> items) {
     return committed -> Answers.records(items);
   }
 

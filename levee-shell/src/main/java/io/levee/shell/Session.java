@@ -18,7 +18,7 @@ final class Session {
 
   /** What a change answers, which is more once it is committed. */
   interface Outcome {
-    ObjectNode answer(boolean committed);
+    ObjectNode toJson(boolean committed);
   }
 
   private final Shell shell;
@@ -124,8 +124,8 @@ final class Session {
    */
   ObjectNode change(Function<StoreTransaction, Outcome> work) {
     return transaction()
-        .map(open -> work.apply(open.work()).answer(false))
-        .orElseGet(() -> shell.store().transact(work).answer(true));
+        .map(open -> work.apply(open.work()).toJson(false))
+        .orElseGet(() -> shell.store().transact(work).toJson(true));
   }
 
   ObjectNode useNamespace(String name) {
@@ -188,7 +188,7 @@ final class Session {
   }
 
   /** Where statements are now, for people. */
-  String place() {
+  String location() {
     return isInDatabase() ? inNamespace(database) : namespace;
   }
 

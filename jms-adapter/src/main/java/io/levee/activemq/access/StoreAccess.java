@@ -7,6 +7,6 @@ import java.util.function.Function;
 /** The open store, whose refusals and failures are exceptions that a broker understands. */
 public interface StoreAccess {
 
-  /** Asks the store for something, or to do something. */
-  <T> T ask(Function<MessageStore, T> question) throws IOException;
+  /** Applies {@code operation} to the store and returns its result. */
+  <T> T call(Function<MessageStore, T> operation) throws IOException;
 }

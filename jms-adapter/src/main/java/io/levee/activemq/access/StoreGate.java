@@ -53,9 +53,9 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
   }
 
   @Override
-  public <T> T ask(Function<MessageStore, T> question) throws IOException {
+  public <T> T call(Function<MessageStore, T> operation) throws IOException {
     try {
-      return question.apply(store);
+      return operation.apply(store);
     } catch (StoreException e) {
       throw translated(e);
     }
@@ -70,10 +70,10 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
     return store;
   }
 
-  /** Asks the store to do something. */
-  public void tell(Consumer<MessageStore> order) throws IOException {
+  /** Like {@link #call}, for an operation without a result. */
+  public void run(Consumer<MessageStore> operation) throws IOException {
     try {
-      order.accept(store);
+      operation.accept(store);
     } catch (StoreException e) {
       throw translated(e);
     }

@@ -72,7 +72,7 @@ public final class AckPath {
     store.delayedWrites().delay().consumed(send.ageNanos());
     boolean withdrawn =
         send.withdraw(
-            store.gate().ask(MessageStore::begin), DestinationStore.durability(clientWaits));
+            store.gate().call(MessageStore::begin), DestinationStore.durability(clientWaits));
     if (withdrawn && clientWaits) {
       send.awaitDone();
     } else if (!withdrawn && !clientWaits) {
@@ -106,7 +106,7 @@ public final class AckPath {
   public void settle(SubscriptionKey subscription, Bytes name, long sequence, MessageAck ack)
       throws IOException {
     if (isOneWay(ack)) {
-      store.writeUnlessRemoved(() -> oneWay.take(tx -> tx.settle(store.place(), name, sequence)));
+      store.writeUnlessRemoved(() -> oneWay.take(tx -> tx.settle(store.storeDestination(), name, sequence)));
       return;
     }
     commit(

@@ -89,7 +89,7 @@ public final class BrokerSequence {
    * move dead letters, on a full disk or a damaged store.
    */
   private void attempt(Consumer<MessageStore> step) throws IOException {
-    gate.tell(
+    gate.run(
         store -> {
           try {
             step.accept(store);

@@ -45,13 +45,13 @@ final class CommitsInFlight {
   }
 
   /** Waits for the commits that are in flight now, then runs the query. */
-  <T> T ask(Function<MessageStore, T> question) throws IOException {
+  <T> T call(Function<MessageStore, T> operation) throws IOException {
     List<CompletableFuture<?>> awaited;
     synchronized (running) {
       awaited = running.stream().filter(commit -> !commit.isDone()).toList();
     }
     awaited.forEach(CommitsInFlight::awaitEnd);
-    return gate.ask(question);
+    return gate.call(operation);
   }
 
   /** Ignores the outcome, which the submitter of the commit handles. */

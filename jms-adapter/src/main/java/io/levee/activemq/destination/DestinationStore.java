@@ -104,7 +104,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   }
 
   @Override
-  public final Destination place() {
+  public final Destination storeDestination() {
     return declared.destination();
   }
 
@@ -136,7 +136,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   public final <T> T read(Function<io.levee.store.MessageStore, T> question) throws IOException {
     delayedWrites.startAll();
     acks.writeDropped();
-    return inFlight.ask(question);
+    return inFlight.call(question);
   }
 
   /** Like {@link #read}, for a query by name, which a later destination may have taken. */
@@ -158,7 +158,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   }
 
   private <T> T locked(RemovalLocks.Step<T, IOException> step) throws IOException {
-    return gate().removalLocks().using(Set.of(place()), false, step);
+    return gate().removalLocks().using(Set.of(storeDestination()), false, step);
   }
 
   @Override
@@ -166,7 +166,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     if (removed && !skipWasLogged.getAndSet(true)) {
       LOG.warn(
           "{} was removed while in use. Its unfinished sends and acknowledgements are left out.",
-          place());
+          storeDestination());
     }
     return removed;
   }
@@ -180,10 +180,10 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     gate()
         .removalLocks()
         .removingFromStore(
-            place(),
+            storeDestination(),
             () -> {
               if (!removed) {
-                read(store -> store.remove(place()));
+                read(store -> store.remove(storeDestination()));
                 removed = true;
               }
               return null;
@@ -253,7 +253,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
    * destination.
    */
   final Optional<PendingSend> pendingSend(MessageId id) {
-    return id.getEntryLocator() instanceof PendingSend send && send.isFor(place())
+    return id.getEntryLocator() instanceof PendingSend send && send.isFor(storeDestination())
         ? Optional.of(send)
         : Optional.empty();
   }
@@ -298,7 +298,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   private String describe(StoredMessage stored) {
     String lane = declared.options().lanes() > 1 ? stored.position().lane() + "/" : "";
     String id = HeaderIds.messageId(stored.header()).map(known -> " (id " + known + ")").orElse("");
-    return PlainText.of(lane + stored.position().sequence() + " of " + place() + id);
+    return PlainText.of(lane + stored.position().sequence() + " of " + storeDestination() + id);
   }
 
   /**
@@ -341,7 +341,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
 
   public final Page<StoredMessage> page(PageRequest request) throws IOException {
     return readByName(
-        store -> store.find(place()).isEmpty() ? NOTHING : store.browse(place(), request), NOTHING);
+        store -> store.find(storeDestination()).isEmpty() ? NOTHING : store.browse(storeDestination(), request), NOTHING);
   }
 
   /**
@@ -357,7 +357,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
         && position.destinationId() == declared.id()) {
       return Optional.of(position);
     }
-    return readByName(store -> store.locate(place(), JmsMessages.identity(id)), Optional.empty());
+    return readByName(store -> store.locate(storeDestination(), JmsMessages.identity(id)), Optional.empty());
   }
 
   private Optional<StoredMessage> find(MessageId id) throws IOException {
@@ -393,7 +393,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   }
 
   private DestinationInfo figures() throws IOException {
-    return readByName(store -> store.find(place()), Optional.<DestinationInfo>empty())
+    return readByName(store -> store.find(storeDestination()), Optional.<DestinationInfo>empty())
         .orElseGet(this::noFigures);
   }
 
@@ -410,7 +410,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   }
 
   private DestinationInfo noFigures() {
-    return new DestinationInfo(place(), declared.id(), declared.options(), 0, 0, 0, 0, 0);
+    return new DestinationInfo(storeDestination(), declared.id(), declared.options(), 0, 0, 0, 0, 0);
   }
 
   /**
@@ -423,6 +423,6 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
 
   @Override
   public String toString() {
-    return getClass().getSimpleName() + "[" + place() + "]";
+    return getClass().getSimpleName() + "[" + storeDestination() + "]";
   }
 }

@@ -165,12 +165,12 @@ final class OneWayAcks {
   private StoreTransaction begin() throws IOException {
     StoreException earlier = unreported.getAndSet(null);
     if (earlier != null) {
-      gate.tell(
+      gate.run(
           store -> {
             throw earlier;
           });
     }
-    return gate.ask(MessageStore::begin);
+    return gate.call(MessageStore::begin);
   }
 
   private CompletableFuture<Receipt> commit(
@@ -182,7 +182,7 @@ final class OneWayAcks {
   private void takeWithPostponed(StoreTransaction transaction) throws IOException {
     List<Consumer<StoreTransaction>> again = List.copyOf(postponed);
     again.forEach(each -> each.accept(transaction));
-    gate.tell(store -> transaction.commit(CommitDurability.BUFFERED));
+    gate.run(store -> transaction.commit(CommitDurability.BUFFERED));
     postponed.removeAll(again);
   }
 

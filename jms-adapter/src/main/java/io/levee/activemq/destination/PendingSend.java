@@ -69,7 +69,7 @@ public final class PendingSend implements ListenableFuture<Object> {
 
   /** The broker may send one message object, with one id, to several destinations. */
   boolean isFor(Destination destination) {
-    return store.place().equals(destination);
+    return store.storeDestination().equals(destination);
   }
 
   long ageNanos() {

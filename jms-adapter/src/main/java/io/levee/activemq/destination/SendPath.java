@@ -283,9 +283,9 @@ public final class SendPath {
   /** The store forgets the least recently used producers, but still finds their messages. */
   private boolean mayBeStored(MessageId id) throws IOException {
     MessageIdentity identity = JmsMessages.identity(id);
-    OptionalLong last = store.gate().ask(open -> open.lastProducerSequence(identity.producer()));
+    OptionalLong last = store.gate().call(open -> open.lastProducerSequence(identity.producer()));
     return (last.isPresent() && identity.sequence() <= last.getAsLong())
-        || store.gate().ask(open -> open.locate(store.place(), identity)).isPresent();
+        || store.gate().call(open -> open.locate(store.storeDestination(), identity)).isPresent();
   }
 
   /** Gives the message to the queue now and delays its write, unless it turns out too large. */
@@ -433,10 +433,10 @@ public final class SendPath {
   private StoreTransaction enqueuing(io.levee.store.Message stored) throws IOException {
     return store
         .gate()
-        .ask(
+        .call(
             open -> {
               StoreTransaction transaction = open.begin();
-              transaction.enqueue(store.place(), stored, OnDuplicate.KEEP_STORED);
+              transaction.enqueue(store.storeDestination(), stored, OnDuplicate.KEEP_STORED);
               return transaction;
             });
   }

@@ -161,7 +161,7 @@ public final class BrokerEditor implements Editor {
       throws Exception {
     Broker broker = service.getBroker();
     DestinationStore store = found.filter(it -> it.id() == id && !it.isRemoved()).orElse(null);
-    Destination region = store == null ? null : region(broker, store.place());
+    Destination region = store == null ? null : region(broker, store.storeDestination());
     boolean purge = edits.get(0).subject() instanceof Subject.Whole;
     if (region instanceof Queue queue && store instanceof QueueStoreAdapter own) {
       QueueEditor editor = new QueueEditor(broker, handle.opened(), queue, own, client);
@@ -172,7 +172,7 @@ public final class BrokerEditor implements Editor {
       }
     } else if (region instanceof Topic topic && store instanceof TopicStoreAdapter own) {
       if (purge) {
-        throw new IOException("A request for " + store.place() + " must name each message.");
+        throw new IOException("A request for " + store.storeDestination() + " must name each message.");
       }
       new TopicEditor(topic, own, client).apply(edits);
     } else {
@@ -180,15 +180,15 @@ public final class BrokerEditor implements Editor {
     }
   }
 
-  static ActiveMQDestination name(io.levee.store.Destination place) {
-    return place.kind() == io.levee.store.Destination.Kind.TOPIC
-        ? new ActiveMQTopic(place.name())
-        : new ActiveMQQueue(place.name());
+  static ActiveMQDestination name(io.levee.store.Destination storeDestination) {
+    return storeDestination.kind() == io.levee.store.Destination.Kind.TOPIC
+        ? new ActiveMQTopic(storeDestination.name())
+        : new ActiveMQQueue(storeDestination.name());
   }
 
   /** The broker's queue or topic without its interceptors, or null if it has none. */
-  static Destination region(Broker broker, io.levee.store.Destination place) {
-    Destination destination = broker.getDestinationMap(name(place)).get(name(place));
+  static Destination region(Broker broker, io.levee.store.Destination storeDestination) {
+    Destination destination = broker.getDestinationMap(name(storeDestination)).get(name(storeDestination));
     while (destination instanceof DestinationFilter filter) {
       destination = filter.getNext();
     }

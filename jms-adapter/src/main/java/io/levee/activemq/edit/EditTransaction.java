@@ -72,11 +72,11 @@ final class EditTransaction implements AutoCloseable {
    *
    * @return false if the target will not store it
    */
-  boolean resend(Message original, io.levee.store.Destination place) throws Exception {
-    Destination target = targets.get(place);
+  boolean resend(Message original, io.levee.store.Destination storeDestination) throws Exception {
+    Destination target = targets.get(storeDestination);
     if (target == null) {
-      target = open(place);
-      targets.put(place, target);
+      target = open(storeDestination);
+      targets.put(storeDestination, target);
     }
     Message copy = original.copy();
     copy.setDestination(target.getActiveMQDestination());
@@ -100,10 +100,10 @@ final class EditTransaction implements AutoCloseable {
   }
 
   /** A commit leaves out the copies for a target that is gone, so this one must fail instead. */
-  private Destination open(io.levee.store.Destination place) throws Exception {
-    broker.addDestination(context, BrokerEditor.name(place), false);
-    DestinationStore store = stores.find(place).orElse(null);
-    Destination target = BrokerEditor.region(broker, place);
+  private Destination open(io.levee.store.Destination storeDestination) throws Exception {
+    broker.addDestination(context, BrokerEditor.name(storeDestination), false);
+    DestinationStore store = stores.find(storeDestination).orElse(null);
+    Destination target = BrokerEditor.region(broker, storeDestination);
     if (store == null || target == null) {
       throw new IOException("it was removed");
     }
@@ -113,7 +113,7 @@ final class EditTransaction implements AutoCloseable {
           if (store.isRemoved() || !store.hasReaders(messages)) {
             throw new StoreException(
                 StoreException.Code.UNKNOWN_DESTINATION,
-                place + " or its last subscription was removed. Run the command again.");
+                storeDestination + " or its last subscription was removed. Run the command again.");
           }
         };
     stores.transactions().perform(id, CommitDurability.SYNC, collected -> collected.join(check));

@@ -93,7 +93,7 @@ final class QueueEditor {
   /** A topic that still holds the message would not store it again for its other subscriptions. */
   private boolean accepts(Destination target, StoredMessage stored) throws IOException {
     return switch (target.kind()) {
-      case QUEUE -> !target.equals(store.place());
+      case QUEUE -> !target.equals(store.storeDestination());
       case TOPIC ->
           store.read(open -> stored.identity().flatMap(id -> open.locate(target, id))).isEmpty();
       case DEAD_LETTER_CHANNEL -> false;
@@ -105,7 +105,7 @@ final class QueueEditor {
    * producers go on. The queue's own purge then takes the non-persistent and dispatched ones.
    */
   void purge(Edit purge) throws Exception {
-    Optional<DestinationInfo> info = store.read(open -> open.find(store.place()));
+    Optional<DestinationInfo> info = store.read(open -> open.find(store.storeDestination()));
     for (int lane = 0; info.isPresent() && lane < info.get().options().lanes(); lane++) {
       purgeLane(new LaneScan(store::page, lane, 0), info.get().lastSequence(), purge);
     }

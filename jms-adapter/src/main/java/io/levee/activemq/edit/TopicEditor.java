@@ -45,7 +45,7 @@ final class TopicEditor {
 
   /** Each subject is a {@link Subject.Stored} of this topic. */
   void apply(List<Edit> edits) throws IOException {
-    for (SubscriptionInfo each : store.read(open -> open.subscriptions().list(store.place()))) {
+    for (SubscriptionInfo each : store.read(open -> open.subscriptions().list(store.storeDestination()))) {
       List<Edit> own =
           edits.stream()
               .filter(edit -> stored(edit).subscription().map(each.name()::equals).orElse(true))
@@ -110,7 +110,7 @@ final class TopicEditor {
   private Collection<MessageIdentity> settle(
       Bytes name, List<Edit> edits, Set<MessageIdentity> dispatched) throws IOException {
     Map<Edit, MessageIdentity> settled = new HashMap<>();
-    StoreTransaction transaction = store.gate().ask(open -> open.begin());
+    StoreTransaction transaction = store.gate().call(open -> open.begin());
     for (Edit edit : edits) {
       Position at = stored(edit).position();
       LaneScan pending = store.pending(name, at.sequence() - 1);
@@ -119,14 +119,14 @@ final class TopicEditor {
         if (dispatched.contains(identity)) {
           edit.leave(BrokerEditor.DISPATCHED);
         } else {
-          transaction.settle(store.place(), name, at.sequence());
+          transaction.settle(store.storeDestination(), name, at.sequence());
           settled.put(edit, identity);
         }
       }
     }
     if (!settled.isEmpty()) {
       client.requireWaiting();
-      store.gate().ask(open -> transaction.commit());
+      store.gate().call(open -> transaction.commit());
       removed.addAll(settled.keySet());
     }
     return settled.values();

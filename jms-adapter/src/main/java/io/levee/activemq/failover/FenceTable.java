@@ -45,7 +45,7 @@ public final class FenceTable {
   }
 
   OptionalLong read(ConnectionId connection) throws IOException {
-    return handle.ask(
+    return handle.call(
         store -> {
           Optional<Bytes> stored =
               store
@@ -60,18 +60,18 @@ public final class FenceTable {
 
   /** Whether the previous leader may have been of a release that writes no fences. */
   boolean mayBeIncomplete() throws IOException {
-    return handle.ask(
+    return handle.call(
         store -> store.replicationFormat().orElse(REPLICATION_FORMAT) < REPLICATION_FORMAT);
   }
 
   /** Does not wait, and does not sync. */
   CompletableFuture<Receipt> writeAsync(ConnectionId connection, long number) throws IOException {
-    return handle.ask(
+    return handle.call(
         store -> putting(store, connection, number).commitAsync(CommitDurability.BUFFERED));
   }
 
   void write(ConnectionId connection, long number) throws IOException {
-    handle.gate().tell(store -> putting(store, connection, number).commit(CommitDurability.SYNC));
+    handle.gate().run(store -> putting(store, connection, number).commit(CommitDurability.SYNC));
   }
 
   private static StoreTransaction putting(
@@ -87,7 +87,7 @@ public final class FenceTable {
   }
 
   CompletableFuture<Receipt> deleteAsync(ConnectionId connection) throws IOException {
-    return handle.ask(
+    return handle.call(
         store -> {
           StoreTransaction transaction = store.begin();
           if (store.collections().find(FENCES).isPresent()) { // not with only the older form
@@ -101,7 +101,7 @@ public final class FenceTable {
   synchronized void makeRoom() throws IOException {
     handle
         .gate()
-        .tell(
+        .run(
             store -> {
               if (store
                   .collections()

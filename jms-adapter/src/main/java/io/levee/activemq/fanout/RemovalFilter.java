@@ -62,7 +62,7 @@ final class RemovalFilter extends BrokerFilter {
   private boolean hasSends(Destination destination) throws IOException {
     boolean inQueue =
         destination.getMessageStore() instanceof QueueStoreAdapter queue
-            && (store.transactions().uses(queue.place()) || queue.getMessageCount() > 0);
+            && (store.transactions().uses(queue.storeDestination()) || queue.getMessageCount() > 0);
     // An empty queue can share a full quota, and the removal would drop the send that waits in it.
     return StoreQuotas.mayHaveWaitingSends(destination) || inQueue || !destination.canGC();
   }

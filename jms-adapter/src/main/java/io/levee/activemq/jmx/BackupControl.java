@@ -45,7 +45,7 @@ public final class BackupControl {
           "The backup directory must be an absolute path, not '" + directory + "'.");
     }
     // The work stays outside the gate, which would stop the broker for a damaged backup directory.
-    MessageStore store = handle.ask(open -> open);
+    MessageStore store = handle.call(open -> open);
     BackupInfo info;
     try {
       info = ((LevelDbMessageStore) store).backupTo(Path.of(directory));

@@ -43,11 +43,11 @@ public final class BranchControl {
 
   public TabularData list(long afterNumber, int limit) throws Exception {
     return BranchTable.of(
-        handle.gate().ask(store -> store.dtx().list(afterNumber, limit)).items(), partIndex());
+        handle.gate().call(store -> store.dtx().list(afterNumber, limit)).items(), partIndex());
   }
 
   private PartIndex partIndex() throws IOException {
-    return handle.gate().ask(PartIndex::new);
+    return handle.gate().call(PartIndex::new);
   }
 
   /** A line for the branch and one for each of its operations, then the same for its parts. */
@@ -62,7 +62,7 @@ public final class BranchControl {
       lines.add(BranchRecovery.described(each) + index.label(each.id()));
       int limit = left + 1; // one more tells whether any are left out
       Page<BranchOperation> page =
-          handle.gate().ask(store -> store.dtx().operations(each.id(), -1, limit));
+          handle.gate().call(store -> store.dtx().operations(each.id(), -1, limit));
       page.items().stream().limit(left).forEach(operation -> lines.add(described(operation)));
       left -= page.items().size();
       if (left < 0 || page.more()) {
@@ -106,7 +106,7 @@ public final class BranchControl {
     BranchId id = BranchId.parse(text.trim());
     if (BranchParts.isPart(id)) {
       require(text);
-      handle.gate().tell(store -> new PartIndex(store).requireNotAPart(id));
+      handle.gate().run(store -> new PartIndex(store).requireNotAPart(id));
     }
     PreparedBranches prepared = handle.prepared();
     prepared.inTurn(
@@ -136,7 +136,7 @@ public final class BranchControl {
   public void forget(String text) throws IOException {
     BranchInfo branch = require(text);
     if (BranchParts.isPart(branch.id())) {
-      handle.gate().tell(store -> new PartIndex(store).requireForgettable(branch.id()));
+      handle.gate().run(store -> new PartIndex(store).requireForgettable(branch.id()));
     }
     handle.prepared().forget(branch.id());
     LOG.warn("{} was forgotten by an operator", BranchRecovery.described(branch));
@@ -155,7 +155,7 @@ public final class BranchControl {
     BranchId id = BranchId.parse(text.trim());
     return handle
         .gate()
-        .ask(store -> store.dtx().find(id))
+        .call(store -> store.dtx().find(id))
         .orElseThrow(
             () ->
                 new IllegalArgumentException(

@@ -54,7 +54,7 @@ public abstract class StoreFigures extends PersistenceAdapterView implements Sto
     if (!failure.isEmpty()) {
       throw new IOException(failure);
     }
-    return handle.gate().ask(store -> store.diskUse(limit));
+    return handle.gate().call(store -> store.diskUse(limit));
   }
 
   @Override

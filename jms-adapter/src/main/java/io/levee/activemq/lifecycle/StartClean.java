@@ -29,33 +29,33 @@ final class StartClean {
 
   private StartClean() {}
 
-  /** Deletes what is in {@code place}; {@code opening} opens the store that is there. */
-  static void run(Path place, Callable<MessageStore> opening) throws Exception {
-    boolean emptied = StoreDirectory.hasIndex(place) && emptiedAroundJobs(place, opening);
+  /** Deletes what is in {@code storeDirectory}; {@code opening} opens the store that is there. */
+  static void run(Path storeDirectory, Callable<MessageStore> opening) throws Exception {
+    boolean emptied = StoreDirectory.hasIndex(storeDirectory) && emptiedAroundJobs(storeDirectory, opening);
     if (!emptied) {
-      delete(place);
+      delete(storeDirectory);
     }
   }
 
   /** Follows a symbolic link, because the store may be on another disk. */
-  private static void delete(Path place) throws IOException {
+  private static void delete(Path storeDirectory) throws IOException {
     try {
-      if (Files.isDirectory(place)) {
-        for (Path file : DurableFiles.list(place)) {
+      if (Files.isDirectory(storeDirectory)) {
+        for (Path file : DurableFiles.list(storeDirectory)) {
           // A former owner would take a new epoch of the same number for its own.
           if (!file.getFileName().toString().startsWith(Epoch.PREFIX)) {
             DurableFiles.deleteTree(file);
           }
         }
       } else {
-        Files.deleteIfExists(place);
+        Files.deleteIfExists(storeDirectory);
       }
     } catch (IOException e) {
-      throw new IOException("Cannot delete %s: %s".formatted(place.toAbsolutePath(), e), e);
+      throw new IOException("Cannot delete %s: %s".formatted(storeDirectory.toAbsolutePath(), e), e);
     }
   }
 
-  private static boolean emptiedAroundJobs(Path place, Callable<MessageStore> opening)
+  private static boolean emptiedAroundJobs(Path storeDirectory, Callable<MessageStore> opening)
       throws Exception {
     try (MessageStore store = opening.call()) {
       List<CollectionInfo> collections = store.collections().list();
@@ -70,7 +70,7 @@ final class StartClean {
       Throwable refusal = e instanceof StoreException ? e : e.getCause();
       if (!(refusal instanceof StoreException damage) || damage.code() != Code.CORRUPT) {
         throw new IOException(
-            "Cannot delete the messages in " + place.toAbsolutePath() + ": " + e.getMessage(), e);
+            "Cannot delete the messages in " + storeDirectory.toAbsolutePath() + ": " + e.getMessage(), e);
       }
       LOG.warn("Deleting scheduled messages too, because the store is corrupt: {}", e.getMessage());
       return false;

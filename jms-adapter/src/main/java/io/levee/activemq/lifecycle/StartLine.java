@@ -13,12 +13,12 @@ final class StartLine {
 
   private StartLine() {}
 
-  static String of(Path place, MessageStore store, boolean rewritten) {
+  static String of(Path storeDirectory, MessageStore store, boolean rewritten) {
     String version = StartLine.class.getPackage().getImplementationVersion();
     Optional<StartState> state =
         store instanceof LevelDbMessageStore files ? files.startState() : Optional.empty();
     return "The store in "
-        + place
+        + storeDirectory
         + " is open, "
         + store.status().diskBytes()
         + " bytes on disk."

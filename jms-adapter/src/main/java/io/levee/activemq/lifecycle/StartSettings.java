@@ -11,7 +11,7 @@ import org.apache.activemq.usage.SystemUsage;
 /**
  * The adapter's properties at the moment it starts.
  *
- * @param place the directory of the store, inside the adapter's directory
+ * @param storeDirectory the directory of the store, inside the adapter's directory
  * @param options the options to open the store with
  * @param waitForLock whether to wait while another process has the store open
  * @param brokerName the name to record beside the store; empty without a broker
@@ -24,7 +24,7 @@ import org.apache.activemq.usage.SystemUsage;
  * @param usage the broker's limits, or null
  */
 public record StartSettings(
-    Path place,
+    Path storeDirectory,
     StoreOptions options,
     boolean waitForLock,
     String brokerName,

@@ -24,16 +24,16 @@ final class StartupRepair {
 
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private final Path place;
+  private final Path storeDirectory;
   private final StoreOptions options;
   private final InPlaceRepair repair;
   private boolean repaired;
   private long loggedAtNanos = System.nanoTime();
 
-  StartupRepair(Path place, StoreOptions options) {
-    this.place = place;
+  StartupRepair(Path storeDirectory, StoreOptions options) {
+    this.storeDirectory = storeDirectory;
     this.options = options;
-    this.repair = new InPlaceRepair(place);
+    this.repair = new InPlaceRepair(storeDirectory);
   }
 
   LevelDbMessageStore open(Supplier<LevelDbMessageStore> opening) {
@@ -56,7 +56,7 @@ final class StartupRepair {
       }
       LOG.warn(
           "Repairing the store in {}, because skipDamagedMessages is set. It cannot be opened: {}",
-          place,
+          storeDirectory,
           damage.getMessage());
       RepairReport report = repair.writeCopy(options, new JmsNameResolver(), this::logProgress);
       // Logged first: a start that only finishes the swap no longer has the report.
@@ -67,7 +67,7 @@ final class StartupRepair {
       if (failure.code() == Code.DIRECTORY_LOCKED) {
         throw failure; // the broker waits and tries again
       }
-      LOG.error("Cannot repair the store in {}: {}", place, failure.getMessage());
+      LOG.error("Cannot repair the store in {}: {}", storeDirectory, failure.getMessage());
       damage.addSuppressed(failure);
       return false;
     }
@@ -91,7 +91,7 @@ final class StartupRepair {
     LOG.warn(
         "Repaired the store in {}. Its original files are in {}; delete that directory when you no"
             + " longer need them.",
-        place,
+        storeDirectory,
         originals);
   }
 }

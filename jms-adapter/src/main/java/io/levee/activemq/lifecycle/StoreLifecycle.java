@@ -53,7 +53,7 @@ public final class StoreLifecycle {
       FailureReporter failures,
       StoredJobSchedulers jobs)
       throws Exception {
-    Path place = settings.place();
+    Path storeDirectory = settings.storeDirectory();
     String brokerName = settings.brokerName();
     if (settings.copyFrom().isPresent()) {
       StoreCopy.requireSupported(settings.copyFrom().get());
@@ -63,33 +63,33 @@ public final class StoreLifecycle {
           "retireCopyFrom cannot be used with deleteAllMessagesOnStartup, which discards the copy."
               + " Nothing was changed. Remove one of them.");
     }
-    Files.createDirectories(place.getParent());
+    Files.createDirectories(storeDirectory.getParent());
     if (!brokerName.isEmpty()) {
-      settings.otherBroker().admit(brokerName, place.getParent()); // before anything is deleted
+      settings.otherBroker().admit(brokerName, storeDirectory.getParent()); // before anything is deleted
     }
     boolean wiped = wipeAtStart;
     rewritten = wiped;
     if (wiped) {
-      StartClean.run(place, () -> openStore(settings));
+      StartClean.run(storeDirectory, () -> openStore(settings));
       wipeAtStart = false;
     }
-    Files.createDirectories(place);
-    reportedSize = new ReportedSize(place, settings.usage());
+    Files.createDirectories(storeDirectory);
+    reportedSize = new ReportedSize(storeDirectory, settings.usage());
     BrokerStores stores = openStores(settings, failures);
     handle.attach(stores);
     if (settings.copyFrom().isPresent()) {
       migration = new StoreCopy(stores, jobs, broker, stopping);
-      migration.run(settings.copyFrom().get(), place, !wiped, settings.retireCopyFrom());
+      migration.run(settings.copyFrom().get(), storeDirectory, !wiped, settings.retireCopyFrom());
     }
     if (!brokerName.isEmpty()) {
-      OtherBroker.noteOpened(brokerName, place.getParent());
+      OtherBroker.noteOpened(brokerName, storeDirectory.getParent());
     }
   }
 
   /** Uses the open store of a cluster's leader. {@code failures} hears of lasting failures. */
   public void openReplicated(
       StartSettings settings, MessageStore store, Consumer<IOException> failures) {
-    reportedSize = new ReportedSize(settings.place(), settings.usage());
+    reportedSize = new ReportedSize(settings.storeDirectory(), settings.usage());
     StoreGate gate = new StoreGate(store, failures, settings.options().skipDamagedMessages());
     handle.attach(BrokerStores.replicated(gate, settings.limits()));
   }
@@ -98,7 +98,7 @@ public final class StoreLifecycle {
       throws Exception {
     MessageStore store =
         StoreCopy.openWhole(
-            settings.place(), () -> openStore(settings), settings.copyFrom().isPresent());
+            settings.storeDirectory(), () -> openStore(settings), settings.copyFrom().isPresent());
     return new BrokerStores(
         new StoreGate(store, failures::report, settings.options().skipDamagedMessages()),
         settings.inDoubt(),
@@ -107,7 +107,7 @@ public final class StoreLifecycle {
   }
 
   private MessageStore openStore(StartSettings settings) throws IOException, InterruptedException {
-    StoreOpening opening = new StoreOpening(settings.place(), settings.options());
+    StoreOpening opening = new StoreOpening(settings.storeDirectory(), settings.options());
     MessageStore store = settings.waitForLock() ? opening.openWhenFree(stopping) : opening.open();
     rewritten |= opening.hasRepaired();
     return store;
@@ -133,24 +133,24 @@ public final class StoreLifecycle {
     reopeningAllowed = true;
   }
 
-  /** Reopens the store in {@code place} if it has failed and the broker has allowed it. */
-  public void reopenIfAllowed(Path place) throws IOException {
+  /** Reopens the store in {@code storeDirectory} if it has failed and the broker has allowed it. */
+  public void reopenIfAllowed(Path storeDirectory) throws IOException {
     if (reopeningAllowed) {
-      handle.gate().resume(() -> reopen(place));
+      handle.gate().resume(() -> reopen(storeDirectory));
       reopeningAllowed = false;
     }
   }
 
-  private MessageStore reopen(Path place) throws IOException {
+  private MessageStore reopen(Path storeDirectory) throws IOException {
     PreparedBranches prepared = handle.prepared();
-    MessageStore store = new StoreOpening(place, handle.options()).openAgain();
+    MessageStore store = new StoreOpening(storeDirectory, handle.options()).openAgain();
     try {
       prepared.recoverParts(store);
       return store;
     } catch (StoreException e) {
       store.close();
       throw new IOException(
-          "Cannot complete a large transaction in %s: %s".formatted(place, e.getMessage()), e);
+          "Cannot complete a large transaction in %s: %s".formatted(storeDirectory, e.getMessage()), e);
     }
   }
 
@@ -176,9 +176,9 @@ public final class StoreLifecycle {
             });
   }
 
-  /** Describes the open store in {@code place} for the log. */
-  public String startLine(Path place) throws IOException {
-    return handle.gate().ask(store -> StartLine.of(place, store, rewritten));
+  /** Describes the open store in {@code storeDirectory} for the log. */
+  public String startLine(Path storeDirectory) throws IOException {
+    return handle.gate().call(store -> StartLine.of(storeDirectory, store, rewritten));
   }
 
   /** Closes the store if it is open. */

@@ -31,12 +31,12 @@ public final class StoreOpening {
   private static final Pattern KAHADB_FILE =
       Pattern.compile("(db|scheduleDB)\\.data|db-\\d+\\.log");
 
-  private final Path place;
+  private final Path storeDirectory;
   private final StoreOptions options;
   private boolean repaired;
 
-  StoreOpening(Path place, StoreOptions options) {
-    this.place = place;
+  StoreOpening(Path storeDirectory, StoreOptions options) {
+    this.storeDirectory = storeDirectory;
     this.options = options;
   }
 
@@ -44,13 +44,13 @@ public final class StoreOpening {
    * Refuses a directory that is itself a store, where the broker would start with a new, empty one.
    * A broker that has its store there already keeps it.
    */
-  public static void requireNotAStore(Path place) throws IOException {
-    if (StoreDirectory.hasIndex(place.getParent()) && !Files.exists(place)) {
+  public static void requireNotAStore(Path storeDirectory) throws IOException {
+    if (StoreDirectory.hasIndex(storeDirectory.getParent()) && !Files.exists(storeDirectory)) {
       throw new IOException(
           ("%s is itself a store, but a broker keeps its store in the subdirectory 'store'. Set"
                   + " directory to the parent of 'store', or move this store to NEW/store and set"
                   + " directory to NEW.")
-              .formatted(place.getParent()));
+              .formatted(storeDirectory.getParent()));
     }
   }
 
@@ -58,11 +58,11 @@ public final class StoreOpening {
    * Refuses the directory of a KahaDB, an mKahaDB or KahaDB's scheduler, where the broker would
    * start without their messages. A broker that has its store there already keeps it.
    */
-  public static void requireNotKahaDb(Path place) throws IOException {
-    if (Files.exists(place)) {
+  public static void requireNotKahaDb(Path storeDirectory) throws IOException {
+    if (Files.exists(storeDirectory)) {
       return;
     }
-    Path directory = place.getParent();
+    Path directory = storeDirectory.getParent();
     // The names of an mKahaDB's stores vary, but it always has a journal in txStore.
     for (Path candidate : List.of(directory, directory.resolve("txStore"))) {
       String[] found =
@@ -79,15 +79,15 @@ public final class StoreOpening {
   }
 
   /** Refuses a backup, in which the broker would start with a new, empty store. */
-  public static void requireNotABackup(Path place) throws IOException {
+  public static void requireNotABackup(Path storeDirectory) throws IOException {
     try {
-      if (!Files.exists(place)) {
-        StoreDirectory.refuseBackup(place.getParent());
+      if (!Files.exists(storeDirectory)) {
+        StoreDirectory.refuseBackup(storeDirectory.getParent());
       }
     } catch (EngineException e) {
       throw new IOException(
           "%1$s is a backup. Run 'levee restore %1$s NEWDIR/store', and set directory to NEWDIR."
-              .formatted(place.getParent()),
+              .formatted(storeDirectory.getParent()),
           e);
     }
   }
@@ -128,7 +128,7 @@ public final class StoreOpening {
 
   /** Opens the store, and makes one if there is none; or says why not. */
   MessageStore open() throws IOException {
-    StartupRepair repair = new StartupRepair(place, options);
+    StartupRepair repair = new StartupRepair(storeDirectory, options);
     MessageStore store =
         open((directory, with) -> repair.open(() -> LevelDbMessageStore.open(directory, with)));
     repaired = repair.hasRepaired();
@@ -148,11 +148,11 @@ public final class StoreOpening {
   private MessageStore open(BiFunction<Path, StoreOptions, LevelDbMessageStore> how)
       throws IOException {
     try {
-      LevelDbMessageStore store = how.apply(place, options);
+      LevelDbMessageStore store = how.apply(storeDirectory, options);
       store.makeWritesUninterruptible(); // the broker treats any exception as "not stored"
       return store;
     } catch (StoreException e) {
-      throw new IOException("Cannot open the store in " + place + ": " + e.getMessage(), e);
+      throw new IOException("Cannot open the store in " + storeDirectory + ": " + e.getMessage(), e);
     }
   }
 
@@ -174,6 +174,6 @@ public final class StoreOpening {
       }
       TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MILLIS);
     }
-    throw new IOException("The broker was stopped while waiting for the store in " + place);
+    throw new IOException("The broker was stopped while waiting for the store in " + storeDirectory);
   }
 }

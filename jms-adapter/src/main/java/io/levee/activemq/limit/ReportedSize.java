@@ -131,7 +131,7 @@ public final class ReportedSize {
   /** Asks the store to free dead space. If the store has failed, the send reports that. */
   public static void reclaim(StoreGate gate) {
     try {
-      gate.ask(Function.identity()).reclaimSpace();
+      gate.call(Function.identity()).reclaimSpace();
     } catch (IOException | StoreException e) {
       LOG.debug("Cannot reclaim space", e);
     }
@@ -152,7 +152,7 @@ public final class ReportedSize {
 
   private static long bytes(StoreGate gate, ToLongFunction<MessageStore> count) {
     try {
-      return count.applyAsLong(gate.ask(Function.identity()));
+      return count.applyAsLong(gate.call(Function.identity()));
     } catch (IOException | StoreException e) {
       LOG.debug("Cannot read the size of the stored data", e);
       return 0;

@@ -20,18 +20,18 @@ import org.apache.activemq.command.Message;
  */
 public final class ScheduledSendLimits extends BrokerFilter {
 
-  private final StoreAccess access;
+  private final StoreAccess store;
   private final Supplier<StoreOptions> options;
   private final Supplier<TransactionLimits> limits;
   private final boolean storesJobs;
 
   public ScheduledSendLimits(
       Broker next,
-      StoreAccess access,
+      StoreAccess store,
       Supplier<StoreOptions> options,
       Supplier<TransactionLimits> limits) {
     super(next);
-    this.access = access;
+    this.store = store;
     this.options = options;
     this.limits = limits;
     this.storesJobs = next.getBrokerService().getJobSchedulerStore() instanceof StoredJobSchedulers;
@@ -74,7 +74,7 @@ public final class ScheduledSendLimits extends BrokerFilter {
     if (!message.isInTransaction()) {
       return; // the job is stored during the send, so the store can refuse it
     }
-    StoreStatus disk = access.ask(store -> store.status());
+    StoreStatus disk = store.call(open -> open.status());
     if (disk.usableDiskBytes() - 2 * bytes < DiskSpaceCheck.requiredFreeBytes(disk)) {
       throw Refusals.of(
           Code.DISK_RESERVE,

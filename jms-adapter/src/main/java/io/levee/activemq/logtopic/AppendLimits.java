@@ -38,7 +38,7 @@ public final class AppendLimits {
     if (message.getContent() != null) {
       handle
           .gate()
-          .tell(store -> requireHeap(message.getContent().getLength() * HEAP_PER_APPENDED_BYTE));
+          .run(store -> requireHeap(message.getContent().getLength() * HEAP_PER_APPENDED_BYTE));
     }
   }
 

@@ -65,7 +65,7 @@ final class StagedAppends {
   /** Appends at commit. {@code published} runs once staged messages have become readable. */
   void append(Transaction transaction, String topic, TopicMessage message, Runnable published)
       throws IOException {
-    MessageStore store = handle.gate().ask(Function.identity());
+    MessageStore store = handle.gate().call(Function.identity());
     TransactionId id = transaction.getTransactionId();
     Optional<BranchId> branch =
         id.isXATransaction() ? Optional.of(BrokerXid.branch(id)) : Optional.empty();
@@ -132,7 +132,7 @@ final class StagedAppends {
 
   /** Resolves the staging topics of the previous run. No transaction may be open. */
   void recover() throws IOException {
-    handle.gate().ask(StagingTopic::list).forEach(this::resolve);
+    handle.gate().call(StagingTopic::list).forEach(this::resolve);
   }
 
   /** Retries those that were in doubt or failed, and returns whether there were any. */
@@ -145,7 +145,7 @@ final class StagedAppends {
   /** The transaction's outcome is final, so a failure here is retried, not sent to the client. */
   private void resolve(StagingTopic staging) {
     try {
-      if (handle.gate().ask(staging::resolve)) {
+      if (handle.gate().call(staging::resolve)) {
         unresolved.remove(staging);
       } else {
         unresolved.add(staging);

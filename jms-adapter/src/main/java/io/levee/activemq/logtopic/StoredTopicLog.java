@@ -73,7 +73,7 @@ public final class StoredTopicLog implements MessageLog {
 
   @Override
   public List<ActiveMQDestination> topics() throws IOException {
-    return handle.gate().ask(store -> store.topics().list()).stream()
+    return handle.gate().call(store -> store.topics().list()).stream()
         .map(TopicInfo::name)
         .filter(name -> name.startsWith(ActiveMQDestination.TOPIC_QUALIFIED_PREFIX))
         .map(name -> ActiveMQDestination.createDestination(name, ActiveMQDestination.TOPIC_TYPE))
@@ -86,7 +86,7 @@ public final class StoredTopicLog implements MessageLog {
     TopicOptions options = policies.options(topic);
     handle
         .gate()
-        .tell(
+        .run(
             store -> {
               Optional<TopicInfo> there = store.topics().find(name(topic));
               if (there.isEmpty()) {
@@ -187,7 +187,7 @@ public final class StoredTopicLog implements MessageLog {
     CommitDurability durability = DestinationStore.durability(confirmed);
     StoreGate gate = handle.gate();
     CompletableFuture<Appended> append =
-        gate.ask(
+        gate.call(
             store ->
                 store.topics().get(name(message.getDestination())).appendAsync(logged, durability));
     return OomSafeFuture.compose(
@@ -239,11 +239,11 @@ public final class StoredTopicLog implements MessageLog {
 
   @Override
   public TopicPage read(ActiveMQDestination topic, Seek after, int limit) throws IOException {
-    return handle.gate().ask(store -> store.topics().get(name(topic)).read(after, limit));
+    return handle.gate().call(store -> store.topics().get(name(topic)).read(after, limit));
   }
 
   @Override
-  public OptionalLong place(ActiveMQDestination topic, String consumer) throws IOException {
+  public OptionalLong savedPosition(ActiveMQDestination topic, String consumer) throws IOException {
     return readers(topic).stream()
         .filter(reader -> reader.name().equals(consumer))
         .mapToLong(ReaderInfo::position)
@@ -251,11 +251,11 @@ public final class StoredTopicLog implements MessageLog {
   }
 
   @Override
-  public void keepPlace(ActiveMQDestination topic, String consumer, long position)
+  public void savePosition(ActiveMQDestination topic, String consumer, long position)
       throws IOException {
     handle
         .gate()
-        .tell(
+        .run(
             store -> {
               StoreTransaction move = store.begin();
               move.seek(name(topic), consumer, Seek.after(position));
@@ -264,17 +264,17 @@ public final class StoredTopicLog implements MessageLog {
   }
 
   @Override
-  public void forgetPlace(ActiveMQDestination topic, String consumer) throws IOException {
-    handle.gate().tell(store -> store.topics().get(name(topic)).reader(consumer).remove());
+  public void forgetPosition(ActiveMQDestination topic, String consumer) throws IOException {
+    handle.gate().run(store -> store.topics().get(name(topic)).reader(consumer).remove());
   }
 
   @Override
-  public List<String> places(ActiveMQDestination topic) throws IOException {
+  public List<String> savedConsumers(ActiveMQDestination topic) throws IOException {
     return readers(topic).stream().map(ReaderInfo::name).toList();
   }
 
   private List<ReaderInfo> readers(ActiveMQDestination topic) throws IOException {
-    return handle.gate().ask(store -> store.topics().get(name(topic)).info().readers());
+    return handle.gate().call(store -> store.topics().get(name(topic)).info().readers());
   }
 
   @Override

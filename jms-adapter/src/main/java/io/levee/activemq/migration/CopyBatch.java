@@ -25,12 +25,12 @@ final class CopyBatch {
 
   CopyBatch(StoreGate gate) throws IOException {
     this.gate = gate;
-    this.transaction = gate.ask(MessageStore::begin);
+    this.transaction = gate.call(MessageStore::begin);
   }
 
   /** Does {@code work} of about so many bytes, now or with the next {@link #commit}. */
   void add(long workBytes, Consumer<StoreTransaction> work) throws IOException {
-    gate.tell(store -> work.accept(transaction));
+    gate.run(store -> work.accept(transaction));
     bytes += workBytes;
     if (transaction.size() >= MAX_OPERATIONS || bytes >= MAX_BYTES) {
       commit();
@@ -40,14 +40,14 @@ final class CopyBatch {
   /** Adds a message of the former store to {@code to}. */
   void copy(Message message, DestinationStore to) throws IOException {
     io.levee.store.Message stored = to.toStored(message);
-    add(message.getSize(), tx -> tx.enqueue(to.place(), stored, OnDuplicate.KEEP_STORED));
+    add(message.getSize(), tx -> tx.enqueue(to.storeDestination(), stored, OnDuplicate.KEEP_STORED));
   }
 
   /** Returns when the store has all that was added. */
   void commit() throws IOException {
     if (transaction.size() > 0) {
-      gate.tell(store -> transaction.commit(CommitDurability.BUFFERED));
-      transaction = gate.ask(MessageStore::begin);
+      gate.run(store -> transaction.commit(CommitDurability.BUFFERED));
+      transaction = gate.call(MessageStore::begin);
       bytes = 0;
     }
   }

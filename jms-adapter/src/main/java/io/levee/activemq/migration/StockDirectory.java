@@ -18,7 +18,7 @@ final class StockDirectory {
   private StockDirectory() {}
 
   /** Blocks the directory unless it holds another store. {@code broker} may be null. */
-  static void block(BrokerService broker, Path place) throws IOException {
+  static void block(BrokerService broker, Path storeDirectory) throws IOException {
     if (broker == null) {
       return;
     }
@@ -27,12 +27,12 @@ final class StockDirectory {
     if (JournalBlocker.isBlocked(path)) {
       return;
     }
-    if (directory.isUsed() || place.normalize().startsWith(path.normalize())) {
+    if (directory.isUsed() || storeDirectory.normalize().startsWith(path.normalize())) {
       LOG.warn(
           "{} holds another store and is not retired. ActiveMQ's default configuration would start on it.",
           path);
     } else {
-      JournalBlocker.block(directory, place);
+      JournalBlocker.block(directory, storeDirectory);
     }
   }
 }

@@ -66,13 +66,13 @@ public final class StoreCopy implements AutoCloseable {
   }
 
   /**
-   * Opens the store in {@code place}. What a copy has left there that was cut off is deleted.
+   * Opens the store in {@code storeDirectory}. What a copy has left there that was cut off is deleted.
    *
    * @param again whether it will be copied to again; otherwise such a store is refused
    */
-  public static MessageStore openWhole(Path place, Callable<MessageStore> opening, boolean again)
+  public static MessageStore openWhole(Path storeDirectory, Callable<MessageStore> opening, boolean again)
       throws Exception {
-    Path partial = MigrationNotes.partialOf(place);
+    Path partial = MigrationNotes.partialOf(storeDirectory);
     if (!Files.exists(partial)) {
       MessageStore store = opening.call();
       if (!MigrationNotes.isIncomplete(store)) {
@@ -83,20 +83,20 @@ public final class StoreCopy implements AutoCloseable {
     if (!again) {
       throw new IOException(
           "The store in %s holds an incomplete migration. Set copyFrom again, or delete that directory and %s."
-              .formatted(place, partial));
+              .formatted(storeDirectory, partial));
     }
-    LOG.info("The migration into {} was interrupted and restarts from the beginning", place);
+    LOG.info("The migration into {} was interrupted and restarts from the beginning", storeDirectory);
     if (!Files.exists(partial)) {
-      Files.move(place, partial); // in one step: a half deleted store does not open
+      Files.move(storeDirectory, partial); // in one step: a half deleted store does not open
     }
-    return openEmpty(place, partial, opening);
+    return openEmpty(storeDirectory, partial, opening);
   }
 
   /** What was cut off is told by the directory of its remains, until the new store says so. */
-  private static MessageStore openEmpty(Path place, Path partial, Callable<MessageStore> opening)
+  private static MessageStore openEmpty(Path storeDirectory, Path partial, Callable<MessageStore> opening)
       throws Exception {
     IOHelper.deleteChildren(partial.toFile()); // the note needs room
-    Files.createDirectories(place);
+    Files.createDirectories(storeDirectory);
     MessageStore empty = opening.call();
     try {
       MigrationNotes.write(empty, STATE, BEGUN);
@@ -133,14 +133,14 @@ public final class StoreCopy implements AutoCloseable {
    * @param withMessages whether more than the scheduled messages is wanted
    * @param retire whether to retire {@code former} once the copy is complete
    */
-  public void run(PersistenceAdapter former, Path place, boolean withMessages, boolean retire)
+  public void run(PersistenceAdapter former, Path storeDirectory, boolean withMessages, boolean retire)
       throws Exception {
     source =
         isA(former, KAHADB) ? new KahaDbSource(former, broker) : new JdbcSource(former, broker);
-    Optional<Bytes> state = stores.gate().ask(store -> MigrationNotes.read(store, STATE));
+    Optional<Bytes> state = stores.gate().call(store -> MigrationNotes.read(store, STATE));
     boolean begun = state.equals(Optional.of(BEGUN));
     boolean copied = state.isPresent() && !begun;
-    boolean mustRetire = retire && stores.gate().ask(store -> MigrationNotes.read(store, RETIRED)).isEmpty();
+    boolean mustRetire = retire && stores.gate().call(store -> MigrationNotes.read(store, RETIRED)).isEmpty();
     boolean exists;
     try {
       exists = source.exists();
@@ -160,9 +160,9 @@ public final class StoreCopy implements AutoCloseable {
       return;
     }
     String checksum = copied ? keep(state.get().toUtf8()) : copyNow(withMessages);
-    mark(checksum, place);
+    mark(checksum, storeDirectory);
     if (retire) {
-      retire(checksum, place, mustRetire);
+      retire(checksum, storeDirectory, mustRetire);
     }
   }
 
@@ -201,14 +201,14 @@ public final class StoreCopy implements AutoCloseable {
           source);
     }
     String checksum = source.checksum();
-    stores.gate().tell(store -> MigrationNotes.write(store, STATE, Bytes.utf8(checksum)));
+    stores.gate().run(store -> MigrationNotes.write(store, STATE, Bytes.utf8(checksum)));
     return checksum;
   }
 
   /** The copy is whole all the same. */
-  private void mark(String checksum, Path place) {
+  private void mark(String checksum, Path storeDirectory) {
     try {
-      source.mark(checksum, place);
+      source.mark(checksum, storeDirectory);
     } catch (IOException e) {
       LOG.warn("Cannot mark {} as copied: {}", source, e.toString());
     }
@@ -220,7 +220,7 @@ public final class StoreCopy implements AutoCloseable {
     try {
       source.lock();
       source.requirePlausible();
-      stores.gate().tell(store -> MigrationNotes.write(store, STATE, BEGUN));
+      stores.gate().run(store -> MigrationNotes.write(store, STATE, BEGUN));
       try (FormerStore open = source.open()) {
         copied = content.run(open, withMessages);
       }
@@ -246,21 +246,21 @@ public final class StoreCopy implements AutoCloseable {
   }
 
   /** Runs at every start, and so completes what a kill interrupted. The note comes last. */
-  private void retire(String checksum, Path place, boolean first) throws IOException {
+  private void retire(String checksum, Path storeDirectory, boolean first) throws IOException {
     try {
       if (!source.isRetired()) {
         source.lock();
         if (!source.isStill(checksum)) {
           throw new IOException("It was used after the copy.");
         }
-        source.retire(checksum, place);
+        source.retire(checksum, storeDirectory);
       }
-      StockDirectory.block(broker, place);
+      StockDirectory.block(broker, storeDirectory);
     } catch (Exception e) {
       throw cannotRetire(e instanceof FileSystemException ? e + "." : e.getMessage(), e);
     }
     if (first) {
-      stores.gate().tell(store -> MigrationNotes.write(store, RETIRED, Bytes.utf8(checksum)));
+      stores.gate().run(store -> MigrationNotes.write(store, RETIRED, Bytes.utf8(checksum)));
     }
     source.close();
     LOG.info(
@@ -301,7 +301,7 @@ public final class StoreCopy implements AutoCloseable {
           "%s was already copied to %s; a second copy would deliver its messages again. An active and a standby broker must share one directory. To copy it again, delete its mark %s: a file beside KahaDB's journals, or a row in a JDBC store's table of subscriptions. Otherwise remove copyFrom."
               .formatted(subject(), target.get(), FormerSource.COPIED));
     }
-    if (stores.gate().ask(StoreCopy::isUsed)) {
+    if (stores.gate().call(StoreCopy::isUsed)) {
       throw new IOException(
           "Cannot copy %s: the Levee store has already held messages, subscriptions or scheduled messages. Remove copyFrom, or delete the Levee store if nothing in it is needed."
               .formatted(source));

@@ -134,10 +134,10 @@ final class TopicCopy {
   }
 
   private void settle(Position position, Bytes subscription) throws IOException {
-    batch.add(SETTLE_BYTES, tx -> tx.settle(to.place(), subscription, position.sequence()));
+    batch.add(SETTLE_BYTES, tx -> tx.settle(to.storeDestination(), subscription, position.sequence()));
   }
 
   private IOException disagreement(String what) {
-    return new IOException("Topic " + to.place().name() + " " + what);
+    return new IOException("Topic " + to.storeDestination().name() + " " + what);
   }
 }

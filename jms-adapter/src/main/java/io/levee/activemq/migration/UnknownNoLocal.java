@@ -54,7 +54,7 @@ public final class UnknownNoLocal extends BrokerFilter {
 
   private void learn(StoreGate gate, String clientId, ConsumerInfo info) throws IOException {
     Bytes name = JmsSubscriptions.name(clientId, info.getSubscriptionName());
-    Optional<NoLocalNote> note = gate.ask(store -> NoLocalNote.find(store, name));
+    Optional<NoLocalNote> note = gate.call(store -> NoLocalNote.find(store, name));
     if (note.isEmpty()) {
       return;
     }
@@ -62,11 +62,11 @@ public final class UnknownNoLocal extends BrokerFilter {
     Optional<Subscription> recovered =
         recovered(new SubscriptionKey(clientId, info.getSubscriptionName()));
     if (unknown && info.isNoLocal()) {
-      gate.tell(store -> NoLocalNote.SET.write(store, name));
+      gate.run(store -> NoLocalNote.SET.write(store, name));
       recovered.ifPresent(subscription -> subscription.getConsumerInfo().setNoLocal(true));
     } else if (!info.isNoLocal() && (unknown || recovered.isEmpty())) {
       // A note outlives its subscription if the topic is removed.
-      gate.tell(store -> NoLocalNote.delete(store, name));
+      gate.run(store -> NoLocalNote.delete(store, name));
     }
   }
 

@@ -129,7 +129,7 @@ public final class OfflineJobs {
   public void removeAfter(long mark) throws IOException {
     forEachPage(
         page ->
-            store.ask(
+            store.call(
                 open -> {
                   StoreTransaction removal = open.begin();
                   for (DueJob due : page) {

@@ -36,7 +36,7 @@ final class QuotaInterceptor implements DestinationInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
   private final BrokerService broker;
-  private final StoreAccess access;
+  private final StoreAccess store;
   private final List<QuotaRule> rules;
 
   /** By the name of a shared rule, and by the destination for the other rules. */
@@ -46,9 +46,9 @@ final class QuotaInterceptor implements DestinationInterceptor {
 
   private final Map<ActiveMQDestination, Topic> topics = new ConcurrentHashMap<>();
 
-  QuotaInterceptor(BrokerService broker, StoreAccess access, List<QuotaRule> rules) {
+  QuotaInterceptor(BrokerService broker, StoreAccess store, List<QuotaRule> rules) {
     this.broker = broker;
-    this.access = access;
+    this.store = store;
     this.rules = rules;
     rules.stream()
         .filter(rule -> !rule.perDestination())
@@ -153,23 +153,23 @@ final class QuotaInterceptor implements DestinationInterceptor {
             ? accounts.computeIfAbsent(
                 name, unused -> new QuotaAccount(rule, name.getQualifiedName()))
             : accounts.get(rule.name());
-    io.levee.store.Destination place =
+    io.levee.store.Destination storeDestination =
         name.isQueue()
             ? io.levee.store.Destination.queue(name.getPhysicalName())
             : io.levee.store.Destination.topic(name.getPhysicalName());
-    return account.add(() -> storedBytes(place));
+    return account.add(() -> storedBytes(storeDestination));
   }
 
   /** Returns 0 if the store has failed, so that the send goes on and reports the failure. */
-  private long storedBytes(io.levee.store.Destination place) {
+  private long storedBytes(io.levee.store.Destination storeDestination) {
     try {
-      return access
-          .ask(Function.identity())
-          .find(place)
+      return store
+          .call(Function.identity())
+          .find(storeDestination)
           .map(DestinationInfo::messageBytes)
           .orElse(0L);
     } catch (IOException | StoreException e) {
-      LOG.debug("Cannot read the size of {}", place, e);
+      LOG.debug("Cannot read the size of {}", storeDestination, e);
       return 0;
     }
   }

@@ -27,11 +27,11 @@ public final class StoreQuotas {
     void run() throws Exception;
   }
 
-  private final StoreAccess access;
+  private final StoreAccess store;
   private volatile Optional<QuotaInterceptor> installed = Optional.empty();
 
-  public StoreQuotas(StoreAccess access) {
-    this.access = access;
+  public StoreQuotas(StoreAccess store) {
+    this.store = store;
   }
 
   /** Call at each start, before the broker loads its destinations. */
@@ -39,7 +39,7 @@ public final class StoreQuotas {
     installed =
         rules.isEmpty()
             ? Optional.empty()
-            : Optional.of(new QuotaInterceptor(broker, access, rules));
+            : Optional.of(new QuotaInterceptor(broker, store, rules));
     attach();
   }
 

@@ -67,32 +67,32 @@ public final class BrokerStores implements AutoCloseable {
   }
 
   public synchronized QueueStoreAdapter queue(ActiveMQQueue queue) throws IOException {
-    Destination place = Destination.queue(queue.getPhysicalName());
-    QueueStoreAdapter known = (QueueStoreAdapter) stores.get(place);
+    Destination storeDestination = Destination.queue(queue.getPhysicalName());
+    QueueStoreAdapter known = (QueueStoreAdapter) stores.get(storeDestination);
     if (known != null && !known.isRemoved()) {
       return known;
     }
-    DestinationInfo declared = declare(place, BrokerDestinations.QUEUE_OPTIONS);
+    DestinationInfo declared = declare(storeDestination, BrokerDestinations.QUEUE_OPTIONS);
     QueueStoreAdapter created = new QueueStoreAdapter(queue, declared, session);
-    stores.put(place, created);
+    stores.put(storeDestination, created);
     return created;
   }
 
   public synchronized TopicStoreAdapter topic(ActiveMQTopic topic) throws IOException {
-    Destination place = Destination.topic(topic.getPhysicalName());
-    TopicStoreAdapter known = (TopicStoreAdapter) stores.get(place);
+    Destination storeDestination = Destination.topic(topic.getPhysicalName());
+    TopicStoreAdapter known = (TopicStoreAdapter) stores.get(storeDestination);
     if (known != null && !known.isRemoved()) {
       return known;
     }
-    DestinationInfo declared = declare(place, BrokerDestinations.TOPIC_OPTIONS);
-    TopicStoreAdapter created = new TopicStoreAdapter(topic, declared, session, () -> find(place));
-    stores.put(place, created);
+    DestinationInfo declared = declare(storeDestination, BrokerDestinations.TOPIC_OPTIONS);
+    TopicStoreAdapter created = new TopicStoreAdapter(topic, declared, session, () -> find(storeDestination));
+    stores.put(storeDestination, created);
     return created;
   }
 
   /** The store of a destination that the broker has opened. */
-  public synchronized Optional<DestinationStore> find(Destination place) {
-    return Optional.ofNullable(stores.get(place));
+  public synchronized Optional<DestinationStore> find(Destination storeDestination) {
+    return Optional.ofNullable(stores.get(storeDestination));
   }
 
   /**
@@ -103,10 +103,10 @@ public final class BrokerStores implements AutoCloseable {
    * <p>When that is refused, so is the message that this thread has for the destination. The broker
    * only logs that of a dead letter or a scheduled message, and goes on as if it had been sent.
    */
-  private DestinationInfo declare(Destination place, DestinationOptions options)
+  private DestinationInfo declare(Destination storeDestination, DestinationOptions options)
       throws IOException {
     try {
-      return declareWhenNew(place, options);
+      return declareWhenNew(storeDestination, options);
     } catch (IOException | RuntimeException e) {
       DeadLetterSends.noteRefusal();
       FiredJob.current().ifPresent(job -> job.refused(e));
@@ -114,26 +114,26 @@ public final class BrokerStores implements AutoCloseable {
     }
   }
 
-  private DestinationInfo declareWhenNew(Destination place, DestinationOptions options)
+  private DestinationInfo declareWhenNew(Destination storeDestination, DestinationOptions options)
       throws IOException {
-    Optional<DestinationInfo> there = session.gate().ask(store -> store.find(place));
+    Optional<DestinationInfo> there = session.gate().call(store -> store.find(storeDestination));
     if (there.isEmpty()) {
-      return session.gate().ask(store -> store.declare(place, options, CommitDurability.BUFFERED));
+      return session.gate().call(store -> store.declare(storeDestination, options, CommitDurability.BUFFERED));
     }
     if (!there.get().options().equals(options)) {
-      throw Refusals.of(Code.OPTIONS_DIFFER, place + FOREIGN);
+      throw Refusals.of(Code.OPTIONS_DIFFER, storeDestination + FOREIGN);
     }
     return there.get();
   }
 
   /** Removes a destination with all that is stored for it, if it is there. */
-  public synchronized void remove(Destination place) throws IOException {
-    DestinationStore known = stores.get(place);
+  public synchronized void remove(Destination storeDestination) throws IOException {
+    DestinationStore known = stores.get(storeDestination);
     if (known == null) {
-      session.gate().ask(store -> store.remove(place));
+      session.gate().call(store -> store.remove(storeDestination));
     } else {
       known.remove();
-      stores.remove(place);
+      stores.remove(storeDestination);
       session.cursors().remove(known.id());
     }
   }
@@ -144,9 +144,9 @@ public final class BrokerStores implements AutoCloseable {
    */
   public synchronized void purgeAll() throws IOException {
     List<IOException> refusals = new ArrayList<>();
-    for (DestinationInfo info : session.gate().ask(MessageStore::destinations)) {
+    for (DestinationInfo info : session.gate().call(MessageStore::destinations)) {
       try {
-        session.gate().ask(store -> store.purge(info.destination()));
+        session.gate().call(store -> store.purge(info.destination()));
       } catch (IOException e) {
         refusals.add(e);
       }
@@ -161,7 +161,7 @@ public final class BrokerStores implements AutoCloseable {
   /** Everything stored that the broker has to know when it starts. */
   public synchronized Set<ActiveMQDestination> destinations() throws IOException {
     Set<ActiveMQDestination> known = new HashSet<>();
-    for (DestinationInfo info : session.gate().ask(MessageStore::destinations)) {
+    for (DestinationInfo info : session.gate().call(MessageStore::destinations)) {
       String name = info.destination().name();
       switch (info.destination().kind()) {
         case QUEUE -> addIfOwn(info, BrokerDestinations.QUEUE_OPTIONS, new ActiveMQQueue(name), known);
@@ -215,7 +215,7 @@ public final class BrokerStores implements AutoCloseable {
     session.sends().await(id);
     return session
         .gate()
-        .ask(store -> store.lastProducerSequence(JmsMessages.producer(id)))
+        .call(store -> store.lastProducerSequence(JmsMessages.producer(id)))
         .orElse(-1);
   }
 
@@ -245,7 +245,7 @@ public final class BrokerStores implements AutoCloseable {
 
   public void flush() throws IOException {
     retryPostponed();
-    session.gate().tell(MessageStore::flush);
+    session.gate().run(MessageStore::flush);
   }
 
   @Override

@@ -76,8 +76,8 @@ public final class StoreHandle implements StoreAccess, BranchAccess {
   }
 
   @Override
-  public <T> T ask(Function<MessageStore, T> question) throws IOException {
-    return gate().ask(question);
+  public <T> T call(Function<MessageStore, T> operation) throws IOException {
+    return gate().call(operation);
   }
 
   public JmsMessages messages() throws IOException {

@@ -20,9 +20,9 @@ final class GivenMessages {
   /** One id can be in several topics, and at several positions of one. */
   private record Key(ActiveMQDestination topic, MessageId id, long position) {}
 
-  private record Given(Place place, long position) {
+  private record Given(ReplayCursor cursor, long position) {
     void take() {
-      place.take(position);
+      cursor.take(position);
     }
   }
 
@@ -30,10 +30,10 @@ final class GivenMessages {
   private final Map<Key, Given> unacknowledged = new LinkedHashMap<>();
 
   /** Gives the consumer a message of the log, one after the other. */
-  void give(Subscription consumer, Place place, long position, Message message) throws Exception {
+  void give(Subscription consumer, ReplayCursor cursor, long position, Message message) throws Exception {
     giving.lock();
     try {
-      note(new Key(place.topic(), message.getMessageId(), position), new Given(place, position));
+      note(new Key(cursor.topic(), message.getMessageId(), position), new Given(cursor, position));
       consumer.add(message);
     } finally {
       giving.unlock();

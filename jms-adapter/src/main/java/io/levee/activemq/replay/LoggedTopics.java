@@ -58,7 +58,7 @@ final class LoggedTopics implements DestinationInterceptor {
     }
     try {
       log.open(name);
-      log.places(name).forEach(consumer -> consumers.awaitBack(log, name, consumer));
+      log.savedConsumers(name).forEach(consumer -> consumers.awaitBack(log, name, consumer));
       return destination.getClass() == Topic.class && hasDefaultFactory()
           ? replace((Topic) destination)
           : new LoggedCustomTopic(destination, log, consumers);

@@ -76,20 +76,20 @@ public interface MessageLog {
    */
   default void reportIfDeferred(ConnectionContext context, Message message, Exception failure) {}
 
-  /** The messages behind a place, the oldest first; none at the end. */
+  /** Returns the next messages, oldest first. Empty at the end of the log. */
   TopicPage read(ActiveMQDestination topic, Seek after, int limit) throws IOException;
 
   /** The position up to which a consumer has come, if it is stored. */
-  OptionalLong place(ActiveMQDestination topic, String consumer) throws IOException;
+  OptionalLong savedPosition(ActiveMQDestination topic, String consumer) throws IOException;
 
   /** Stores how far a consumer has come. That survives the death of the broker's process. */
-  void keepPlace(ActiveMQDestination topic, String consumer, long position) throws IOException;
+  void savePosition(ActiveMQDestination topic, String consumer, long position) throws IOException;
 
   /** Forgets how far a consumer has come, if that is stored. */
-  void forgetPlace(ActiveMQDestination topic, String consumer) throws IOException;
+  void forgetPosition(ActiveMQDestination topic, String consumer) throws IOException;
 
-  /** The consumers whose place is stored. */
-  List<String> places(ActiveMQDestination topic) throws IOException;
+  /** The consumers whose position is stored. */
+  List<String> savedConsumers(ActiveMQDestination topic) throws IOException;
 
   /** The message as it was sent, a new object each time. */
   Message restore(StoredTopicMessage stored) throws IOException;

@@ -37,7 +37,7 @@ final class Replay {
   private final MessageLog log;
   private final Destination topic;
   private final Subscription consumer;
-  private final Place place;
+  private final ReplayCursor cursor;
   private final GivenMessages given;
   private final ThreadPoolExecutor threads;
   private final MemoryUsage onTheWay;
@@ -54,15 +54,15 @@ final class Replay {
       MessageLog log,
       Destination topic,
       Subscription consumer,
-      Place place,
+      ReplayCursor cursor,
       GivenMessages given,
       ThreadPoolExecutor threads) {
     this.log = log;
     this.topic = topic;
     this.consumer = consumer;
-    this.place = place;
+    this.cursor = cursor;
     this.given = given;
-    this.next = place.next();
+    this.next = cursor.next();
     this.threads = threads;
     onTheWay = new MemoryUsage("replay " + consumer.getConsumerInfo().getConsumerId());
     onTheWay.setLimit(WINDOW_BYTES);
@@ -75,8 +75,8 @@ final class Replay {
   }
 
   /** How far the consumer has come. */
-  Place place() {
-    return place;
+  ReplayCursor cursor() {
+    return cursor;
   }
 
   /** Lets it look whether there is something to do. */
@@ -122,7 +122,7 @@ final class Replay {
 
   private void give() throws Exception {
     if (!stopped) {
-      place.store();
+      cursor.store();
     }
     while (hasRoom() && hasNext()) {
       give(page.next());
@@ -174,14 +174,14 @@ final class Replay {
     message.setRegionDestination(topic);
     message.getMessageId().setBrokerSequenceId(stored.position());
     boolean wanted = !message.isExpired() && isWanted(message);
-    place.come(stored.position(), wanted); // before it can be acknowledged
+    cursor.come(stored.position(), wanted); // before it can be acknowledged
     if (!wanted) {
       return;
     }
     message.setProperty(POSITION, stored.position());
     message.incrementReferenceCount();
     try {
-      given.give(consumer, place, stored.position(), message);
+      given.give(consumer, cursor, stored.position(), message);
     } finally {
       message.decrementReferenceCount();
     }

@@ -181,7 +181,7 @@ public final class ReplayBroker extends BrokerFilter {
       super.removeConsumer(context, info);
     } finally {
       if (!context.getStopping().get()) {
-        consumers.find(info.getConsumerId()).ifPresent(ReplayingConsumer::forgetPlaces);
+        consumers.find(info.getConsumerId()).ifPresent(ReplayingConsumer::forgetPositions);
       }
       consumers.remove(info.getConsumerId());
     }

@@ -12,7 +12,7 @@ import org.apache.activemq.command.ConsumerInfo;
  * does. So the consumer says it there, as a condition that holds for every message: {@code
  * levee_from = 'beginning'}, alone or with others.
  *
- * @param from the place in the log
+ * @param from where in the log the replay starts
  * @param selector what is left of the consumer's selector; {@code null} for nothing
  */
 record ReplayRequest(Seek from, String selector) {
@@ -29,12 +29,12 @@ record ReplayRequest(Seek from, String selector) {
     if (condition.find()) {
       String rest = condition.replaceFirst(ALWAYS);
       return Optional.of(
-          new ReplayRequest(place(condition.group(1)), rest.strip().equals(ALWAYS) ? null : rest));
+          new ReplayRequest(parseStart(condition.group(1)), rest.strip().equals(ALWAYS) ? null : rest));
     }
     return Optional.empty();
   }
 
-  private static Seek place(String text) throws InvalidSelectorException {
+  private static Seek parseStart(String text) throws InvalidSelectorException {
     if (text.equals("beginning")) {
       return Seek.beginning();
     }

@@ -46,16 +46,16 @@ final class ReplayingConsumer {
   }
 
   /** How far it has come in a topic that was removed under it, and comes again. */
-  Optional<Place> placeIn(ActiveMQDestination topic) {
-    return Optional.ofNullable(replays.get(topic)).map(Replay::place);
+  Optional<ReplayCursor> cursorIn(ActiveMQDestination topic) {
+    return Optional.ofNullable(replays.get(topic)).map(Replay::cursor);
   }
 
   /** It does not come back, and topics that were removed before it do not see it go. */
-  void forgetPlaces() {
+  void forgetPositions() {
     replays.forEach(
         (topic, replay) -> {
           try {
-            replay.place().forget();
+            replay.cursor().forget();
           } catch (IOException e) {
             LOG.warn(
                 "Cannot delete a consumer's replay position in {}; it remains until the next start",
@@ -85,7 +85,7 @@ final class ReplayingConsumer {
 
   /**
    * Takes note of what it has worked off; in a transaction at the commit. When it waits for the
-   * answer, its place is stored before that.
+   * answer, its position is stored before that.
    */
   void acknowledge(MessageAck ack) {
     if (ack.isInTransaction()) {
@@ -110,12 +110,12 @@ final class ReplayingConsumer {
     }
   }
 
-  /** What was acknowledged is done, whether its place can be stored or not. */
+  /** What was acknowledged is done, whether its position can be stored or not. */
   private void storePlaces() {
     replays.forEach(
         (topic, replay) -> {
           try {
-            replay.place().store();
+            replay.cursor().store();
           } catch (IOException e) {
             LOG.warn("Cannot save a consumer's replay position in {}", topic, e);
           }

@@ -21,7 +21,7 @@ final class ReplayingConsumers {
 
   private static final long IDLE_SECONDS = 10;
 
-  /** A consumer that lost its connection, and a topic in which its place is kept. */
+  /** A consumer that lost its connection, and a topic in which its position is kept. */
   private record Lost(ActiveMQDestination topic, String consumer) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplayingConsumers.class);
@@ -88,7 +88,7 @@ final class ReplayingConsumers {
   }
 
   /**
-   * Forgets the place of a consumer that lost its connection and does not come back in time, which
+   * Forgets the position of a consumer that lost its connection and does not come back in time, which
    * begins anew each time that it loses it.
    */
   void awaitBack(MessageLog log, ActiveMQDestination topic, String consumer) {
@@ -106,7 +106,7 @@ final class ReplayingConsumers {
 
   private static void forget(MessageLog log, ActiveMQDestination topic, String consumer) {
     try {
-      log.forgetPlace(topic, consumer);
+      log.forgetPosition(topic, consumer);
     } catch (IOException e) {
       LOG.warn(
           "Cannot delete the replay position of {} in {}; it remains until the next start",

@@ -72,13 +72,13 @@ final class TopicReplays {
       patient.setMaximumPendingMessages(NO_LIMIT);
     }
     ConsumerId id = subscription.getConsumerInfo().getConsumerId();
-    Optional<Place> before = consumer.placeIn(destination);
-    Place place =
+    Optional<ReplayCursor> before = consumer.cursorIn(destination);
+    ReplayCursor cursor =
         before.isPresent()
             ? before.get()
-            : new Place(log, destination, id.toString(), consumer.from());
+            : new ReplayCursor(log, destination, id.toString(), consumer.from());
     Replay replay =
-        new Replay(log, topic, subscription, place, consumer.given(), replaying.threads());
+        new Replay(log, topic, subscription, cursor, consumer.given(), replaying.threads());
     subscription.add(context, topic);
     topic.getDestinationStatistics().getConsumers().increment();
     replays.put(id, replay);
@@ -106,18 +106,18 @@ final class TopicReplays {
       replay.stop();
       topic.getDestinationStatistics().getConsumers().decrement();
       boolean closed = replaying.find(id).map(ReplayingConsumer::isLeaving).orElse(true);
-      leave(id, replay.place(), context.getStopping().get() || !closed);
+      leave(id, replay.cursor(), context.getStopping().get() || !closed);
     }
   }
 
   /** A consumer that goes with its connection may come back, and so may a topic that is removed. */
-  private void leave(ConsumerId consumer, Place place, boolean mayComeBack) {
+  private void leave(ConsumerId consumer, ReplayCursor cursor, boolean mayComeBack) {
     try {
       if (mayComeBack) {
-        place.store();
+        cursor.store();
         replaying.awaitBack(log, destination, consumer.toString());
       } else {
-        place.forget();
+        cursor.forget();
       }
     } catch (IOException e) {
       LOG.warn("Cannot update the replay position of {} in {}", consumer, destination, e);

@@ -52,7 +52,7 @@ public final class LeaderFence extends BrokerFilter {
     this.handle = handle;
   }
 
-  private <T> T answer(Callable<T> request) throws Exception {
+  private <T> T whileLeader(Callable<T> request) throws Exception {
     T result;
     try {
       result = request.call();
@@ -66,7 +66,7 @@ public final class LeaderFence extends BrokerFilter {
   }
 
   private void reply(Request request) throws Exception {
-    answer(
+    whileLeader(
         () -> {
           request.run();
           return null;
@@ -107,7 +107,7 @@ public final class LeaderFence extends BrokerFilter {
 
   @Override
   public int prepareTransaction(ConnectionContext context, TransactionId id) throws Exception {
-    return answer(() -> super.prepareTransaction(context, id));
+    return whileLeader(() -> super.prepareTransaction(context, id));
   }
 
   @Override
@@ -142,7 +142,7 @@ public final class LeaderFence extends BrokerFilter {
 
   @Override
   public TransactionId[] getPreparedTransactions(ConnectionContext context) throws Exception {
-    return answer(
+    return whileLeader(
         () -> {
           leader.confirm();
           return super.getPreparedTransactions(context);
@@ -169,7 +169,7 @@ public final class LeaderFence extends BrokerFilter {
 
   @Override
   public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
-    return answer(() -> super.addConsumer(context, info));
+    return whileLeader(() -> super.addConsumer(context, info));
   }
 
   @Override

@@ -48,27 +48,27 @@ public final class ReplicationRules {
         "inDoubtAtStart other than keep",
         "Every failover would force the outcome of running XA transactions. Remove the setting, and"
             + " end abandoned branches over JMX.");
-    Path place = settings.place();
-    if (!Files.exists(place.resolveSibling(NODE_FILE)) && holdsIncompleteMigration(settings)) {
+    Path storeDirectory = settings.storeDirectory();
+    if (!Files.exists(storeDirectory.resolveSibling(NODE_FILE)) && holdsIncompleteMigration(settings)) {
       throw new IOException(
           ("The store in %s holds an incomplete migration, and cannot start a cluster. Finish the"
                   + " migration with copyFrom, and without nodeId and peers.")
-              .formatted(place));
+              .formatted(storeDirectory));
     }
   }
 
   private static boolean holdsIncompleteMigration(StartSettings settings) {
-    Path place = settings.place();
-    if (MigrationNotes.wasRestarting(place)) {
+    Path storeDirectory = settings.storeDirectory();
+    if (MigrationNotes.wasRestarting(storeDirectory)) {
       return true;
     }
-    if (!Files.isDirectory(place)) {
+    if (!Files.isDirectory(storeDirectory)) {
       return false;
     }
-    try (MessageStore store = LevelDbMessageStore.openReadOnly(place, settings.options())) {
+    try (MessageStore store = LevelDbMessageStore.openReadOnly(storeDirectory, settings.options())) {
       return MigrationNotes.isIncomplete(store);
     } catch (StoreException e) { // the node opens it next, and reports why it cannot
-      LOG.debug("Cannot check {} for an incomplete migration", place, e);
+      LOG.debug("Cannot check {} for an incomplete migration", storeDirectory, e);
       return false;
     }
   }

@@ -102,10 +102,10 @@ public final class JobTable {
 
   /** Numbers that were given before the last start are known by what stands above them. */
   private long numberAnew() throws IOException {
-    store.ask(open -> open.collections().declare(collection));
+    store.call(open -> open.collections().declare(collection));
     long times =
         store
-            .ask(open -> open.collections().get(collection, JobKey.NUMBERING))
+            .call(open -> open.collections().get(collection, JobKey.NUMBERING))
             .map(value -> value.asBuffer().getLong())
             .orElse(0L);
     Bytes next = Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(times + 1).array());
@@ -144,7 +144,7 @@ public final class JobTable {
   }
 
   private Page<Item> browse(ItemRequest request) throws IOException {
-    return store.ask(
+    return store.call(
         open -> {
           Collections collections = open.collections();
           return collections.find(collection).isEmpty()
@@ -167,7 +167,7 @@ public final class JobTable {
   /** The job of that key, or empty when it is gone. */
   Optional<DueJob> get(JobKey key) throws IOException {
     return store
-        .ask(open -> open.collections().get(collection, key.job()))
+        .call(open -> open.collections().get(collection, key.job()))
         .map(value -> new DueJob(key, StoredJob.fromBytes(value)));
   }
 
@@ -239,7 +239,7 @@ public final class JobTable {
   /** Where the message of a job is already, when it was fired before and has to be fired again. */
   public List<Integer> storedIn(JobKey key) throws IOException {
     return store
-        .ask(open -> open.collections().get(collection, key.stored()))
+        .call(open -> open.collections().get(collection, key.stored()))
         .map(FiredJob::read)
         .orElse(List.of());
   }
@@ -259,7 +259,7 @@ public final class JobTable {
   }
 
   private void commit(Work work, CommitDurability durability) throws IOException {
-    store.ask(
+    store.call(
         (MessageStore open) -> {
           StoreTransaction transaction = open.begin();
           work.in(transaction);

@@ -117,7 +117,7 @@ public final class StoredJobSchedulers implements JobSchedulerStore {
     if (removed != null) {
       removed.stopDispatching();
     }
-    return store.ask(open -> open.collections().remove(BrokerCollections.jobsOf(name)))
+    return store.call(open -> open.collections().remove(BrokerCollections.jobsOf(name)))
         || removed != null;
   }
 
@@ -128,7 +128,7 @@ public final class StoredJobSchedulers implements JobSchedulerStore {
   @Override
   public long size() {
     try {
-      return (store.ask(StoredJobSchedulers::bytes) / UNIT_BYTES + 1) * UNIT_BYTES;
+      return (store.call(StoredJobSchedulers::bytes) / UNIT_BYTES + 1) * UNIT_BYTES;
     } catch (IOException e) {
       return 0;
     }

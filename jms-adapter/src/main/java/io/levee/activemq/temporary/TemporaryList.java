@@ -14,11 +14,11 @@ import org.apache.activemq.store.PListEntry;
 import org.apache.activemq.util.ByteSequence;
 
 /**
- * A list of byte sequences, each with an id. A locator is the place of an entry: places go up at
+ * A list of byte sequences, each with an id. A locator is the position of an entry: positions go up at
  * the end and down at the beginning, and are never used again. For any thread.
  *
  * <pre>
- *   key: list u32, place u64      value: id length u32, id, bytes
+ *   key: list u32, position u64      value: id length u32, id, bytes
  * </pre>
  */
 final class TemporaryList implements PList {
@@ -29,7 +29,7 @@ final class TemporaryList implements PList {
   private static final int ERASED_AT_ONCE = 1_000;
 
   /** Names the list too: a locator travels on the message id, and copies of the id inherit it. */
-  private record Locator(TemporaryList list, long place) {}
+  private record Locator(TemporaryList list, long position) {}
 
   private final String name;
   private final int number;
@@ -67,24 +67,24 @@ final class TemporaryList implements PList {
     return new Locator(this, end - 1);
   }
 
-  private void add(long place, String id, ByteSequence bytes) throws IOException {
+  private void add(long position, String id, ByteSequence bytes) throws IOException {
     byte[] name = id.getBytes(StandardCharsets.UTF_8);
     ByteBuffer value = ByteBuffer.allocate(Integer.BYTES + name.length + bytes.getLength());
     value.putInt(name.length).put(name).put(bytes.getData(), bytes.getOffset(), bytes.getLength());
     Batch batch = new Batch();
-    batch.put(key(place), value.array());
+    batch.put(key(position), value.array());
     lists.add(batch);
     size++;
     messageBytes += bytes.getLength();
     lists.count(1);
   }
 
-  private byte[] key(long place) {
-    return ByteBuffer.allocate(12).putInt(number).putLong(place).array();
+  private byte[] key(long position) {
+    return ByteBuffer.allocate(12).putInt(number).putLong(position).array();
   }
 
-  private static long place(PListEntry entry) {
-    return ((Locator) entry.getLocator()).place();
+  private static long position(PListEntry entry) {
+    return ((Locator) entry.getLocator()).position();
   }
 
   private PListEntry entry(byte[] key, byte[] value) {
@@ -103,29 +103,29 @@ final class TemporaryList implements PList {
     if (!(locator instanceof Locator own) || !own.list().equals(this)) {
       return false;
     }
-    long place = own.place();
-    byte[] key = key(place);
-    Optional<byte[]> value = lists.ask(engine -> engine.get(key)).flatMap(found -> found);
+    long position = own.position();
+    byte[] key = key(position);
+    Optional<byte[]> value = lists.call(engine -> engine.get(key)).flatMap(found -> found);
     if (value.isEmpty()) {
       return false;
     }
     Batch batch = new Batch();
     batch.delete(key);
     lists.write(batch);
-    removed(place, entry(key, value.get()));
+    removed(position, entry(key, value.get()));
     return true;
   }
 
-  private void removed(long place, PListEntry entry) {
+  private void removed(long position, PListEntry entry) {
     size--;
     messageBytes -= entry.getByteSequence().getLength();
     lists.count(-1);
     removals++;
-    first = place == first ? place + 1 : first;
-    lowestRemoved = Math.min(lowestRemoved, place);
+    first = position == first ? position + 1 : first;
+    lowestRemoved = Math.min(lowestRemoved, position);
     removedBytes += entry.getByteSequence().getLength();
     if (isWorthCompacting()) {
-      compact(Math.max(first, place + 1));
+      compact(Math.max(first, position + 1));
     }
   }
 
@@ -135,8 +135,8 @@ final class TemporaryList implements PList {
     return mostly || removedBytes >= MUCH_REMOVED_BYTES;
   }
 
-  private void compact(long throughPlace) {
-    lists.compact(KeyRange.closedOpen(key(lowestRemoved), key(throughPlace)));
+  private void compact(long throughPosition) {
+    lists.compact(KeyRange.closedOpen(key(lowestRemoved), key(throughPosition)));
     removedBytes = 0;
     lowestRemoved = Long.MAX_VALUE;
   }
@@ -148,10 +148,10 @@ final class TemporaryList implements PList {
     List<PListEntry> page = page(from, ERASED_AT_ONCE);
     while (!page.isEmpty()) {
       Batch batch = new Batch();
-      page.forEach(entry -> batch.delete(key(place(entry))));
+      page.forEach(entry -> batch.delete(key(position(entry))));
       lists.write(batch);
       for (PListEntry entry : page) {
-        from = place(entry) + 1;
+        from = position(entry) + 1;
         removed(from - 1, entry);
       }
       page = page(from, ERASED_AT_ONCE);
@@ -159,13 +159,13 @@ final class TemporaryList implements PList {
     first = end;
   }
 
-  /** Entries from a place on, in order; a few, or as many as are a megabyte. */
+  /** Entries from a position on, in order; a few, or as many as are a megabyte. */
   private synchronized List<PListEntry> page(long from, int limit) throws IOException {
     List<PListEntry> page = new ArrayList<>();
     long start = Math.max(from, first);
     if (size > 0 && start < end) {
       long[] bytes = new long[1];
-      lists.ask(
+      lists.call(
           engine ->
               engine.scan(
                   KeyRange.closedOpen(key(start), key(end)),
@@ -176,7 +176,7 @@ final class TemporaryList implements PList {
                   }));
     }
     if (start == first && !page.isEmpty()) {
-      first = place(page.get(0)); // the next one need not walk over what is gone
+      first = position(page.get(0)); // the next one need not walk over what is gone
     }
     return page;
   }
@@ -236,7 +236,7 @@ final class TemporaryList implements PList {
       }
       PListEntry read = page.get(index);
       index++;
-      after = place(read);
+      after = position(read);
       return read;
     }
 

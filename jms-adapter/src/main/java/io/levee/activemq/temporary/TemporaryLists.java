@@ -150,7 +150,7 @@ public final class TemporaryLists implements PListStore {
   @Override
   public long size() {
     try {
-      return entries.get() == 0 ? 0 : ask(this::reportedBytes).orElse(0L);
+      return entries.get() == 0 ? 0 : call(this::reportedBytes).orElse(0L);
     } catch (IOException e) {
       return 0; // it failed or is being closed; whoever uses it is told
     }
@@ -167,10 +167,10 @@ public final class TemporaryLists implements PListStore {
   }
 
   /** Asks the database something; empty while there is none, for then all lists are empty. */
-  <T> Optional<T> ask(Function<Engine, T> question) throws IOException {
+  <T> Optional<T> call(Function<Engine, T> operation) throws IOException {
     Engine open = engine;
     try {
-      return open == null ? Optional.empty() : Optional.of(question.apply(open));
+      return open == null ? Optional.empty() : Optional.of(operation.apply(open));
     } catch (EngineException e) {
       throw failure(e);
     }
@@ -179,7 +179,7 @@ public final class TemporaryLists implements PListStore {
   /** Writes an entry, unless the disk has to be left to the messages that are kept. */
   void add(Batch batch) throws IOException {
     opened();
-    long free = ask(Engine::usableDiskBytes).orElse(0L);
+    long free = call(Engine::usableDiskBytes).orElse(0L);
     if (free < diskReserveBytes / 4 * 3) {
       throw new IOException(
           "Cannot write to temporary storage: its disk has %d bytes free, less than three quarters of the disk reserve of %d bytes. Free disk space."

@@ -101,11 +101,11 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   /** The last subscription can go between a send and its commit. */
   @Override
   public boolean hasReaders(MessageStore store) {
-    return subscribed.orElseGet(() -> !store.subscriptions().list(place()).isEmpty());
+    return subscribed.orElseGet(() -> !store.subscriptions().list(storeDestination()).isEmpty());
   }
 
   private synchronized boolean lookForSubscriptions() throws IOException {
-    boolean any = !gate().ask(store -> store.subscriptions().list(place())).isEmpty();
+    boolean any = !gate().call(store -> store.subscriptions().list(storeDestination())).isEmpty();
     subscribed = Optional.of(any);
     return any;
   }
@@ -166,7 +166,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     }
     Start start = retroactive ? Start.AT_FIRST : Start.AFTER_LAST;
     writeUnlessRemoved(
-        () -> gate().ask(store -> store.subscriptions().resubscribe(place(), name, data, start)));
+        () -> gate().call(store -> store.subscriptions().resubscribe(storeDestination(), name, data, start)));
     subscribed = Optional.of(true);
     cursors.remove(name);
   }
@@ -175,11 +175,11 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   public synchronized void deleteSubscription(String clientId, String subscriptionName)
       throws IOException {
     Bytes name = JmsSubscriptions.name(clientId, subscriptionName);
-    writeUnlessRemoved(() -> gate().ask(store -> store.subscriptions().unsubscribe(place(), name)));
+    writeUnlessRemoved(() -> gate().call(store -> store.subscriptions().unsubscribe(storeDestination(), name)));
     subscribed = Optional.empty();
     cursors.remove(name);
     // The broker deletes a subscription from all of its topics, or from none.
-    gate().tell(store -> NoLocalNote.delete(store, name));
+    gate().run(store -> NoLocalNote.delete(store, name));
   }
 
   @Override
@@ -201,7 +201,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
 
   private SubscriptionInfo toJms(io.levee.store.SubscriptionInfo stored) throws IOException {
     SubscriptionInfo subscription = subscriptions.toJms(stored.data());
-    return gate().ask(store -> NoLocalNote.apply(store, subscription));
+    return gate().call(store -> NoLocalNote.apply(store, subscription));
   }
 
   @Override
@@ -300,7 +300,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     return new LaneScan(
         request ->
             readByName(
-                store -> store.subscriptions().browse(place(), subscription, request), NOTHING),
+                store -> store.subscriptions().browse(storeDestination(), subscription, request), NOTHING),
         LANE,
         after);
   }
@@ -323,7 +323,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   @Override
   public Map<SubscriptionKey, List<Message>> recoverExpired(
       Set<SubscriptionKey> keys, int maxBrowse, MessageRecoveryListener listener) throws Exception {
-    ExpiredPending expired = new ExpiredPending(place(), this, session().messages(), keys);
+    ExpiredPending expired = new ExpiredPending(storeDestination(), this, session().messages(), keys);
     LaneScan scan = new LaneScan(this::page, LANE, 0);
     for (int browsed = 0; browsed < maxBrowse && listener.hasSpace(); browsed++) {
       if (!scan.advance(maxBrowse - browsed)) {
@@ -335,15 +335,15 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   }
 
   private boolean isSubscribed(Bytes name) throws IOException {
-    return gate().ask(store -> store.subscriptions().find(place(), name)).isPresent();
+    return gate().call(store -> store.subscriptions().find(storeDestination(), name)).isPresent();
   }
 
   private Optional<io.levee.store.SubscriptionInfo> find(Bytes name) throws IOException {
-    return readByName(store -> store.subscriptions().find(place(), name), Optional.empty());
+    return readByName(store -> store.subscriptions().find(storeDestination(), name), Optional.empty());
   }
 
   private List<io.levee.store.SubscriptionInfo> list() throws IOException {
-    return readByName(store -> store.subscriptions().list(place()), List.of());
+    return readByName(store -> store.subscriptions().list(storeDestination()), List.of());
   }
 
   /** For those who only look, as with the figures of the topic itself. */

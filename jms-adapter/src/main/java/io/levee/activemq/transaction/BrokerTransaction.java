@@ -90,7 +90,7 @@ public final class BrokerTransaction implements BranchWork {
       Consumer<Receipt.Outcome> announcement) {
     int index = messages.size();
     messages.add(messageId, message);
-    names.add(destination.place());
+    names.add(destination.storeDestination());
     steps.add(
         tx -> {
           appliedMessages++;
@@ -100,7 +100,7 @@ public final class BrokerTransaction implements BranchWork {
             return;
           }
           additions.add(new Addition(destination, tx.size(), announcement));
-          tx.enqueue(destination.place(), messages.get(index), OnDuplicate.KEEP_STORED);
+          tx.enqueue(destination.storeDestination(), messages.get(index), OnDuplicate.KEEP_STORED);
         });
   }
 
@@ -118,11 +118,11 @@ public final class BrokerTransaction implements BranchWork {
 
   public synchronized void settle(SendTarget topic, Bytes subscription, long sequence) {
     names.add(subscription);
-    unlessRemoved(topic, tx -> tx.settle(topic.place(), subscription, sequence));
+    unlessRemoved(topic, tx -> tx.settle(topic.storeDestination(), subscription, sequence));
   }
 
   private void unlessRemoved(SendTarget destination, Consumer<StoreTransaction> step) {
-    names.add(destination.place());
+    names.add(destination.storeDestination());
     steps.add(
         tx -> {
           if (!destination.skipsWrites()) {
@@ -136,8 +136,8 @@ public final class BrokerTransaction implements BranchWork {
   }
 
   /** Does not wait for a running commit. */
-  boolean uses(Destination place) {
-    return names.contains(place);
+  boolean uses(Destination storeDestination) {
+    return names.contains(storeDestination);
   }
 
   /** Records which consumer acknowledged a message for a durable subscription. */

@@ -7,11 +7,11 @@ import io.levee.store.MessageStore;
 public interface SendTarget {
 
   /** The destination in the store. */
-  Destination place();
+  Destination storeDestination();
 
   /**
    * Whether a write is left out because this destination was removed. One that is created later
-   * under the same name is another destination. Call while {@link #place} is locked.
+   * under the same name is another destination. Call while {@link #storeDestination} is locked.
    */
   boolean skipsWrites();
 

@@ -64,9 +64,9 @@ public final class TransactionStoreAdapter implements TransactionStore {
       return;
     }
     BrokerTransaction transaction = id == null ? fresh(null) : begun(id);
-    gate.tell(store -> step.accept(transaction));
+    gate.run(store -> step.accept(transaction));
     if (id == null) {
-      gate.tell(store -> transaction.commit(durability));
+      gate.run(store -> transaction.commit(durability));
     }
   }
 
@@ -81,7 +81,7 @@ public final class TransactionStoreAdapter implements TransactionStore {
    */
   private void passOver(Consumer<BrokerTransaction> step) throws IOException {
     BrokerTransaction again = fresh(null);
-    gate.tell(store -> step.accept(again));
+    gate.run(store -> step.accept(again));
     again.discardBodies();
   }
 
@@ -96,7 +96,7 @@ public final class TransactionStoreAdapter implements TransactionStore {
   }
 
   private BrokerTransaction fresh(TransactionId id) throws IOException {
-    return gate.ask(
+    return gate.call(
         store -> new BrokerTransaction(id, store, gate.removalLocks(), limits, unwrittenBytes));
   }
 
@@ -132,10 +132,10 @@ public final class TransactionStoreAdapter implements TransactionStore {
     return transaction == null ? 0 : transaction.countSends();
   }
 
-  /** Whether a transaction that is not yet committed or prepared uses {@code place}. */
-  public boolean uses(Destination place) {
-    return open.values().stream().anyMatch(each -> each.uses(place))
-        || ending.stream().anyMatch(each -> each.uses(place));
+  /** Whether a transaction that is not yet committed or prepared uses {@code storeDestination}. */
+  public boolean uses(Destination storeDestination) {
+    return open.values().stream().anyMatch(each -> each.uses(storeDestination))
+        || ending.stream().anyMatch(each -> each.uses(storeDestination));
   }
 
   /**
@@ -180,7 +180,7 @@ public final class TransactionStoreAdapter implements TransactionStore {
 
   /** Commits in one phase what transaction {@code id} has collected, if anything. */
   public void commitCollected(TransactionId id, CommitDurability durability) throws IOException {
-    end(id, ended -> gate.tell(store -> ended.commit(durability)));
+    end(id, ended -> gate.run(store -> ended.commit(durability)));
   }
 
   @Override

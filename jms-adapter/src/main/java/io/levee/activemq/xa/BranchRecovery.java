@@ -61,9 +61,9 @@ public final class BranchRecovery {
     if (inDoubt != InDoubt.KEEP) {
       LOG.warn(
           "inDoubtAtStart forces the outcome of every prepared XA branch at each start, even if its transaction manager is about to complete it. Remove it from the configuration after this start.");
-      gate.tell(store -> forceAll(store, inDoubt));
+      gate.run(store -> forceAll(store, inDoubt));
     }
-    gate.tell(BranchParts::recover);
+    gate.run(BranchParts::recover);
   }
 
   private static void forceAll(MessageStore store, InDoubt outcome) {
@@ -84,8 +84,8 @@ public final class BranchRecovery {
 
   /** Tells the broker of the branches that are still in doubt. */
   public void handOver(TransactionRecoveryListener listener) throws IOException {
-    PartIndex index = gate.ask(PartIndex::new);
-    for (BranchInfo branch : gate.ask(BranchParts::branches)) {
+    PartIndex index = gate.call(PartIndex::new);
+    for (BranchInfo branch : gate.call(BranchParts::branches)) {
       if (branch.state() != State.PREPARED) {
         LOG.info("{} has a heuristic outcome and waits to be forgotten", described(branch));
       } else if (!BranchParts.isPart(branch.id())) {
@@ -126,7 +126,7 @@ public final class BranchRecovery {
         queues.add(operation.destination().orElseThrow());
       }
     }
-    Optional<StoreException> refusal = gate.ask(store -> index.commitRefusal(id));
+    Optional<StoreException> refusal = gate.call(store -> index.commitRefusal(id));
     refusal.ifPresent(incomplete -> LOG.error("{}", incomplete.getMessage()));
     prepared.recovered(id, heldInQueues, ids(queues), !parts.isEmpty(), refusal);
     xid.setPreparedAcks(acks);
@@ -136,7 +136,7 @@ public final class BranchRecovery {
   private Set<Integer> ids(Set<Destination> queues) throws IOException {
     Set<Integer> ids = new HashSet<>();
     for (Destination queue : queues) {
-      gate.ask(store -> store.find(queue)).ifPresent(found -> ids.add(found.id()));
+      gate.call(store -> store.find(queue)).ifPresent(found -> ids.add(found.id()));
     }
     return ids;
   }
@@ -157,7 +157,7 @@ public final class BranchRecovery {
     Page<BranchOperation> page = new Page<>(List.of(), true);
     while (page.more()) {
       int after = all.isEmpty() ? -1 : all.get(all.size() - 1).ordinal();
-      page = gate.ask(store -> store.dtx().operations(id, after, PAGE));
+      page = gate.call(store -> store.dtx().operations(id, after, PAGE));
       all.addAll(page.items());
     }
     return all;
@@ -182,16 +182,16 @@ public final class BranchRecovery {
     operation.subscription().map(Bytes::toUtf8).ifPresent(consumer::setConnectionId);
     ack.setConsumerId(consumer);
     Position position = operation.position().orElseThrow();
-    Optional<StoredMessage> stored = gate.ask(store -> store.read(position));
+    Optional<StoredMessage> stored = gate.call(store -> store.read(position));
     if (stored.isPresent()) {
       ack.setLastMessageId(JmsMessages.id(stored.get()));
     }
     return ack;
   }
 
-  private static ActiveMQDestination destination(Destination place) {
-    return place.kind() == Destination.Kind.TOPIC
-        ? new ActiveMQTopic(place.name())
-        : new ActiveMQQueue(place.name());
+  private static ActiveMQDestination destination(Destination storeDestination) {
+    return storeDestination.kind() == Destination.Kind.TOPIC
+        ? new ActiveMQTopic(storeDestination.name())
+        : new ActiveMQQueue(storeDestination.name());
   }
 }

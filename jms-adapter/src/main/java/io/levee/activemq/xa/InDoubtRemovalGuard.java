@@ -91,14 +91,14 @@ public final class InDoubtRemovalGuard extends BrokerFilter {
       return;
     }
     String name = destination.getPhysicalName();
-    Destination place = destination.isQueue() ? Destination.queue(name) : Destination.topic(name);
+    Destination storeDestination = destination.isQueue() ? Destination.queue(name) : Destination.topic(name);
     whenNotNeeded(
-        place,
+        storeDestination,
         () ->
             branches
                 .gate()
-                .ask(store -> store.dtx().needing(place))
-                .map(branch -> new Need(branch, place + " cannot be removed")),
+                .call(store -> store.dtx().needing(storeDestination))
+                .map(branch -> new Need(branch, storeDestination + " cannot be removed")),
         removal);
   }
 
@@ -203,15 +203,15 @@ public final class InDoubtRemovalGuard extends BrokerFilter {
     Function<Destination, String> refusal =
         topic ->
             "The durable subscription %s of %s cannot be %s".formatted(subscription, topic, action);
-    whenNotNeeded(name, () -> branches.gate().ask(store -> needing(store, name, refusal)), removal);
+    whenNotNeeded(name, () -> branches.gate().call(store -> needing(store, name, refusal)), removal);
   }
 
   private static Optional<Need> needing(
       MessageStore store, Bytes subscription, Function<Destination, String> refusal) {
-    for (DestinationInfo place : store.destinations()) {
-      Optional<BranchInfo> branch = store.dtx().needing(place.destination(), subscription);
+    for (DestinationInfo each : store.destinations()) {
+      Optional<BranchInfo> branch = store.dtx().needing(each.destination(), subscription);
       if (branch.isPresent()) {
-        return Optional.of(new Need(branch.get(), refusal.apply(place.destination())));
+        return Optional.of(new Need(branch.get(), refusal.apply(each.destination())));
       }
     }
     return Optional.empty();

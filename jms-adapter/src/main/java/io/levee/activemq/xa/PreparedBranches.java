@@ -74,7 +74,7 @@ public final class PreparedBranches {
 
   /** Prepares {@code work}. The branch is not tracked if it has nothing to commit. */
   public void prepare(BranchId id, BranchWork work) throws IOException {
-    if (gate.ask(store -> work.prepare(id))) {
+    if (gate.call(store -> work.prepare(id))) {
       known.put(
           id,
           new Branch(
@@ -174,7 +174,7 @@ public final class PreparedBranches {
 
   /** Commits a branch heuristically for an operator. The outcome is recorded and logged. */
   public void forceCommit(BranchId id) throws IOException {
-    Optional<BranchInfo> branch = gate.ask(store -> store.dtx().find(id));
+    Optional<BranchInfo> branch = gate.call(store -> store.dtx().find(id));
     commit(id, (dtx, announcement) -> dtx.forceCommit(id, announcement));
     branch.ifPresent(ended -> LOG.warn(FORCED, BranchRecovery.described(ended), "committed"));
   }
@@ -186,9 +186,9 @@ public final class PreparedBranches {
       return;
     }
     List<Position> gone = dismissedBy(id, branch);
-    gate.tell(store -> branch.beforeCommit().run());
+    gate.run(store -> branch.beforeCommit().run());
     Consumer<Receipt> announcement = receipt -> branch.announcement().accept(receipt, 0);
-    unlessEnded(() -> gate.tell(store -> end.accept(store.dtx(), announcement)));
+    unlessEnded(() -> gate.run(store -> end.accept(store.dtx(), announcement)));
     finishParts(id, branch);
     known.remove(id);
     gone.forEach(dismissed::remove);
@@ -201,7 +201,7 @@ public final class PreparedBranches {
 
   /** Rolls a branch back heuristically for an operator. The outcome is recorded and logged. */
   public void forceRollback(BranchId id) throws IOException {
-    Optional<BranchInfo> branch = gate.ask(store -> store.dtx().find(id));
+    Optional<BranchInfo> branch = gate.call(store -> store.dtx().find(id));
     rollback(id, dtx -> dtx.forceRollback(id));
     branch.ifPresent(ended -> LOG.warn(FORCED, BranchRecovery.described(ended), "rolled back"));
   }
@@ -216,7 +216,7 @@ public final class PreparedBranches {
     branch.heldInQueues().forEach(cursors::expect);
     boolean back = false;
     try {
-      unlessEnded(() -> gate.tell(store -> end.accept(store.dtx())));
+      unlessEnded(() -> gate.run(store -> end.accept(store.dtx())));
       finishParts(id, branch);
       back = true;
     } finally {
@@ -230,7 +230,7 @@ public final class PreparedBranches {
 
   private void finishParts(BranchId id, Branch branch) throws IOException {
     if (branch.hasParts()) {
-      gate.tell(store -> BranchParts.of(store, id).finish(branch.announcement()));
+      gate.run(store -> BranchParts.of(store, id).finish(branch.announcement()));
     }
   }
 
@@ -246,7 +246,7 @@ public final class PreparedBranches {
 
   /** Forgets a branch that an operator ended. */
   public void forget(BranchId branch) throws IOException {
-    gate.tell(store -> store.dtx().forget(branch));
+    gate.run(store -> store.dtx().forget(branch));
     unlisted.remove(branch);
   }
 
@@ -274,10 +274,10 @@ public final class PreparedBranches {
    * happens if the store wrote the prepare, failed before it replied, and was reopened.
    */
   private void endUnanswered(BranchId id, Consumer<DtxStore> end) throws IOException {
-    Optional<BranchInfo> branch = gate.ask(store -> store.dtx().find(id));
+    Optional<BranchInfo> branch = gate.call(store -> store.dtx().find(id));
     if (branch.isPresent() && branch.get().state() == BranchInfo.State.PREPARED) {
-      gate.tell(store -> end.accept(store.dtx()));
-      gate.tell(
+      gate.run(store -> end.accept(store.dtx()));
+      gate.run(
           store -> BranchParts.of(store, id).finish((receipt, part) -> appear(receipt, Set.of())));
     }
   }
@@ -295,7 +295,7 @@ public final class PreparedBranches {
     if (dismissed.isEmpty()) {
       return List.of();
     }
-    List<BranchInfo> parts = branch.hasParts() ? gate.ask(PartIndex::new).partsOf(id) : List.of();
+    List<BranchInfo> parts = branch.hasParts() ? gate.call(PartIndex::new).partsOf(id) : List.of();
     return BranchRecovery.operations(gate, id, parts).stream()
         .flatMap(operation -> operation.position().stream())
         .filter(dismissed::contains)
@@ -304,9 +304,9 @@ public final class PreparedBranches {
 
   private void remove(List<Position> unwanted) throws IOException {
     if (!unwanted.isEmpty()) {
-      StoreTransaction removal = gate.ask(MessageStore::begin);
+      StoreTransaction removal = gate.call(MessageStore::begin);
       unwanted.forEach(removal::acknowledge);
-      gate.tell(store -> removal.commit());
+      gate.run(store -> removal.commit());
       unwanted.forEach(dismissed::remove);
     }
   }

@@ -206,7 +206,7 @@ public final class XaOutcomes {
     long after = 0;
     while (page.more()) {
       long from = after;
-      page = branches.gate().ask(store -> store.dtx().list(from, PAGE));
+      page = branches.gate().call(store -> store.dtx().list(from, PAGE));
       for (BranchInfo branch : page.items()) {
         after = branch.number();
         if (branch.state() != State.PREPARED
@@ -226,7 +226,7 @@ public final class XaOutcomes {
     BranchId branch = named(id);
     return branches
         .gate()
-        .ask(store -> store.dtx().find(branch))
+        .call(store -> store.dtx().find(branch))
         .filter(known -> known.state() != State.PREPARED);
   }
 

@@ -35,7 +35,7 @@ final class StoreGateTest {
 
   @Test
   void aRefusalIsThrownWithItsReasonAndNotReported() {
-    assertThatThrownBy(() -> gate.ask(store -> store.purge(ORDERS)))
+    assertThatThrownBy(() -> gate.call(store -> store.purge(ORDERS)))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("UNKNOWN_DESTINATION")
         .hasCauseInstanceOf(StoreException.class);
@@ -45,11 +45,11 @@ final class StoreGateTest {
   @Test
   void aFailureIsReportedToTheBrokerAndThrown() {
     engine.failBefore(1);
-    assertThatThrownBy(() -> gate.ask(store -> store.declare(ORDERS)))
+    assertThatThrownBy(() -> gate.call(store -> store.declare(ORDERS)))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("restart the broker");
     assertThat(reported).hasSize(1);
-    assertThatThrownBy(() -> gate.tell(MessageStore::flush)).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> gate.run(MessageStore::flush)).isInstanceOf(IOException.class);
     assertThat(gate.status().orElseThrow().failure()).isNotEmpty();
   }
 
@@ -57,7 +57,7 @@ final class StoreGateTest {
   @Test
   void aFailureDoesNotSpeakOfSpace() {
     engine.failAfter(1);
-    assertThatThrownBy(() -> gate.ask(store -> store.declare(ORDERS)))
+    assertThatThrownBy(() -> gate.call(store -> store.declare(ORDERS)))
         .isInstanceOf(IOException.class);
     assertThat(reported.get(0).getMessage()).doesNotContain("space");
     assertThat(reported.get(0).getCause()).isNotInstanceOf(IOException.class);
@@ -66,7 +66,7 @@ final class StoreGateTest {
   @Test
   void aFailureCanBeSeenForAsLongAsTheStoreDoesNotOpenAgain() {
     engine.failBefore(1);
-    assertThatThrownBy(() -> gate.ask(store -> store.declare(ORDERS)))
+    assertThatThrownBy(() -> gate.call(store -> store.declare(ORDERS)))
         .isInstanceOf(IOException.class);
     for (int attempt = 0; attempt < 2; attempt++) {
       assertThatThrownBy(
@@ -86,7 +86,7 @@ final class StoreGateTest {
   @Test
   void aStoreThatWasClosedIsNoFailure() {
     gate.close();
-    assertThatThrownBy(() -> gate.tell(MessageStore::flush)).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> gate.run(MessageStore::flush)).isInstanceOf(IOException.class);
     assertThat(reported).isEmpty();
   }
 }

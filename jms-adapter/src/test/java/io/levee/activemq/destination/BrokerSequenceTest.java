@@ -120,7 +120,7 @@ final class BrokerSequenceTest extends FaultCase {
     for (long number : new long[] {201, 202, 1, 2, 201, 202}) {
       store.addMessage(StartedAdapter.CONTEXT, numbered(to, ++id, number));
     }
-    handle(adapter).ask(open -> open.collections().remove(BrokerCollections.SEQUENCE));
+    handle(adapter).call(open -> open.collections().remove(BrokerCollections.SEQUENCE));
     stop();
     start();
     publish(to, 2);
@@ -144,7 +144,7 @@ final class BrokerSequenceTest extends FaultCase {
   /** Stores a message as a broker would whose clock is a year ahead. */
   private long storeFromTheFuture() throws Exception {
     long number = BrokerSequence.fromClock() + A_YEAR;
-    try (StartedAdapter earlier = new StartedAdapter(place())) {
+    try (StartedAdapter earlier = new StartedAdapter(adapterDirectory())) {
       MessageStore store = earlier.queue("other");
       store.addMessage(StartedAdapter.CONTEXT, numbered(store.getDestination(), 1, number));
     }
@@ -155,7 +155,7 @@ final class BrokerSequenceTest extends FaultCase {
   @ValueSource(booleans = {false, true})
   void numbersRiseIfTheClockGoesBack(boolean builtBeforeTheStart) throws Exception {
     long stored = storeFromTheFuture();
-    adapter.setDirectory(place().toFile());
+    adapter.setDirectory(adapterDirectory().toFile());
     broker.setDataDirectoryFile(directory.resolve("data").toFile());
     broker.setPersistenceAdapter(adapter);
     if (builtBeforeTheStart) {

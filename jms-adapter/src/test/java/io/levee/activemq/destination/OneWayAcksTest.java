@@ -58,9 +58,9 @@ final class OneWayAcksTest {
 
   @BeforeEach
   void store() throws IOException {
-    gate.ask(store -> store.declare(ORDERS));
+    gate.call(store -> store.declare(ORDERS));
     for (int number = 0; number < 3; number++) {
-      StoreTransaction transaction = gate.ask(store -> store.begin());
+      StoreTransaction transaction = gate.call(store -> store.begin());
       transaction.enqueue(ORDERS, Message.of(Bytes.EMPTY, Bytes.utf8("m" + number)));
       stored.add(transaction.commit().outcomes().get(0).position().orElseThrow());
     }
@@ -76,7 +76,7 @@ final class OneWayAcksTest {
   }
 
   private long left() throws IOException {
-    return inFlight.ask(store -> store.find(ORDERS).orElseThrow().messageCount());
+    return inFlight.call(store -> store.find(ORDERS).orElseThrow().messageCount());
   }
 
   @Test
@@ -92,7 +92,7 @@ final class OneWayAcksTest {
     take(2);
 
     assertThat(left()).isEqualTo(1);
-    Optional<StoredMessage> refused = gate.ask(store -> store.read(stored.get(1)));
+    Optional<StoredMessage> refused = gate.call(store -> store.read(stored.get(1)));
     assertThat(refused).isPresent();
     assertThat(reported).isEmpty();
   }
@@ -114,7 +114,7 @@ final class OneWayAcksTest {
   @Test
   void whatABranchHoldsKeepsNoOtherMessageThatTheBrokerDrops() throws IOException {
     BranchId branch = new BranchId(1, Bytes.utf8("g"), Bytes.utf8("b"));
-    gate.tell(
+    gate.run(
         store -> {
           StoreTransaction work = store.begin();
           work.acknowledge(stored.get(1));
@@ -129,8 +129,8 @@ final class OneWayAcksTest {
 
     assertThat(left()).isEqualTo(1);
     assertThat(held).containsExactly(stored.get(1));
-    gate.tell(store -> store.dtx().rollback(branch));
-    Optional<StoredMessage> back = gate.ask(store -> store.read(stored.get(1)));
+    gate.run(store -> store.dtx().rollback(branch));
+    Optional<StoredMessage> back = gate.call(store -> store.read(stored.get(1)));
     assertThat(back).isPresent();
   }
 

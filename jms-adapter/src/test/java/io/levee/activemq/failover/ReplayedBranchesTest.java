@@ -190,7 +190,7 @@ final class ReplayedBranchesTest extends FailoverCase {
 
   private long storedFences() throws IOException {
     return AdapterInternals.handle((LeveePersistenceAdapter) broker.getPersistenceAdapter())
-        .ask(store -> store.collections().find(BrokerCollections.FENCES).orElseThrow().count());
+        .call(store -> store.collections().find(BrokerCollections.FENCES).orElseThrow().count());
   }
 
   @Test

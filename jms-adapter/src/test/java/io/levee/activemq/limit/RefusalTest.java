@@ -139,7 +139,7 @@ final class RefusalTest extends FaultCase {
     adapter.setMaxTransactionSize("8mb");
     broker.setRollbackOnlyOnAsyncException(false);
     start();
-    handle(adapter).gate().ask(store -> store.declare(Destination.queue("foreign")));
+    handle(adapter).gate().call(store -> store.declare(Destination.queue("foreign")));
 
     assertRefusedInEveryMode(
         Map.of(

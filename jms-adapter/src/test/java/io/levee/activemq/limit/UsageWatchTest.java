@@ -66,7 +66,7 @@ final class UsageWatchTest extends FaultCase {
   }
 
   private SystemUsage usage() throws Exception {
-    adapter.setDirectory(place().toFile());
+    adapter.setDirectory(adapterDirectory().toFile());
     broker.setDataDirectoryFile(directory.resolve("data").toFile());
     broker.setPersistenceAdapter(adapter);
     broker.setSchedulerSupport(true);

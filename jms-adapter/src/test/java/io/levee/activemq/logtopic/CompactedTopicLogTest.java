@@ -95,7 +95,7 @@ final class CompactedTopicLogTest extends ReplayCase {
     Optional<StoredTopicMessage> newest =
         handle(adapter)
             .gate()
-            .ask(store -> store.topics().get("topic://" + ORDERS).findNewest(Bytes.utf8("o-1")));
+            .call(store -> store.topics().get("topic://" + ORDERS).findNewest(Bytes.utf8("o-1")));
     assertThat(newest.orElseThrow().message().value().toUtf8()).endsWith("shipped");
   }
 }

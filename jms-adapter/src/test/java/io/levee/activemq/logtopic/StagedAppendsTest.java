@@ -57,7 +57,7 @@ final class StagedAppendsTest extends ReplayCase {
   }
 
   private List<StagingTopic> staging() throws IOException {
-    return handle(adapter).gate().ask(StagingTopic::list);
+    return handle(adapter).gate().call(StagingTopic::list);
   }
 
   private static List<String> numbers(List<String> texts) {
@@ -129,7 +129,7 @@ final class StagedAppendsTest extends ReplayCase {
       send(sender, "news.b", "refused");
       send(sender, TOPIC, "next");
       send(sender, "twice", "forwarded");
-      handle(adapter).gate().tell(store -> store.topics().drop("topic://news.b"));
+      handle(adapter).gate().run(store -> store.topics().drop("topic://news.b"));
       sender.commit();
     }
   }
@@ -144,7 +144,7 @@ final class StagedAppendsTest extends ReplayCase {
 
     handle(adapter)
         .gate()
-        .tell(store -> store.topics().create("topic://news.b", TopicOptions.KEEP_ALL));
+        .run(store -> store.topics().create("topic://news.b", TopicOptions.KEEP_ALL));
     assertThat(receive(consumer, 2)).containsExactly("next", "forwarded");
     await().atMost(Duration.ofMinutes(1)).until(() -> staging().isEmpty());
     assertThat(receiveAll(consumer)).isEmpty();

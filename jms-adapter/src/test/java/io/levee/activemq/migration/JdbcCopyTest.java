@@ -575,7 +575,7 @@ final class JdbcCopyTest extends MigrationCase {
     assertThat(drain()).isEmpty();
     stop();
 
-    Path first = place();
+    Path first = adapterDirectory();
     moveTo(directory.resolve("another"));
     assertThat(refusalOf(jdbc())).hasMessageContaining("was already copied to " + first);
     execute(documented("Give up a failed migration", "sql"));

@@ -451,7 +451,7 @@ final class StoreCopyTest extends FaultCase {
   @Test
   void aCopyThatFailsTakesNothingOfAStoreWithIt() throws Exception {
     sendBefore("before");
-    Files.createDirectories(place());
+    Files.createDirectories(adapterDirectory());
     try (io.levee.store.MessageStore used =
         LevelDbMessageStore.open(store(), StoreOptions.DEFAULT.withDiskReserveBytes(0))) {
       used.topics()
@@ -463,7 +463,7 @@ final class StoreCopyTest extends FaultCase {
       assertThat(refusal()).hasStackTraceContaining("has already held messages, subscriptions");
     }
     start();
-    long kept = handle(adapter).gate().ask(store -> store.topics().get("news").info().count());
+    long kept = handle(adapter).gate().call(store -> store.topics().get("news").info().count());
     assertThat(kept).isEqualTo(1);
   }
 
@@ -509,7 +509,7 @@ final class StoreCopyTest extends FaultCase {
 
     try (ForkedJvm copying =
         ForkedJvm.start(
-            List.of(), Copying.class, former.getDirectory().toString(), place().toString())) {
+            List.of(), Copying.class, former.getDirectory().toString(), adapterDirectory().toString())) {
       await()
           .atMost(Duration.ofMinutes(1))
           .pollInterval(Duration.ofMillis(5))

@@ -72,7 +72,7 @@ final class EarlyAdditionTest extends QueueCase {
   private long sequencesGiven() throws Exception {
     return handle(started.adapter())
         .gate()
-        .ask(store -> store.find(Destination.queue("orders")).orElseThrow().lastSequence());
+        .call(store -> store.find(Destination.queue("orders")).orElseThrow().lastSequence());
   }
 
   @Test
@@ -236,7 +236,7 @@ final class EarlyAdditionTest extends QueueCase {
     again.setReconnect(true);
     Message message = message(QUEUE, 1);
     send(CONTEXT, message).get();
-    handle(started.adapter()).gate().tell(EarlyAdditionTest::rememberOtherProducers);
+    handle(started.adapter()).gate().run(EarlyAdditionTest::rememberOtherProducers);
     assertThat(started.adapter().getLastProducerSequenceId(message.getMessageId().getProducerId()))
         .isNegative();
 

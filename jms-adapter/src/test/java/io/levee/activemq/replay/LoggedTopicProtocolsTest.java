@@ -134,7 +134,7 @@ final class LoggedTopicProtocolsTest extends ReplayCase {
       }
       client.disconnect();
     }
-    TopicInfo log = handle(adapter).gate().ask(store -> store.topics().get("topic://news").info());
+    TopicInfo log = handle(adapter).gate().call(store -> store.topics().get("topic://news").info());
     assertThat(log.count()).isEqualTo(1);
   }
 

@@ -130,7 +130,7 @@ final class LoggedTopicRefusalTest extends ReplayCase {
       client.setExceptionListener(refusal::complete);
       send(client.createSession(false, Session.AUTO_ACKNOWLEDGE), TOPIC, "postponed");
       FailoverCase.roundTrip(client);
-      handle(adapter).gate().tell(store -> store.topics().drop("topic://" + TOPIC));
+      handle(adapter).gate().run(store -> store.topics().drop("topic://" + TOPIC));
       memory.decreaseUsage(memory.getLimit());
       assertThat(refusal.get(60, TimeUnit.SECONDS)).hasMessageContaining("NOT_A_TOPIC");
     }

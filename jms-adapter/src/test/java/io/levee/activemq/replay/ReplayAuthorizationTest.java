@@ -97,7 +97,7 @@ final class ReplayAuthorizationTest extends ReplayCase {
       }
     }
     assertThat(topics()).isEmpty();
-    List<TopicInfo> logs = handle(adapter).gate().ask(store -> store.topics().list());
+    List<TopicInfo> logs = handle(adapter).gate().call(store -> store.topics().list());
     assertThat(logs)
         .extracting(TopicInfo::name)
         .containsExactly("topic://news.public", "topic://news.secret");

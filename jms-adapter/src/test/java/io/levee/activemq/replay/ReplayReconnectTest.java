@@ -28,14 +28,14 @@ final class ReplayReconnectTest extends ReplayCase {
   }
 
   /** The positions that are stored for consumers. */
-  private List<Long> places() throws Exception {
-    return places(TOPIC);
+  private List<Long> savedPositions() throws Exception {
+    return savedPositions(TOPIC);
   }
 
-  private List<Long> places(String topic) throws Exception {
+  private List<Long> savedPositions(String topic) throws Exception {
     return handle(adapter)
         .gate()
-        .ask(store -> store.topics().find("topic://" + topic).orElseThrow().readers())
+        .call(store -> store.topics().find("topic://" + topic).orElseThrow().readers())
         .stream()
         .map(ReaderInfo::position)
         .toList();
@@ -72,8 +72,8 @@ final class ReplayReconnectTest extends ReplayCase {
       receive(consumer, 3);
       own.commit();
 
-      await().untilAsserted(() -> assertThat(places("news.a")).containsExactly(2L));
-      await().untilAsserted(() -> assertThat(places("news.b")).containsExactly(1L));
+      await().untilAsserted(() -> assertThat(savedPositions("news.a")).containsExactly(2L));
+      await().untilAsserted(() -> assertThat(savedPositions("news.b")).containsExactly(1L));
     }
   }
 
@@ -84,7 +84,7 @@ final class ReplayReconnectTest extends ReplayCase {
         Session own = gullible.createSession(false, Session.AUTO_ACKNOWLEDGE)) {
       MessageConsumer consumer = own.createConsumer(own.createTopic(TOPIC), FROM_BEGINNING);
       receive(consumer, 3);
-      await().untilAsserted(() -> assertThat(places()).containsExactly(3L));
+      await().untilAsserted(() -> assertThat(savedPositions()).containsExactly(3L));
       broker
           .getBroker()
           .removeDestination(broker.getAdminConnectionContext(), new ActiveMQTopic(TOPIC), 1);
@@ -98,9 +98,9 @@ final class ReplayReconnectTest extends ReplayCase {
     send(numbered(1, 600));
     try (MessageConsumer consumer = replay(FROM_BEGINNING)) {
       receive(consumer, 600);
-      await().untilAsserted(() -> assertThat(places()).hasSize(1));
+      await().untilAsserted(() -> assertThat(savedPositions()).hasSize(1));
     }
-    await().untilAsserted(() -> assertThat(places()).isEmpty()); // nobody answers a close
+    await().untilAsserted(() -> assertThat(savedPositions()).isEmpty()); // nobody answers a close
   }
 
   @Test
@@ -110,13 +110,13 @@ final class ReplayReconnectTest extends ReplayCase {
         Session own = lost.createSession(false, Session.AUTO_ACKNOWLEDGE)) {
       MessageConsumer consumer = own.createConsumer(own.createTopic(TOPIC), FROM_BEGINNING);
       receive(consumer, 2);
-      await().untilAsserted(() -> assertThat(places()).containsExactly(2L)); // acks have no reply
+      await().untilAsserted(() -> assertThat(savedPositions()).containsExactly(2L)); // acks have no reply
       restart();
-      assertThat(places()).containsExactly(2L);
+      assertThat(savedPositions()).containsExactly(2L);
       await().until(((ActiveMQConnection) lost)::isTransportFailed); // or the close fails
     }
     reconnectMillis = 1;
     restart();
-    await().untilAsserted(() -> assertThat(places()).isEmpty());
+    await().untilAsserted(() -> assertThat(savedPositions()).isEmpty());
   }
 }

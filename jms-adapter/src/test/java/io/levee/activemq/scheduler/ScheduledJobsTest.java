@@ -284,11 +284,11 @@ final class ScheduledJobsTest {
     try {
       queue
           .gate()
-          .tell(
+          .run(
               store -> {
                 StoreTransaction transaction = store.begin();
                 transaction.enqueue(
-                    queue.place(), io.levee.store.Message.of(Bytes.utf8("h"), Bytes.utf8("b")));
+                    queue.storeDestination(), io.levee.store.Message.of(Bytes.utf8("h"), Bytes.utf8("b")));
                 job.noteStoredIn(queue.id(), transaction);
                 transaction.commit(CommitDurability.SYNC);
               });
@@ -450,7 +450,7 @@ final class ScheduledJobsTest {
       StartedAdapter.sendAll(started.queue("orders"), 1, 3);
       handle(started.adapter())
           .gate()
-          .tell(store -> store.topics().create("topic://news", TopicOptions.KEEP_ALL));
+          .run(store -> store.topics().create("topic://news", TopicOptions.KEEP_ALL));
       started
           .adapter()
           .createJobSchedulerStore()
@@ -463,7 +463,7 @@ final class ScheduledJobsTest {
     adapter.start();
     try {
       assertThat(adapter.getDestinations()).isEmpty();
-      List<TopicInfo> topics = handle(adapter).gate().ask(store -> store.topics().list());
+      List<TopicInfo> topics = handle(adapter).gate().call(store -> store.topics().list());
       assertThat(topics).isEmpty();
       JobScheduler scheduler = adapter.createJobSchedulerStore().getJobScheduler("JMS");
       assertThat(ids(scheduler.getAllJobs())).containsExactly("a");

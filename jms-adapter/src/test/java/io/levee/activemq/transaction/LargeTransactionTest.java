@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class LargeTransactionTest extends FaultCase {
 
   private long bodiesWrittenAhead() throws IOException {
-    return handle(adapter).gate().ask(store -> store.diskUse(100)).holders().stream()
+    return handle(adapter).gate().call(store -> store.diskUse(100)).holders().stream()
         .filter(holder -> holder.kind() == DiskHolder.Kind.UNFINISHED_BODIES)
         .mapToLong(DiskHolder::count)
         .sum();
@@ -147,7 +147,7 @@ final class LargeTransactionTest extends FaultCase {
     StoredMessage first =
         handle(adapter)
             .gate()
-            .ask(
+            .call(
                 store ->
                     store.browse(
                         Destination.queue("orders"),

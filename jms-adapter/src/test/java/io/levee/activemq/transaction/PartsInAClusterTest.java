@@ -27,7 +27,7 @@ final class PartsInAClusterTest {
   private static final int SENDS = 10_000;
   private static final String PARTS_BEGUN = "the parts were begun";
 
-  private record Orders(Destination place) implements SendTarget {
+  private record Orders(Destination storeDestination) implements SendTarget {
     @Override
     public boolean skipsWrites() {
       return false;

@@ -48,7 +48,7 @@ final class BranchPartsTest extends FaultCase {
   @BeforeEach
   void prepareParts() throws Exception {
     start();
-    store = handle(adapter).ask(Function.identity());
+    store = handle(adapter).call(Function.identity());
     DestinationStore queue = handle(adapter).opened().queue(QUEUE);
     StartedAdapter.sendAll(queue, 1, 1);
     BranchParts parts = BranchParts.of(store, OWNER);
@@ -58,7 +58,7 @@ final class BranchPartsTest extends FaultCase {
     assertThat(parts.add(consuming)).isTrue();
     for (int number = 2; number <= 3; number++) {
       StoreTransaction sending = store.begin();
-      sending.enqueue(queue.place(), queue.toStored(StartedAdapter.message(QUEUE, number)));
+      sending.enqueue(queue.storeDestination(), queue.toStored(StartedAdapter.message(QUEUE, number)));
       assertThat(parts.add(sending)).isTrue();
     }
   }
@@ -75,9 +75,9 @@ final class BranchPartsTest extends FaultCase {
 
   private void assertOutcome(boolean committed) throws Exception {
     assertThat(drain()).isEqualTo(committed ? List.of("text 2", "text 3") : List.of("text 1"));
-    assertThat(handle(adapter).<List<BranchInfo>>ask(open -> open.dtx().list(0, 10).items()))
+    assertThat(handle(adapter).<List<BranchInfo>>call(open -> open.dtx().list(0, 10).items()))
         .noneMatch(branch -> BranchParts.isPart(branch.id()));
-    MessageStore open = handle(adapter).ask(Function.identity());
+    MessageStore open = handle(adapter).call(Function.identity());
     assertThat(open.collections().find(BrokerCollections.PARTS).orElseThrow().count()).isZero();
   }
 
@@ -142,7 +142,7 @@ final class BranchPartsTest extends FaultCase {
     adapter.allowIOResumption();
     adapter.checkpoint(true);
 
-    assertThat(handle(adapter).<List<BranchInfo>>ask(open -> open.dtx().list(0, 10).items()))
+    assertThat(handle(adapter).<List<BranchInfo>>call(open -> open.dtx().list(0, 10).items()))
         .isEmpty();
     assertThat(adapter.createQueueMessageStore(QUEUE).getMessageCount())
         .isEqualTo(committed ? 2 : 1);

@@ -261,7 +261,7 @@ final class XaContractTest {
     Position taken = ((DestinationStore) queue).locate(id(1)).orElseThrow();
     handle(started.adapter())
         .gate()
-        .tell(
+        .run(
             store -> {
               StoreTransaction work = store.begin();
               work.acknowledge(taken);

@@ -1,6 +1,6 @@
 package io.levee.cli.admin;
 
-import io.levee.cli.admin.StoreFigures.Place;
+import io.levee.cli.admin.StoreFigures.DestinationFigures;
 import io.levee.cli.admin.StoreFigures.Subscription;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.Printable;
@@ -52,9 +52,9 @@ final class StatsReport {
 
   private TextTable destinations(String heading, Kind kind) {
     TextTable table = new TextTable(heading, "Messages", "Bytes", "Enqueued");
-    for (Place place : figures.destinations()) {
-      if (place.kind().equals(StoreFigures.kind(kind))) {
-        table.add(place.name(), place.messageCount(), place.messageBytes(), place.lastSequence());
+    for (DestinationFigures row : figures.destinations()) {
+      if (row.kind().equals(StoreFigures.kind(kind))) {
+        table.add(row.name(), row.messageCount(), row.messageBytes(), row.lastSequence());
       }
     }
     return table;
@@ -62,9 +62,9 @@ final class StatsReport {
 
   private TextTable delays() {
     TextTable table = new TextTable("Delayed in queue", "Jobs", "Bytes", "Waiting retries");
-    for (Place place : figures.destinations()) {
-      if (place.delayedCount() > 0 || place.retryCount() > 0) {
-        table.add(place.name(), place.delayedCount(), place.delayedBytes(), place.retryCount());
+    for (DestinationFigures row : figures.destinations()) {
+      if (row.delayedCount() > 0 || row.retryCount() > 0) {
+        table.add(row.name(), row.delayedCount(), row.delayedBytes(), row.retryCount());
       }
     }
     return table;
@@ -73,7 +73,7 @@ final class StatsReport {
   private TextTable subscriptions() {
     TextTable table =
         new TextTable("Subscription", "JMS topic", "Pending messages", "Pending bytes");
-    for (Place topic : figures.destinations()) {
+    for (DestinationFigures topic : figures.destinations()) {
       for (Subscription each : topic.subscriptions()) {
         table.add(each.name(), topic.name(), each.pendingCount(), each.pendingBytes());
       }
@@ -83,7 +83,7 @@ final class StatsReport {
 
   private TextTable deadLetterOrigins() {
     TextTable table = new TextTable("Dead letters from", "Channel", "Messages");
-    for (Place channel : figures.destinations()) {
+    for (DestinationFigures channel : figures.destinations()) {
       channel
           .deadLettersByOrigin()
           .forEach((origin, count) -> table.add(origin, channel.name(), count));
@@ -93,9 +93,9 @@ final class StatsReport {
 
   private TextTable held() {
     TextTable table = new TextTable("Held by in-doubt branches", "Type", "Messages");
-    for (Place place : figures.destinations()) {
-      if (place.heldCount() > 0) {
-        table.add(place.name(), place.kind(), place.heldCount());
+    for (DestinationFigures row : figures.destinations()) {
+      if (row.heldCount() > 0) {
+        table.add(row.name(), row.kind(), row.heldCount());
       }
     }
     return table;

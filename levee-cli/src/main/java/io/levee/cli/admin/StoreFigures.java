@@ -47,7 +47,7 @@ public record StoreFigures(
     Map<String, Long> disk,
     List<HolderFigures> holders,
     Map<String, Long> keyBytes,
-    List<Place> destinations,
+    List<DestinationFigures> destinations,
     List<CollectionInfo> collections,
     List<LogTopicFigures> logTopics,
     Map<String, Long> schedulers) {
@@ -56,7 +56,7 @@ public record StoreFigures(
 
   /** A queue, a topic or a dead-letter channel. */
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
-  record Place(
+  record DestinationFigures(
       String kind,
       String name,
       long messageCount,
@@ -83,11 +83,11 @@ public record StoreFigures(
     Path directory = inspection.place().path();
     Engine engine = inspection.engine();
     try (LevelDbMessageStore store = inspection.openStore()) {
-      List<Place> places = new ArrayList<>();
+      List<DestinationFigures> destinations = new ArrayList<>();
       for (DestinationInfo info : store.destinations()) {
         boolean channel = info.destination().kind() == Kind.DEAD_LETTER_CHANNEL;
-        places.add(
-            place(store, info, channel ? DeadLetterCounts.of(engine, info, progress) : Map.of()));
+        destinations.add(
+            figuresOf(store, info, channel ? DeadLetterCounts.of(engine, info, progress) : Map.of()));
       }
       DiskUse use = store.diskUse(HOLDERS);
       Map<String, Long> disk =
@@ -97,23 +97,23 @@ public record StoreFigures(
       return new StoreFigures(
           directory.toAbsolutePath().toString(),
           inspection.snapshot().orElse(null),
-          places.stream().mapToLong(Place::messageCount).sum(),
-          places.stream().mapToLong(Place::messageBytes).sum(),
+          destinations.stream().mapToLong(DestinationFigures::messageCount).sum(),
+          destinations.stream().mapToLong(DestinationFigures::messageBytes).sum(),
           disk.values().stream().mapToLong(Long::longValue).sum(),
           disk,
           use.holders().stream().map(HolderFigures::of).toList(),
           use.keyBytes(),
-          places,
+          destinations,
           store.collections().list(),
           store.topics().list().stream().map(LogTopicFigures::of).toList(),
           schedulers(store));
     }
   }
 
-  private static Place place(
+  private static DestinationFigures figuresOf(
       LevelDbMessageStore store, DestinationInfo info, Map<String, Long> origins) {
     Destination destination = info.destination();
-    return new Place(
+    return new DestinationFigures(
         kind(destination.kind()),
         destination.name(),
         info.messageCount(),

@@ -119,15 +119,15 @@ final class FileBodySource implements BodySource {
       boolean marked = line <= 1 && text.startsWith(BYTE_ORDER_MARK);
       return session.createTextMessage(marked ? text.substring(1) : text);
     } catch (CharacterCodingException e) {
-      throw new IOException(place() + " is not UTF-8 text. Use --bytes to send it unchanged.", e);
+      throw new IOException(describeInput() + " is not UTF-8 text. Use --bytes to send it unchanged.", e);
     }
   }
 
   private IOException tooLarge() {
-    return new IOException(place() + " exceeds the maximum body size of 64mb");
+    return new IOException(describeInput() + " exceeds the maximum body size of 64mb");
   }
 
-  private String place() {
+  private String describeInput() {
     if (file.equals(STANDARD_INPUT)) {
       return lines ? "Line " + line + " of standard input" : "Standard input";
     }

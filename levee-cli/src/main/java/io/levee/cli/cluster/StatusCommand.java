@@ -64,7 +64,7 @@ final class StatusCommand implements Callable<Integer> {
   }
 
   /** One answer cannot tell a node that is about to apply an entry from one that never will. */
-  private static StatusReport ask(ClusterAdmin admin) throws InterruptedException {
+  private static StatusReport fetchStatus(ClusterAdmin admin) throws InterruptedException {
     ClusterStatus first = admin.status();
     StatusReport report = StatusReport.of(first);
     if (!report.healthy()) {
@@ -84,7 +84,7 @@ final class StatusCommand implements Callable<Integer> {
     Stopwatch waited = new Stopwatch();
     while (true) {
       try {
-        StatusReport report = ask(admin);
+        StatusReport report = fetchStatus(admin);
         if (report.healthy() || waited.seconds() >= timeoutSeconds) {
           return report;
         }

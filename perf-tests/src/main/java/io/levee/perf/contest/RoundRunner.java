@@ -109,7 +109,7 @@ final class RoundRunner {
     if (!work.isCountedWhole() || externalStore) {
       done = done.without(Usage.OF_WHOLE_TURN);
     }
-    return used.tell(externalStore ? done.without(Usage.OF_THIS_PROCESS) : done, settlingSeconds);
+    return used.toTurn(externalStore ? done.without(Usage.OF_THIS_PROCESS) : done, settlingSeconds);
   }
 
   private double awaitQuiet() throws IOException, InterruptedException {

@@ -112,7 +112,7 @@ record Usage(long processorNanos, long writtenBytes, long flushes, long diskByte
   }
 
   /** The turn in which it was used, after which the process worked on for so many seconds. */
-  Turn tell(Done done, double settlingSeconds) {
+  Turn toTurn(Done done, double settlingSeconds) {
     Map<String, Double> figures = new LinkedHashMap<>();
     double operations = Math.max(1, done.operations());
     figures.put(Turn.PER_SECOND, done.operations() / done.seconds());

@@ -66,7 +66,7 @@ final class Worker {
       Worker worker = new Worker(arguments[1]);
       worker.open(new Task(arguments[0], arguments[2], setting));
       for (String line = requests.readLine(); line != null; line = requests.readLine()) {
-        answers.println(Order.ANSWER + JSON.writeValueAsString(worker.answer(line)));
+        answers.println(Order.ANSWER + JSON.writeValueAsString(worker.handle(line)));
       }
     }
     System.exit(0); // a broker may leave threads behind that would keep the process
@@ -83,7 +83,7 @@ final class Worker {
             });
   }
 
-  private Answer answer(String line) throws IOException {
+  private Answer handle(String line) throws IOException {
     Request request = JSON.readValue(line, Request.class);
     try {
       switch (request.kind()) {

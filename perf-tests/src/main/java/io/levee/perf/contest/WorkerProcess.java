@@ -50,26 +50,26 @@ final class WorkerProcess implements MeasuredJvm, AutoCloseable {
 
   /** Gives the JVM other work, after {@link #closeWork}. */
   void open(String work, Path directory, Setting setting) throws IOException {
-    ask(new Request(Kind.OPEN, 0, null, new Task(work, directory.toString(), setting)));
+    call(new Request(Kind.OPEN, 0, null, new Task(work, directory.toString(), setting)));
   }
 
   /** As {@link RoundRunner#warmUp(double, Double)}. */
   Optional<WarmUp> warmUp(double seconds, Double capSeconds) throws IOException {
-    return Optional.ofNullable(ask(new Request(Kind.WARM_UP, seconds, capSeconds, null)).warmUp());
+    return Optional.ofNullable(call(new Request(Kind.WARM_UP, seconds, capSeconds, null)).warmUp());
   }
 
   void prepare() throws IOException {
-    ask(new Request(Kind.PREPARE, 0));
+    call(new Request(Kind.PREPARE, 0));
   }
 
   /** Starts a stock broker, and returns its address. */
   String serve() throws IOException {
-    return ask(new Request(Kind.SERVE, 0)).address();
+    return call(new Request(Kind.SERVE, 0)).address();
   }
 
   /** Returns the counters of the broker that {@link #serve} started. */
   BrokerStatus status() throws IOException {
-    return ask(new Request(Kind.STATUS, 0)).status();
+    return call(new Request(Kind.STATUS, 0)).status();
   }
 
   @Override
@@ -79,7 +79,7 @@ final class WorkerProcess implements MeasuredJvm, AutoCloseable {
 
   @Override
   public JitTime jitTime() throws IOException {
-    return ask(new Request(Kind.JIT_TIME, 0)).jitTime();
+    return call(new Request(Kind.JIT_TIME, 0)).jitTime();
   }
 
   /** Short, because a workload of stock brokers has hundreds of rounds. */
@@ -95,15 +95,15 @@ final class WorkerProcess implements MeasuredJvm, AutoCloseable {
   }
 
   Turn turn(double seconds) throws IOException {
-    return ask(new Request(Kind.TURN, seconds)).turn();
+    return call(new Request(Kind.TURN, seconds)).turn();
   }
 
   /** Returns after so many seconds of work that never ends; only {@link #kill} may follow. */
   void workOn(double seconds) throws IOException {
-    ask(new Request(Kind.WORK_ON, seconds));
+    call(new Request(Kind.WORK_ON, seconds));
   }
 
-  private Answer ask(Request request) throws IOException {
+  private Answer call(Request request) throws IOException {
     process.sendLine(JSON.writeValueAsString(request));
     Answer answer = JSON.readValue(nextAnswer(), Answer.class);
     if (answer.failure() != null) {
@@ -138,7 +138,7 @@ final class WorkerProcess implements MeasuredJvm, AutoCloseable {
   /** Stops its broker or store; the JVM stays. */
   void closeWork() throws IOException {
     if (process.isAlive()) {
-      ask(new Request(Kind.CLOSE, 0));
+      call(new Request(Kind.CLOSE, 0));
     }
   }
 

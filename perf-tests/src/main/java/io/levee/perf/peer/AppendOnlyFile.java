@@ -135,7 +135,7 @@ final class AppendOnlyFile implements StorePeer {
     if (end >= filled && size < AHEAD_BYTES / 4) {
       fill();
     }
-    answer(last, took);
+    confirm(last, took);
   }
 
   private void write(ByteBuffer bytes) throws IOException {
@@ -153,7 +153,7 @@ final class AppendOnlyFile implements StorePeer {
     file.force(false);
   }
 
-  private void answer(long last, long took) {
+  private void confirm(long last, long took) {
     lock.lock();
     try {
       together = last - forced;

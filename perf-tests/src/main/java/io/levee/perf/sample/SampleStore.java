@@ -126,7 +126,7 @@ public final class SampleStore {
             ActiveMQMessage.DLQ_DELIVERY_FAILURE_CAUSE_PROPERTY,
             "java.lang.Throwable: Delivery[7] exceeds redelivery policy limit");
       }
-      transaction.enqueue(route.target().place(), route.target().toStored(message));
+      transaction.enqueue(route.target().storeDestination(), route.target().toStored(message));
       if (commitIfFull()) {
         written.accept(number + 1);
       }
@@ -149,9 +149,9 @@ public final class SampleStore {
 
   private void acknowledgeOlderHalf(TopicStoreAdapter topic, String name) {
     Bytes subscription = JmsSubscriptions.name(CLIENT, name);
-    long last = store.find(topic.place()).orElseThrow().lastSequence();
+    long last = store.find(topic.storeDestination()).orElseThrow().lastSequence();
     for (long sequence = 1; sequence <= last / 2; sequence++) {
-      transaction.settle(topic.place(), subscription, sequence);
+      transaction.settle(topic.storeDestination(), subscription, sequence);
       commitIfFull();
     }
     commit();

@@ -44,17 +44,17 @@ final class StallWatch implements AutoCloseable {
   private void watch() {
     long seen = 0;
     long since = begin;
-    String doing = "";
+    String activity = "";
     while (!Thread.interrupted()) {
       long now = nanoTime.getAsLong();
       double millis = (now - since) / 1e6;
       if (progress.sum() != seen) {
-        tell(since, millis, doing);
+        recordStall(since, millis, activity);
         seen = progress.sum();
         since = now;
-        doing = "";
-      } else if (doing.isEmpty() && millis > STALL_MILLIS) {
-        doing = busyThreads();
+        activity = "";
+      } else if (activity.isEmpty() && millis > STALL_MILLIS) {
+        activity = busyThreads();
       }
       try {
         Thread.sleep(LOOK_MILLIS);
@@ -62,13 +62,13 @@ final class StallWatch implements AutoCloseable {
         break;
       }
     }
-    tell(since, (nanoTime.getAsLong() - since) / 1e6, doing);
+    recordStall(since, (nanoTime.getAsLong() - since) / 1e6, activity);
   }
 
-  private void tell(long since, double millis, String doing) {
+  private void recordStall(long since, double millis, String activity) {
     if (millis > STALL_MILLIS) {
       synchronized (stalls) {
-        stalls.add(new Stall((since - begin) / 1e9, millis, doing.isEmpty() ? UNSEEN : doing));
+        stalls.add(new Stall((since - begin) / 1e9, millis, activity.isEmpty() ? UNSEEN : activity));
       }
     }
   }

@@ -49,10 +49,10 @@ final class SteadySends implements Work {
   }
 
   private Done steadily(double seconds) throws Exception {
-    return tell(sends.turn(Plan.seconds(seconds).atRate(share * mostPerSecond)));
+    return withMetrics(sends.turn(Plan.seconds(seconds).atRate(share * mostPerSecond)));
   }
 
-  private Done tell(Done done) {
+  private Done withMetrics(Done done) {
     return done.with("most_per_second", mostPerSecond)
         .with("p999_to_p50", tail(done.nanos(), nanosAtMost == null ? done.nanos() : nanosAtMost))
         .with("gap_ms", done.stalls().stream().mapToDouble(Stall::millis).max().orElse(0));

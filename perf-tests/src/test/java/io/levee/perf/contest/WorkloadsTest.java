@@ -115,7 +115,7 @@ class WorkloadsTest {
 
   @Test
   void whatAStoreDoesAfterItsTurnLowersTheSettledRateAlone() {
-    Turn turn = new Usage(0, 0, 0, 0).tell(Done.of(600, 2, 0), 1);
+    Turn turn = new Usage(0, 0, 0, 0).toTurn(Done.of(600, 2, 0), 1);
 
     assertThat(turn.figures())
         .containsEntry("per_second", 300.0)
@@ -165,7 +165,7 @@ class WorkloadsTest {
     work.ready();
     Usage before = Usage.now(ProcessHandle.current(), place);
     Done done = work.turn(SECONDS);
-    return Usage.now(ProcessHandle.current(), place).since(before).tell(done, 0);
+    return Usage.now(ProcessHandle.current(), place).since(before).toTurn(done, 0);
   }
 
   /** For those who need options of the JVM. */

@@ -166,7 +166,7 @@ public final class JmsMessages {
     try (InputStream streamed = body.get()) {
       return Optional.of(toJms(stored, streamed));
     } catch (IOException e) {
-      if (gate.ask(store -> store.read(stored.position())).isEmpty()) {
+      if (gate.call(store -> store.read(stored.position())).isEmpty()) {
         return Optional.empty();
       }
       throw e;
@@ -177,7 +177,7 @@ public final class JmsMessages {
   private Optional<InputStream> openBody(StoredMessage stored) throws IOException {
     return stored.body().isPresent()
         ? Optional.of(SplitInput.of(stored.body().get()))
-        : gate.ask(store -> store.openBody(stored.position()));
+        : gate.call(store -> store.openBody(stored.position()));
   }
 
   private Body body(ByteSequence content, int streamedBytes) throws IOException {
@@ -187,7 +187,7 @@ public final class JmsMessages {
     if (content.getLength() < streamedBytes) {
       return new Inline(bytes(content));
     }
-    return gate.ask(store -> stream(content, store.newContent()));
+    return gate.call(store -> stream(content, store.newContent()));
   }
 
   private static Bytes bytes(ByteSequence content) {

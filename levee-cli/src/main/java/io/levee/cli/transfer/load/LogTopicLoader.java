@@ -219,24 +219,24 @@ final class LogTopicLoader {
   }
 
   void reader(Fields in) throws IOException {
-    place(fill(in), in.required("name").text(), in.count("position"));
+    seekReader(fill(in), in.required("name").text(), in.count("position"));
   }
 
   void group(Fields in) throws IOException {
     Log log = fill(in);
     String name = in.required("name").text();
-    place(log, name, in.count("position"));
+    seekReader(log, name, in.count("position"));
     batch.commit();
     log.topic.createGroup(name, in.required("options").object(OptionFields::group));
   }
 
   /** A position beyond the end is that of a reader whose newest messages were filtered out. */
-  private void place(Log log, String name, long position) throws IOException {
+  private void seekReader(Log log, String name, long position) throws IOException {
     skipThrough(log, log.compactedThrough, true);
     batch.commit();
-    Seek place = Seek.after(Math.min(position, log.last));
+    Seek seek = Seek.after(Math.min(position, log.last));
     StoreTransaction transaction = context.store().begin();
-    transaction.seek(log.topic.name(), name, place);
+    transaction.seek(log.topic.name(), name, seek);
     transaction.commit(CommitDurability.BUFFERED);
     context.totals().add(Unit.SUBSCRIPTIONS);
   }

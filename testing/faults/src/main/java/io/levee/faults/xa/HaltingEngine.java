@@ -15,12 +15,12 @@ final class HaltingEngine extends ForwardingEngine {
   @Override
   public void write(Batch batch, Durability durability) {
     BranchWrites writes = BranchWrites.in(batch);
-    tell(writes, Moment.When.BEFORE);
+    haltIfDue(writes, Moment.When.BEFORE);
     super.write(batch, durability);
-    tell(writes, Moment.When.AFTER);
+    haltIfDue(writes, Moment.When.AFTER);
   }
 
-  private static void tell(BranchWrites writes, Moment.When when) {
+  private static void haltIfDue(BranchWrites writes, Moment.When when) {
     for (Step step : Step.values()) {
       for (int count = writes.count(step); count > 0; count--) {
         Halt.at(new Moment(when, step));

@@ -19,29 +19,29 @@ import org.apache.activemq.command.SessionId;
 import org.junit.jupiter.api.Test;
 
 /** How far a consumer has come, whatever it acknowledges and whatever it did not want. */
-final class PlaceTest {
+final class ReplayCursorTest {
 
   private static final ActiveMQTopic NEWS = new ActiveMQTopic("news");
 
-  private final StoredPlace log = new StoredPlace();
+  private final SavedPosition log = new SavedPosition();
 
-  /** A log that ends with position 7, and the place of one consumer. */
-  private static final class StoredPlace implements MessageLog {
-    private OptionalLong place = OptionalLong.empty();
+  /** A log that ends with position 7, and the position of one consumer. */
+  private static final class SavedPosition implements MessageLog {
+    private OptionalLong position = OptionalLong.empty();
 
     @Override
-    public OptionalLong place(ActiveMQDestination topic, String consumer) {
-      return place;
+    public OptionalLong savedPosition(ActiveMQDestination topic, String consumer) {
+      return position;
     }
 
     @Override
-    public void keepPlace(ActiveMQDestination topic, String consumer, long position) {
-      place = OptionalLong.of(position);
+    public void savePosition(ActiveMQDestination topic, String consumer, long position) {
+      position = OptionalLong.of(position);
     }
 
     @Override
-    public void forgetPlace(ActiveMQDestination topic, String consumer) {
-      place = OptionalLong.empty();
+    public void forgetPosition(ActiveMQDestination topic, String consumer) {
+      position = OptionalLong.empty();
     }
 
     @Override
@@ -55,7 +55,7 @@ final class PlaceTest {
     }
 
     @Override
-    public List<String> places(ActiveMQDestination topic) {
+    public List<String> savedConsumers(ActiveMQDestination topic) {
       throw new UnsupportedOperationException();
     }
 
@@ -80,8 +80,8 @@ final class PlaceTest {
     }
   }
 
-  private Place place(Seek asked) throws IOException {
-    return new Place(log, NEWS, "consumer", asked);
+  private ReplayCursor cursor(Seek asked) throws IOException {
+    return new ReplayCursor(log, NEWS, "consumer", asked);
   }
 
   @Test
@@ -89,56 +89,56 @@ final class PlaceTest {
     List<Runnable> due = new ArrayList<>();
     ReplayingConsumers consumers = new ReplayingConsumers(due::add);
     ConsumerId id = new ConsumerId(new SessionId(new ConnectionId("lost"), 1), 1);
-    log.keepPlace(NEWS, id.toString(), 5);
+    log.savePosition(NEWS, id.toString(), 5);
     consumers.awaitBack(log, NEWS, id.toString());
     consumers.add(id, new ReplayingConsumer(Seek.end()));
     consumers.remove(id);
     consumers.awaitBack(log, NEWS, id.toString());
 
     due.get(0).run();
-    assertThat(log.place).hasValue(5);
+    assertThat(log.position).hasValue(5);
     due.get(1).run();
-    assertThat(log.place).isEmpty();
+    assertThat(log.position).isEmpty();
   }
 
-  private void assertStored(Place place, long position) throws IOException {
-    place.store();
-    assertThat(log.place).hasValue(position);
+  private void assertStored(ReplayCursor cursor, long position) throws IOException {
+    cursor.store();
+    assertThat(log.position).hasValue(position);
   }
 
   @Test
   void itIsBeforeTheFirstMessageThatIsNotAcknowledged() throws IOException {
-    Place place = place(Seek.beginning());
+    ReplayCursor cursor = cursor(Seek.beginning());
     for (long position = 3; position <= 9; position++) {
-      place.come(position, position != 5);
+      cursor.come(position, position != 5);
     }
-    place.store();
-    assertThat(log.place).as("nothing was acknowledged").isEmpty();
-    place.take(6);
-    place.store();
-    assertThat(log.place).as("only one in the middle was").isEmpty();
-    List.of(3L, 4L).forEach(place::take);
-    assertStored(place, 6);
-    List.of(7L, 8L, 9L).forEach(place::take);
-    assertStored(place, 9);
-    place.come(10, false);
-    assertStored(place, 10);
+    cursor.store();
+    assertThat(log.position).as("nothing was acknowledged").isEmpty();
+    cursor.take(6);
+    cursor.store();
+    assertThat(log.position).as("only one in the middle was").isEmpty();
+    List.of(3L, 4L).forEach(cursor::take);
+    assertStored(cursor, 6);
+    List.of(7L, 8L, 9L).forEach(cursor::take);
+    assertStored(cursor, 9);
+    cursor.come(10, false);
+    assertStored(cursor, 10);
   }
 
   @Test
   void theEndIsWhereItWasAtFirst() throws IOException {
-    place(Seek.end());
-    assertThat(log.place).hasValue(7);
-    log.place = OptionalLong.of(5);
-    assertThat(place(Seek.end()).next()).isEqualTo(Seek.after(5));
+    cursor(Seek.end());
+    assertThat(log.position).hasValue(7);
+    log.position = OptionalLong.of(5);
+    assertThat(cursor(Seek.end()).next()).isEqualTo(Seek.after(5));
   }
 
   @Test
   void whatIsForgottenIsNotStoredAgain() throws IOException {
-    Place place = place(Seek.end());
-    place.forget();
-    place.come(8, false);
-    place.store();
-    assertThat(log.place).isEmpty();
+    ReplayCursor cursor = cursor(Seek.end());
+    cursor.forget();
+    cursor.come(8, false);
+    cursor.store();
+    assertThat(log.position).isEmpty();
   }
 }

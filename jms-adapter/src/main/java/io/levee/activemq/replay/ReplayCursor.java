@@ -11,7 +11,7 @@ import org.apache.activemq.command.ActiveMQDestination;
  * want. That is stored as it moves, so that it is there when a broker dies: a client that comes
  * back by itself asks as it did at first, and goes on here.
  */
-final class Place {
+final class ReplayCursor {
 
   private static final long UNKNOWN = -1;
 
@@ -25,8 +25,8 @@ final class Place {
   private boolean stored;
   private boolean forgotten;
 
-  /** The place of {@code consumer}, which asks to begin at {@code asked}. */
-  Place(MessageLog log, ActiveMQDestination topic, String consumer, Seek asked) throws IOException {
+  /** The cursor of {@code consumer}, which asks to begin at {@code asked}. */
+  ReplayCursor(MessageLog log, ActiveMQDestination topic, String consumer, Seek asked) throws IOException {
     this.log = log;
     this.topic = topic;
     this.consumer = consumer;
@@ -37,7 +37,7 @@ final class Place {
 
   /** The end is where it is now: not where it is when the replay comes to it, or is asked again. */
   private Seek begin(Seek asked) throws IOException {
-    var before = log.place(topic, consumer);
+    var before = log.savedPosition(topic, consumer);
     stored = before.isPresent();
     if (stored) {
       return Seek.after(before.getAsLong());
@@ -51,7 +51,7 @@ final class Place {
   }
 
   private void keep(long position) throws IOException {
-    log.keepPlace(topic, consumer, position);
+    log.savePosition(topic, consumer, position);
     stored = true;
   }
 
@@ -90,7 +90,7 @@ final class Place {
   /** For good: a replay that is just ending stores it no more. */
   synchronized void forget() throws IOException {
     if (stored && !forgotten) {
-      log.forgetPlace(topic, consumer);
+      log.forgetPosition(topic, consumer);
     }
     forgotten = true;
   }
