@@ -64,13 +64,6 @@ public record Result(String trial, Setting setting, Map<String, List<Turn>> turn
     return Optional.of(100 * Math.sqrt(Math.PI / 2) * ofMean).filter(Double::isFinite);
   }
 
-  /** Returns it with only the first rounds of each peer. */
-  public Result firstRounds(int rounds) {
-    Map<String, List<Turn>> first = new LinkedHashMap<>();
-    turns.forEach((peer, all) -> first.put(peer, all.stream().limit(rounds).toList()));
-    return new Result(trial, setting, first);
-  }
-
   private double[] ratios(String contestant, Result elsewhere, String other, String figure) {
     List<Turn> ours = turns.getOrDefault(contestant, List.of());
     List<Turn> theirs = elsewhere.turns.getOrDefault(other, List.of());

@@ -6,27 +6,42 @@ import io.levee.perf.peer.Payload;
 import io.levee.perf.result.Setting;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 
-/**
- * So many {@code messages} are appended to an empty log, which is what is counted, and read again;
- * then single ones are appended for a while, and each is timed until a reader who waits has it.
- */
+/** Appends to a peer's log, and reads it with one reader or with a consumer group. */
 final class Logs implements Work {
+
+  private static final int NO_GROUP = -1;
 
   private final String contestant;
   private final Path directory;
   private final long messages;
+  private final int members;
   private final int bodyBytes;
   private LogPeer log;
 
-  Logs(String contestant, Path directory, Setting setting) {
+  private Logs(String contestant, Path directory, Setting setting, long messages, int members) {
     this.contestant = contestant;
     this.directory = directory;
-    this.messages = setting.get("messages");
+    this.messages = messages;
+    this.members = members;
     this.bodyBytes = setting.get("bytes");
+  }
+
+  /**
+   * Measures the append of {@code messages} to an empty log, and their replay. Then it times single
+   * messages from the append to a waiting reader.
+   */
+  static Logs replayed(String contestant, Path directory, Setting setting) {
+    return new Logs(contestant, directory, setting, setting.get("messages"), NO_GROUP);
+  }
+
+  /** The {@code threads} of one consumer group share the messages, and append as many. */
+  static Logs shared(String contestant, Path directory, Setting setting) {
+    return new Logs(contestant, directory, setting, 0, setting.get("threads"));
   }
 
   @Override
@@ -42,6 +57,19 @@ final class Logs implements Work {
 
   @Override
   public Done turn(double seconds) throws Exception {
+    return members == NO_GROUP ? appendAndReplay(seconds) : share(seconds);
+  }
+
+  private Done share(double seconds) throws Exception {
+    List<Clients.Client> clients = new ArrayList<>();
+    for (int number = 0; number < members; number++) {
+      LogPeer.GroupMember member = log.member();
+      clients.add(member::work);
+    }
+    return Clients.run(clients, Plan.seconds(seconds), bodyBytes);
+  }
+
+  private Done appendAndReplay(double seconds) throws Exception {
     long begin = System.nanoTime();
     log.append(messages);
     double appending = (System.nanoTime() - begin) / 1e9;
@@ -73,7 +101,7 @@ final class Logs implements Work {
 
   @Override
   public boolean isCountedWhole() {
-    return false;
+    return members != NO_GROUP;
   }
 
   private Done follow(double seconds) throws Exception {

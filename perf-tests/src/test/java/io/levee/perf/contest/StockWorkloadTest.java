@@ -123,7 +123,8 @@ final class StockWorkloadTest {
 
     assertThat(trial("one").imprecise(result, 3))
         .containsExactlyInAnyOrder("levee", "kahadb-serial", "variant");
-    assertThat(trial("one").imprecise(result.firstRounds(1), 1)).contains("kahadb");
+    Result oneRound = result("one", Map.of("levee", List.of(100.0), "kahadb", List.of(50.0)));
+    assertThat(trial("one").imprecise(oneRound, 1)).contains("kahadb");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.levee.conformance;
 
 import io.levee.conformance.agent.StoreAgent;
 import io.levee.conformance.agent.StoreChoice;
+import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;
@@ -61,7 +62,7 @@ final class ClassRunner {
   ClassResult run(ListedClass test, Store store) throws IOException, InterruptedException {
     Path place = root.resolve(store.id()).resolve(test.name());
     Path outcomes = outcomes(test, store);
-    Directories.delete(place);
+    DurableFiles.deleteTree(place);
     // Several tests take these for granted: the default data directory, and Maven's.
     Files.createDirectories(place.resolve("activemq-data"));
     Files.createDirectories(place.resolve("target"));
@@ -75,7 +76,7 @@ final class ClassRunner {
     }
     ClassResult result = ClassResult.read(outcomes);
     if (result.failures().isEmpty()) {
-      Directories.delete(place);
+      DurableFiles.deleteTree(place);
     }
     return result;
   }

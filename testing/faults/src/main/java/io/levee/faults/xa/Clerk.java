@@ -74,7 +74,7 @@ final class Clerk implements Runnable {
       }
       case ROLLBACK -> transactions.rollback();
       case REFUSED -> {
-        XAResource refusal = new Refusal();
+        XAResource refusal = StubResource.refusing();
         transactions.getTransaction().enlistResource(refusal);
         try {
           transactions.commit();

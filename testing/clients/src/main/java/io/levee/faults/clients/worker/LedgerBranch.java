@@ -1,5 +1,6 @@
 package io.levee.faults.clients.worker;
 
+import io.levee.faults.xa.StubResource;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -8,7 +9,7 @@ import javax.transaction.xa.Xid;
  * One branch of the second resource, whose data is the journal. It stands for a database that never
  * fails: it forces two-phase commit, and records each commit once.
  */
-final class LedgerBranch implements XAResource {
+final class LedgerBranch extends StubResource {
 
   private Runnable write; // null once the branch has ended
 
@@ -19,11 +20,6 @@ final class LedgerBranch implements XAResource {
   /** Returns a resource for recovery scans, which find nothing. */
   static XAResource withoutWork() {
     return new LedgerBranch(null);
-  }
-
-  @Override
-  public int prepare(Xid xid) {
-    return XA_OK;
   }
 
   @Override
@@ -43,29 +39,5 @@ final class LedgerBranch implements XAResource {
   @Override
   public boolean isSameRM(XAResource other) {
     return other instanceof LedgerBranch;
-  }
-
-  @Override
-  public Xid[] recover(int flags) {
-    return new Xid[0];
-  }
-
-  @Override
-  public void start(Xid xid, int flags) {}
-
-  @Override
-  public void end(Xid xid, int flags) {}
-
-  @Override
-  public void forget(Xid xid) {}
-
-  @Override
-  public int getTransactionTimeout() {
-    return 0;
-  }
-
-  @Override
-  public boolean setTransactionTimeout(int seconds) {
-    return false;
   }
 }

@@ -10,7 +10,7 @@ import io.levee.faults.cluster.xa.Moment.Timing;
 import io.levee.faults.xa.Body;
 import io.levee.faults.xa.Coordinator;
 import io.levee.faults.xa.Database;
-import io.levee.faults.xa.Refusal;
+import io.levee.faults.xa.StubResource;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -127,7 +127,7 @@ final class XaClient {
     }
 
     if (ending == Ending.VETO || ending == Ending.RECOVERED_ROLLBACK) {
-      transaction.enlistResource(new Refusal());
+      transaction.enlistResource(StubResource.refusing());
     }
 
     int size = BOOKING_SIZES[random.nextInt(BOOKING_SIZES.length)] + Long.BYTES * attempts.size();

@@ -4,12 +4,27 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
-/** A third resource, which votes no: what the others have prepared is rolled back. */
-public final class Refusal implements XAResource {
+/** A resource without data, which votes to commit. Subclasses override the steps they need. */
+public class StubResource implements XAResource {
+
+  /** Returns a resource that votes no, so that the others roll back what they have prepared. */
+  public static XAResource refusing() {
+    return new StubResource() {
+      @Override
+      public int prepare(Xid xid) throws XAException {
+        throw new XAException(XAException.XA_RBROLLBACK);
+      }
+
+      @Override
+      public void commit(Xid xid, boolean onePhase) {
+        throw new IllegalStateException("commit was called after this resource voted to roll back");
+      }
+    };
+  }
 
   @Override
   public int prepare(Xid xid) throws XAException {
-    throw new XAException(XAException.XA_RBROLLBACK);
+    return XA_OK;
   }
 
   @Override
@@ -19,9 +34,7 @@ public final class Refusal implements XAResource {
   public void end(Xid xid, int flags) {}
 
   @Override
-  public void commit(Xid xid, boolean onePhase) {
-    throw new IllegalStateException("commit was called after this resource voted to roll back");
-  }
+  public void commit(Xid xid, boolean onePhase) throws XAException {}
 
   @Override
   public void rollback(Xid xid) {}
