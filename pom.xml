@@ -74,35 +74,24 @@
     <!-- ActiveMQ's test classes, launcher, JAAS and runtime configuration, which only tests use. -->
     <activemq.testing.version>6.3.1</activemq.testing.version>
     <activemq.oldest.version>6.1.8</activemq.oldest.version>
-    <agroal.version>3.2.1</agroal.version>
     <antlr.version>4.13.2</antlr.version>
     <archunit.version>1.5.1</archunit.version>
-    <commons-logging.version>1.4.0</commons-logging.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <artemis.version>2.57.0</artemis.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
-    <berkeleydb.version>18.3.12</berkeleydb.version>
     <byte-buddy.version>1.18.3</byte-buddy.version>
-    <chartjs.version>4.4.9</chartjs.version>
-    <chronicle-core.version>2.27ea2</chronicle-core.version>
-    <chronicle-posix.version>2.27ea1</chronicle-posix.version>
-    <chronicle-queue.version>5.27ea5</chronicle-queue.version>
     <derby.version>10.16.1.1</derby.version>
     <errorprone.version>2.42.0</errorprone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <h2.version>2.4.240</h2.version>
-    <hibernate.version>7.4.17.Final</hibernate.version>
     <hamcrest1.version>1.3</hamcrest1.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>
     <jakarta.resource.version>2.1.0</jakarta.resource.version>
     <jakarta.transaction.version>2.0.1</jakarta.transaction.version>
-    <japicmp.version>0.23.1</japicmp.version>
     <javassist.version>3.30.2-GA</javassist.version>
     <jboss-logging.version>3.6.1.Final</jboss-logging.version>
     <jboss-transaction-spi.version>8.0.0.Final</jboss-transaction-spi.version>
-    <jline.version>4.6.0</jline.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>6.1.3</junit.version>
     <leveldbjni.version>1.8</leveldbjni.version>
@@ -116,12 +105,9 @@
     <plexus-compiler.version>2.15.0</plexus-compiler.version>
     <progressbar.version>0.10.2</progressbar.version>
     <postgresql.version>42.7.13</postgresql.version>
-    <qpid-broker.version>9.2.0</qpid-broker.version>
     <qpid-jms.version>2.7.0</qpid-jms.version>
-    <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>10.2.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <spotbugs-annotations.version>4.9.8</spotbugs-annotations.version>
     <spring.version>7.0.9</spring.version>
   </properties>
 
@@ -192,21 +178,6 @@
 
       <!-- Used by the product -->
       <dependency>
-        <groupId>org.apache.ratis</groupId>
-        <artifactId>ratis-server</artifactId>
-        <version>${ratis.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.ratis</groupId>
-        <artifactId>ratis-grpc</artifactId>
-        <version>${ratis.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.ratis</groupId>
-        <artifactId>ratis-metrics-default</artifactId>
-        <version>${ratis.version}</version>
-      </dependency>
-      <dependency>
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-core</artifactId>
         <version>${micrometer.version}</version>
@@ -235,16 +206,6 @@
         <groupId>org.antlr</groupId>
         <artifactId>antlr4-runtime</artifactId>
         <version>${antlr.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.jline</groupId>
-        <artifactId>jline-reader</artifactId>
-        <version>${jline.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.jline</groupId>
-        <artifactId>jline-terminal-jni</artifactId>
-        <version>${jline.version}</version>
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>
@@ -328,18 +289,8 @@
         <artifactId>jboss-logging</artifactId>
         <version>${jboss-logging.version}</version>
       </dependency>
-      <dependency>
-        <groupId>io.agroal</groupId>
-        <artifactId>agroal-api</artifactId>
-        <version>${agroal.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.agroal</groupId>
-        <artifactId>agroal-pool</artifactId>
-        <version>${agroal.version}</version>
-      </dependency>
 
-      <!-- Measurements -->
+      <!-- Benchmarks, and the stores that they measure beside Levee -->
       <dependency>
         <groupId>me.tongfei</groupId>
         <artifactId>progressbar</artifactId>
@@ -356,26 +307,6 @@
         <version>${jmh.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-generator-annprocess</artifactId>
-        <version>${jmh.version}</version>
-      </dependency>
-      <!-- The file that browsers load has everything in it. -->
-      <dependency>
-        <groupId>org.webjars.npm</groupId>
-        <artifactId>chart.js</artifactId>
-        <version>${chartjs.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>*</groupId>
-            <artifactId>*</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-
-      <!-- Who is measured beside the store. Chronicle's modules name different versions of each other,
-           and one of them reports its use over the network. -->
-      <dependency>
         <groupId>org.apache.activemq</groupId>
         <artifactId>activemq-jdbc-store</artifactId>
         <version>${activemq.version}</version>
@@ -389,70 +320,6 @@
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
         <version>${rocksdb.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>net.openhft</groupId>
-        <artifactId>chronicle-queue</artifactId>
-        <version>${chronicle-queue.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>net.openhft</groupId>
-            <artifactId>chronicle-analytics</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>net.openhft</groupId>
-        <artifactId>chronicle-core</artifactId>
-        <version>${chronicle-core.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>net.openhft</groupId>
-            <artifactId>chronicle-analytics</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>net.openhft</groupId>
-        <artifactId>posix</artifactId>
-        <version>${chronicle-posix.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.artemis</groupId>
-        <artifactId>artemis-jakarta-server</artifactId>
-        <version>${artemis.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.artemis</groupId>
-        <artifactId>artemis-jakarta-client</artifactId>
-        <version>${artemis.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.qpid</groupId>
-        <artifactId>qpid-broker-core</artifactId>
-        <version>${qpid-broker.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.qpid</groupId>
-        <artifactId>qpid-broker-plugins-amqp-1-0-protocol</artifactId>
-        <version>${qpid-broker.version}</version>
-      </dependency>
-      <!-- It names a Berkeley DB that only Oracle has; the newer one is in Maven Central. -->
-      <dependency>
-        <groupId>org.apache.qpid</groupId>
-        <artifactId>qpid-bdbstore</artifactId>
-        <version>${qpid-broker.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>com.sleepycat</groupId>
-            <artifactId>je</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>com.sleepycat</groupId>
-        <artifactId>je</artifactId>
-        <version>${berkeleydb.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.qpid</groupId>
@@ -482,11 +349,6 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp</artifactId>
-        <version>${japicmp.version}</version>
       </dependency>
       <dependency>
         <groupId>org.javassist</groupId>
@@ -533,19 +395,9 @@
         <version>${hamcrest1.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.hamcrest</groupId>
-        <artifactId>hamcrest-all</artifactId>
-        <version>${hamcrest1.version}</version>
-      </dependency>
-      <dependency>
         <groupId>net.bytebuddy</groupId>
         <artifactId>byte-buddy</artifactId>
         <version>${byte-buddy.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.github.spotbugs</groupId>
-        <artifactId>spotbugs-annotations</artifactId>
-        <version>${spotbugs-annotations.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.logging.log4j</groupId>
@@ -565,11 +417,6 @@
         <groupId>commons-io</groupId>
         <artifactId>commons-io</artifactId>
         <version>2.22.0</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.commons</groupId>
-        <artifactId>commons-dbcp2</artifactId>
-        <version>2.14.0</version>
       </dependency>
       <dependency>
         <groupId>org.apache.derby</groupId>

@@ -16,6 +16,7 @@
 
   <properties>
     <levee.module.name>io.levee.examples</levee.module.name>
+    <hibernate.version>7.4.17.Final</hibernate.version>
   </properties>
 
   <dependencyManagement>

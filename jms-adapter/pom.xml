@@ -212,6 +212,7 @@
     <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-dbcp2</artifactId>
+      <version>2.14.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

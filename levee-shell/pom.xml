@@ -16,6 +16,7 @@
 
   <properties>
     <levee.module.name>io.levee.shell</levee.module.name>
+    <jline.version>4.6.0</jline.version>
   </properties>
 
   <dependencies>
@@ -34,10 +35,12 @@
     <dependency>
       <groupId>org.jline</groupId>
       <artifactId>jline-reader</artifactId>
+      <version>${jline.version}</version>
     </dependency>
     <dependency>
       <groupId>org.jline</groupId>
       <artifactId>jline-terminal-jni</artifactId>
+      <version>${jline.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -16,6 +16,14 @@
 
   <properties>
     <levee.module.name>io.levee.perf</levee.module.name>
+    <artemis.version>2.57.0</artemis.version>
+    <berkeleydb.version>18.3.12</berkeleydb.version>
+    <chartjs.version>4.4.9</chartjs.version>
+    <chronicle-core.version>2.27ea2</chronicle-core.version>
+    <chronicle-posix.version>2.27ea1</chronicle-posix.version>
+    <chronicle-queue.version>5.27ea5</chronicle-queue.version>
+    <commons-logging.version>1.4.0</commons-logging.version>
+    <qpid-broker.version>9.2.0</qpid-broker.version>
   </properties>
 
   <!-- What the brokers that are measured bring in several versions. The other modules keep theirs. -->
@@ -42,6 +50,23 @@
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
+      </dependency>
+      <!-- Chronicle's modules name different versions of each other. Its analytics report over the network. -->
+      <dependency>
+        <groupId>net.openhft</groupId>
+        <artifactId>chronicle-core</artifactId>
+        <version>${chronicle-core.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>net.openhft</groupId>
+            <artifactId>chronicle-analytics</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>net.openhft</groupId>
+        <artifactId>posix</artifactId>
+        <version>${chronicle-posix.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -118,32 +143,52 @@
     <dependency>
       <groupId>net.openhft</groupId>
       <artifactId>chronicle-queue</artifactId>
+      <version>${chronicle-queue.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>net.openhft</groupId>
+          <artifactId>chronicle-analytics</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.apache.artemis</groupId>
       <artifactId>artemis-jakarta-server</artifactId>
+      <version>${artemis.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.artemis</groupId>
       <artifactId>artemis-jakarta-client</artifactId>
+      <version>${artemis.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.qpid</groupId>
       <artifactId>qpid-broker-core</artifactId>
+      <version>${qpid-broker.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.qpid</groupId>
       <artifactId>qpid-broker-plugins-amqp-1-0-protocol</artifactId>
+      <version>${qpid-broker.version}</version>
       <scope>runtime</scope>
     </dependency>
+    <!-- It names a Berkeley DB that only Oracle has; the newer one is in Maven Central. -->
     <dependency>
       <groupId>org.apache.qpid</groupId>
       <artifactId>qpid-bdbstore</artifactId>
+      <version>${qpid-broker.version}</version>
       <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>com.sleepycat</groupId>
+          <artifactId>je</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.sleepycat</groupId>
       <artifactId>je</artifactId>
+      <version>${berkeleydb.version}</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
@@ -206,10 +251,18 @@
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
     </dependency>
+    <!-- The file that browsers load has everything in it. -->
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>chart.js</artifactId>
+      <version>${chartjs.version}</version>
       <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -244,6 +297,7 @@
             <path>
               <groupId>org.openjdk.jmh</groupId>
               <artifactId>jmh-generator-annprocess</artifactId>
+              <version>${jmh.version}</version>
             </path>
           </annotationProcessorPaths>
         </configuration>

@@ -17,6 +17,7 @@
 
   <properties>
     <levee.module.name>io.levee.ratis</levee.module.name>
+    <ratis.version>3.3.0</ratis.version>
   </properties>
 
   <dependencies>
@@ -27,14 +28,17 @@
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
+      <version>${ratis.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-grpc</artifactId>
+      <version>${ratis.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-metrics-default</artifactId>
+      <version>${ratis.version}</version>
       <scope>runtime</scope>
     </dependency>
     <!-- Ratis's gRPC classes carry these annotations, and javac warns if it cannot find them. -->

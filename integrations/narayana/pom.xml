@@ -17,6 +17,7 @@
 
   <properties>
     <levee.module.name>io.levee.narayana</levee.module.name>
+    <agroal.version>3.2.1</agroal.version>
   </properties>
 
   <dependencies>
@@ -50,10 +51,12 @@
     <dependency>
       <groupId>io.agroal</groupId>
       <artifactId>agroal-api</artifactId>
+      <version>${agroal.version}</version>
     </dependency>
     <dependency>
       <groupId>io.agroal</groupId>
       <artifactId>agroal-pool</artifactId>
+      <version>${agroal.version}</version>
     </dependency>
 
     <dependency>

@@ -17,6 +17,7 @@
 
   <properties>
     <levee.module.name>io.levee.compatibility</levee.module.name>
+    <japicmp.version>0.23.1</japicmp.version>
   </properties>
 
   <dependencies>
@@ -86,6 +87,7 @@
     <dependency>
       <groupId>com.github.siom79.japicmp</groupId>
       <artifactId>japicmp</artifactId>
+      <version>${japicmp.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

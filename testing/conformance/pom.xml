@@ -20,6 +20,7 @@
     <activemq.version>${activemq.testing.version}</activemq.version>
     <levee.module.name>io.levee.conformance</levee.module.name>
     <levee.test.skip>${levee.test.skipSlow}</levee.test.skip>
+    <spotbugs-annotations.version>4.9.8</spotbugs-annotations.version>
   </properties>
 
   <dependencies>
@@ -59,6 +60,7 @@
     <dependency>
       <groupId>com.github.spotbugs</groupId>
       <artifactId>spotbugs-annotations</artifactId>
+      <version>${spotbugs-annotations.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -85,6 +87,7 @@
     <dependency>
       <groupId>org.hamcrest</groupId>
       <artifactId>hamcrest-all</artifactId>
+      <version>${hamcrest1.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
