@@ -10,7 +10,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/** Which module may know which, read from the class files of all of them. */
+/** The dependency rules between modules, checked on their class files. */
 class ModuleDirectionTest {
 
   private static final String JMS_WRAPPERS =

@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What is answered to those who read. */
+/** Builds the JSON results of reads. */
 final class Answers {
 
   private final Session session;
 
-  /** Answers for somebody, who knows topics by the names that he gave them. */
+  /** Results use the topic names of {@code session}. */
   Answers(Session session) {
     this.session = session;
   }
@@ -70,7 +70,7 @@ final class Answers {
     return answer;
   }
 
-  /** A dead letter tells where it comes from. */
+  /** The value of a dead letter includes its origin. */
   private JsonNode value(TopicMessage message) {
     JsonNode value = Json.shown(message.value());
     if (!message.headers().containsKey(TopicMessage.DEAD_TOPIC)) {

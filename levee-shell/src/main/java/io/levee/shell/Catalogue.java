@@ -10,18 +10,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/**
- * What the shell has to remember and the store does not know, in a collection of its own. It comes
- * to be with the first thing to remember.
- */
+/** The shell's own metadata, in a collection that is created with the first entry. */
 final class Catalogue {
 
-  /** The collection. */
   static final String COLLECTION = "levee.shell";
 
   private static final int PAGE = 1_000;
 
-  /** What is remembered. */
+  /** The kinds of entry. */
   enum Kind {
     /** Namespaces, by their names. */
     NAMESPACE,
@@ -59,7 +55,7 @@ final class Catalogue {
     return isEmpty() ? Optional.empty() : store.collections().get(COLLECTION, kind.key(name));
   }
 
-  /** All of a kind whose names begin so, in the order of their names. */
+  /** Returns the entries of a kind whose names start with {@code beginning}, in name order. */
   <T> List<T> list(Kind kind, String beginning, Class<T> type) {
     return items(kind, beginning).stream().map(item -> Json.read(item.value(), type)).toList();
   }
@@ -84,7 +80,7 @@ final class Catalogue {
     return items;
   }
 
-  /** Remembers what is only there or not. */
+  /** Adds an entry that has a name and no value. */
   void add(Kind kind, String name) {
     put(kind, name, Json.object());
   }

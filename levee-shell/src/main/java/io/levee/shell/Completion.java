@@ -12,7 +12,7 @@ import org.jline.reader.Completer;
 import org.jline.reader.LineReader;
 import org.jline.reader.ParsedLine;
 
-/** Offers the words that the grammar lets follow, and the names that there are. */
+/** Completes keywords from the grammar, and the names of existing objects. */
 final class Completion implements Completer {
 
   private final Session session;
@@ -26,7 +26,7 @@ final class Completion implements Completer {
     offers(((TypedLine) line).before()).map(Candidate::new).forEach(candidates::add);
   }
 
-  /** What may come after the tokens of a statement. */
+  /** Returns the candidates for the token after {@code before}. */
   Stream<String> offers(List<Token> before) {
     List<Token> statement = StatementSource.isComplete(before) ? List.of() : before;
     IntervalSet next = NextWords.after(statement);

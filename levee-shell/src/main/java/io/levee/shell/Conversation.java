@@ -15,7 +15,7 @@ import org.jline.terminal.Terminal;
 import org.jline.utils.AttributedString;
 import org.jline.utils.AttributedStyle;
 
-/** Asks somebody at a terminal for statements, and answers them. */
+/** An interactive session: reads statements from a terminal and prints their results. */
 final class Conversation {
 
   private static final AttributedStyle RED =
@@ -50,7 +50,7 @@ final class Conversation {
       try {
         more = handleLine(lines.readLine(prompt()));
       } catch (UserInterruptException e) {
-        // What was typed is forgotten, and nothing else.
+        // Discards the current input only.
       } catch (EndOfFileException e) {
         more = false;
       }
@@ -67,7 +67,7 @@ final class Conversation {
     return location + (session.isInTransaction() ? "*> " : "> ");
   }
 
-  /** Runs what was typed up to the first error; whether the store answers any more. */
+  /** Runs the typed statements up to the first error. Returns false if the store is unusable. */
   private boolean handleLine(String typed) {
     try {
       StatementSource statements = new StatementSource(new StringReader(typed));

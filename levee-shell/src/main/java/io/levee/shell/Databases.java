@@ -7,8 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Namespaces, and the databases in them. They are beginnings of names: the store knows the topic
- * {@code events} of the database {@code orders} in {@code shop} as {@code shop/orders/events}.
+ * Namespaces and their databases. Both are name prefixes: the topic {@code events} of the database {@code orders} in {@code shop} is {@code shop/orders/events} in the store.
  */
 final class Databases {
 
@@ -65,7 +64,7 @@ final class Databases {
     return Definitions.dropped(there);
   }
 
-  /** The topics, and then the collections, whose names begin so. */
+  /** Returns the topics, and then the collections, whose names start with {@code beginning}. */
   List<String> tables(String beginning) {
     return Stream.concat(topics(beginning).stream(), collections(beginning).stream()).toList();
   }

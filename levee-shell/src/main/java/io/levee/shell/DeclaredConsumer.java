@@ -7,18 +7,17 @@ import io.levee.store.Item;
 import java.util.Map;
 
 /**
- * A declared consumer: it writes the messages of a topic into a collection, as a member of a group.
+ * A declared consumer, which writes the messages of a topic into a collection as a member of a group.
  *
  * @param name its full name
- * @param topic the topic, as the store calls it
- * @param group the group that it is a member of
- * @param collection the collection, as the store calls it
- * @param identity the field of a message that names its record
- * @param fields which field of a message becomes which of the record; none for the whole message
- * @param quarantine whether a message that cannot be written is given back, until the group gives
- *     up on it; otherwise the consumer stops at it
+ * @param topic the topic's name in the store
+ * @param group its consumer group
+ * @param collection the collection's name in the store
+ * @param identity the message field that holds the record's key
+ * @param fields maps message fields to record fields; empty to store the whole message
+ * @param quarantine whether a message that cannot be written is retried until the group dead-letters it; otherwise the consumer stops at it
  * @param parallelism how many messages are written at once
- * @param stopped why it has stopped; empty while it has not
+ * @param stopped why it has stopped; empty if it has not
  */
 record DeclaredConsumer(
     String name,
@@ -37,9 +36,9 @@ record DeclaredConsumer(
   }
 
   /**
-   * The record that a message becomes.
+   * Converts a message to a record.
    *
-   * @throws ShellException {@code WRONG_OPTION} when it cannot become one
+   * @throws ShellException {@code WRONG_OPTION} if it cannot be converted
    */
   Item record(Bytes message) {
     JsonNode value = Json.shown(message);
@@ -47,7 +46,7 @@ record DeclaredConsumer(
     return new Item(key, Json.bytes(fields.isEmpty() ? value : mapped(value)));
   }
 
-  /** The key of the record that the value of the field {@code identity} names. */
+  /** Returns the record key for a value of the field {@code identity}. */
   static Bytes key(String identity, JsonNode name) {
     if (!(name.isTextual() && !name.textValue().isEmpty()) && !name.isIntegralNumber()) {
       throw Refusal.WRONG_OPTION.because(

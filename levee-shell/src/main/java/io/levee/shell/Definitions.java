@@ -10,14 +10,14 @@ import io.levee.store.topic.Topic;
 import io.levee.store.topic.TopicOptions;
 import java.util.List;
 
-/** What {@code DEFINE}, {@code ALTER} and {@code DROP} do to topics, groups and collections. */
+/** Runs {@code DEFINE}, {@code ALTER} and {@code DROP} on topics, groups and collections. */
 final class Definitions {
 
   private final Session session;
   private final Shell shell;
   private final MessageStore store;
 
-  /** Definitions in the database that a session uses. */
+  /** Works on the session's current database. */
   Definitions(Session session) {
     this.session = session;
     this.shell = session.shell();
@@ -42,7 +42,7 @@ final class Definitions {
       throw new StoreException(
           Code.TOPIC_EXISTS, "Topic " + name + " already exists. Drop it first.");
     }
-    shell.keepRules(name, rules); // before the topic: none is ever without its rules
+    shell.keepRules(name, rules); // first, so that no topic exists without its rules
     store.topics().create(name, options);
     return defined(true);
   }
@@ -178,7 +178,7 @@ final class Definitions {
     return defined(true);
   }
 
-  /** Without them a message that cannot be written would come again for ever. */
+  /** Without dead letters, a message that cannot be written would be redelivered forever. */
   private static void requireDeadLetters(GroupOptions group) {
     if (group.deadLetterTopic().isEmpty()) {
       throw Refusal.WRONG_OPTION.because(

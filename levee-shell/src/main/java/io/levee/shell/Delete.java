@@ -7,7 +7,7 @@ import io.levee.store.topic.DelayedMessage;
 import io.levee.store.topic.Topic;
 import java.util.Optional;
 
-/** {@code DELETE}: removes a record of a collection, or takes back a delayed message. */
+/** {@code DELETE}: removes a record of a collection, or cancels a delayed message. */
 record Delete(TableName table, String identity) implements Statement {
 
   @Override
@@ -18,7 +18,7 @@ record Delete(TableName table, String identity) implements Statement {
         : delete(session);
   }
 
-  /** Whether the message was delayed; any other is never changed. */
+  /** Returns whether a delayed message was cancelled. Other messages are immutable. */
   private boolean cancel(Session session, Topic topic) {
     Optional<DelayedAppend> delayed = topic.findDelayed(identity).map(DelayedMessage::append);
     Optional<OpenTransaction> transaction = session.transaction();

@@ -48,7 +48,7 @@ final class Durations {
     }
   }
 
-  /** In the largest unit that it is a whole number of. */
+  /** Formats it in the largest unit that divides it evenly. */
   static String text(long millis) {
     return UNITS.entrySet().stream()
         .filter(unit -> millis % unit.getValue().getDuration().toMillis() == 0)

@@ -3,7 +3,7 @@ package io.levee.shell;
 import io.levee.store.StoreException;
 import java.util.regex.Pattern;
 
-/** An error as people and scripts are told: its name, and what is wrong. */
+/** Formats an error for people and scripts: its name, and what is wrong. */
 final class ErrorText {
 
   private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cs}\\p{Zl}\\p{Zp}]");
@@ -34,7 +34,7 @@ final class ErrorText {
     return Refusal.told(Refusal.WRONG_OPTION) + ": " + e.getMessage();
   }
 
-  /** Whether a mistake of those who ask is told so, and not one of the program. */
+  /** Whether {@code e} is an expected error to report to the user, and not a bug. */
   static boolean isForPeople(RuntimeException e) {
     return e instanceof ShellException
         || e instanceof StoreException

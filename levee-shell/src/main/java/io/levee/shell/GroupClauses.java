@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** What follows the topic of a group in its declaration, each clause at most once. */
+/** The clauses of a group's declaration. Each may appear once. */
 final class GroupClauses extends ShellBaseVisitor<GroupClauses> {
 
   private final Set<Class<?>> seen = new HashSet<>();

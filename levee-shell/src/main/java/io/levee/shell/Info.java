@@ -7,7 +7,7 @@ import io.levee.store.topic.TopicInfo;
 import io.levee.store.topic.TopicOptions;
 import java.util.List;
 
-/** What {@code INFO FOR} answers. */
+/** Builds the results of {@code INFO FOR}. */
 final class Info {
 
   private Info() {}
@@ -26,7 +26,7 @@ final class Info {
     names.forEach(name -> list.add(session.shortName(name)));
   }
 
-  /** Limits are told where there are any, and the first position when a message is held. */
+  /** Includes limits only if they are set, and the first position only if there is a message. */
   static ObjectNode topic(Session session, TableName table) {
     TopicInfo topic = session.topic(table).info();
     ObjectNode answer = Json.object().put("name", session.shortName(topic.name()));

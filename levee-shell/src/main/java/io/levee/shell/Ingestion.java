@@ -14,12 +14,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * What a declared consumer does with each message: it becomes one record. One which says that there
- * is nothing any more under its key removes the record, if that is known by the same field.
+ * The handler of a declared consumer: writes each message as one record. A tombstone removes the record, if the topic and the consumer use the same key field.
  *
  * @param declared the consumer
- * @param rules what was declared of the topic, as it is now
- * @param whenStopped told the consumer with the reason, when it stops by itself
+ * @param rules the topic's current rules
+ * @param whenStopped receives the consumer with the reason, if it stops by itself
  */
 record Ingestion(
     DeclaredConsumer declared, Supplier<TopicRules> rules, Consumer<DeclaredConsumer> whenStopped)
@@ -40,7 +39,7 @@ record Ingestion(
 
   @Override
   public Settlement failed(Delivery delivery, RuntimeException cause) {
-    boolean lapsed = isRefusal(cause, Code.DELIVERY_LAPSED); // another member has it by now
+    boolean lapsed = isRefusal(cause, Code.DELIVERY_LAPSED); // another member has it now
     if (lapsed || (declared.quarantine() && isOfTheMessage(cause))) {
       return Settlement.RETRY;
     }
@@ -51,20 +50,20 @@ record Ingestion(
     return e instanceof StoreException refusal && refusal.code() == code;
   }
 
-  /** A dropped collection is not the fault of a message. */
+  /** Whether the message caused the failure. A dropped collection is not its fault. */
   private static boolean isOfTheMessage(RuntimeException e) {
     return !(e instanceof StoreException)
         || isRefusal(e, Code.VALUE_TOO_LARGE)
         || isRefusal(e, Code.NAME_TOO_LONG);
   }
 
-  /** The collection would lack a record, and nobody would know. */
+  /** Skipping the message would silently leave a record out of the collection. */
   @Override
   public void unreadable(StoreException damage) {
     throw damage;
   }
 
-  /** Behind a disk that is full it goes on when the shell is opened again. */
+  /** A consumer that a full disk has stopped resumes when the shell is next opened. */
   @Override
   public void ended(Throwable reason) {
     if (!(reason instanceof StoreException e && e.category() == Category.RETRY)) {

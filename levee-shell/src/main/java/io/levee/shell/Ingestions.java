@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The declared consumers, which work as long as the shell is open. */
+/** The declared consumers, which run as long as the shell is open. */
 final class Ingestions {
 
   private static final Logger log = LoggerFactory.getLogger(Ingestions.class);
@@ -31,7 +31,7 @@ final class Ingestions {
     declared("").forEach(this::resume);
   }
 
-  /** Starts one that is declared; or says why it has stopped by itself. */
+  /** Starts a declared consumer, or reports why it has stopped by itself. */
   void resume(DeclaredConsumer consumer) {
     if (consumer.stopped().isEmpty()) {
       start(consumer);
@@ -40,12 +40,12 @@ final class Ingestions {
     }
   }
 
-  /** All whose names begin so; a stopped one with its reason. */
+  /** Returns the consumers with this name prefix. A stopped one includes its reason. */
   private List<DeclaredConsumer> declared(String beginning) {
     return catalogue.list(Kind.CONSUMER, beginning, DeclaredConsumer.class);
   }
 
-  /** Those that read a topic. */
+  /** Returns the consumers of a topic. */
   List<DeclaredConsumer> of(String topic) {
     return declared("").stream().filter(each -> each.topic().equals(topic)).toList();
   }
@@ -75,12 +75,11 @@ final class Ingestions {
     }
   }
 
-  /** What was declared of a topic. */
   TopicRules rules(String topic) {
     return catalogue.find(Kind.TOPIC, topic, TopicRules.class).orElse(TopicRules.NONE);
   }
 
-  /** A store that has failed remembers nothing; the consumer goes on when it is opened again. */
+  /** A failed store cannot record the stop, so the consumer resumes at the next open. */
   private void stopped(DeclaredConsumer consumer) {
     log.warn(STOPPED, consumer.name(), consumer.stopped());
     try {
@@ -92,7 +91,7 @@ final class Ingestions {
     }
   }
 
-  /** Ends what it does until it is resumed. */
+  /** Stops a consumer until it is resumed. */
   void stop(String name) {
     Optional.ofNullable(running.remove(name)).ifPresent(TopicConsumer::close);
   }
@@ -102,7 +101,7 @@ final class Ingestions {
     catalogue.remove(Kind.CONSUMER, name);
   }
 
-  /** Ends them all, after what they can be handed out now. */
+  /** Lets all consumers process the available messages, and stops them. */
   void finish() {
     List<TopicConsumer> all = new ArrayList<>(running.values());
     running.clear();

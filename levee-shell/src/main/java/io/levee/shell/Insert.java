@@ -15,7 +15,7 @@ import java.util.List;
 /** {@code CREATE} and {@code INSERT INTO}: appends to a topic, or puts into a collection. */
 record Insert(TableName table, List<Row> rows) implements Statement {
 
-  /** An identity that is taken would tell a stranger which messages there are. */
+  /** An error for a duplicate identity would show an anonymous client which messages exist. */
   @Override
   public boolean isForAnyone() {
     return rows.stream().noneMatch(Row::isNamed);
@@ -30,7 +30,7 @@ record Insert(TableName table, List<Row> rows) implements Statement {
         : put(session, name, named);
   }
 
-  /** The same; those without an identity get one. */
+  /** Generates an identity for each row that has none. */
   static List<Row> named(List<Row> rows, Session session) {
     return rows.stream()
         .map(row -> row.isNamed() ? row : new Row(session.shell().newIdentity(), row.value()))
@@ -61,7 +61,7 @@ record Insert(TableName table, List<Row> rows) implements Statement {
     return unplaced(rows);
   }
 
-  /** Each message with its position, and none for what was a repetition. */
+  /** Lists each message with its position. A duplicate has no position. */
   private static ObjectNode appended(List<Row> rows, Appended appended) {
     ObjectNode answer = Json.object();
     ArrayNode messages = answer.putArray("messages");
@@ -77,7 +77,7 @@ record Insert(TableName table, List<Row> rows) implements Statement {
     return answer;
   }
 
-  /** Positions are given at the commit, and are nothing to tell a stranger. */
+  /** Lists no positions: the commit assigns them, and anonymous clients must not see them. */
   private static ObjectNode unplaced(List<Row> rows) {
     return listed("messages", rows);
   }

@@ -16,10 +16,10 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/** Values as they are written in statements, kept in the store, and answered. */
+/** Converts JSON values between statements, the store and results. */
 final class Json {
 
-  /** Numbers are kept as they are written, however long. */
+  /** Keeps the full precision of numbers. */
   private static final JsonMapper STORED =
       JsonMapper.builder()
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
@@ -42,7 +42,7 @@ final class Json {
     return STORED.createObjectNode();
   }
 
-  /** The value that is written so in a statement. */
+  /** Parses a value from a statement. */
   static JsonNode written(String text) {
     try {
       return WRITTEN.readTree(text);
@@ -59,7 +59,7 @@ final class Json {
     }
   }
 
-  /** What {@link #bytes} made of a record of the shell's own. */
+  /** Reads one of the shell's own records, which {@link #bytes} wrote. */
   static <T> T read(Bytes bytes, Class<T> type) {
     try {
       return STORED.readValue(bytes.toArray(), type);
@@ -69,8 +69,7 @@ final class Json {
   }
 
   /**
-   * A stored value to be answered. Other programs store what they like: text that is no JSON is
-   * answered as text, and all else as {@code {"base64": …}}.
+   * Returns a stored value for a result. Other programs may store anything: text that is not JSON becomes a string, and binary data {@code {"base64": …}}.
    */
   static JsonNode shown(Bytes stored) {
     try {
@@ -81,7 +80,7 @@ final class Json {
     }
   }
 
-  /** A stored value to be changed; one that is no JSON stays what it is, and is no object. */
+  /** Returns a stored value for an update. A value that is not JSON becomes a binary node. */
   static JsonNode parsed(Bytes stored) {
     try {
       return STORED.readTree(stored.toArray());

@@ -11,10 +11,10 @@ import org.antlr.v4.runtime.atn.RuleTransition;
 import org.antlr.v4.runtime.atn.Transition;
 import org.antlr.v4.runtime.misc.IntervalSet;
 
-/** What may follow the beginning of a statement, found by walking the grammar along its tokens. */
+/** Finds the tokens that may follow the start of a statement, by walking the grammar. */
 final class NextWords {
 
-  /** A place in the grammar, and where it goes on after the rule that it is in. */
+  /** A state of the grammar, and where parsing continues after its rule. */
   private record Place(ATNState state, Place caller) {}
 
   private Set<Place> places =
@@ -23,8 +23,7 @@ final class NextWords {
   private NextWords() {}
 
   /**
-   * The types of the tokens that may follow. Words of the language are among them where they mean
-   * something, and not where they would be names.
+   * Returns the token types that may follow. A keyword is included only where it acts as a keyword, and not where it would be a name.
    */
   static IntervalSet after(List<Token> beginning) {
     NextWords walk = new NextWords();
@@ -52,7 +51,7 @@ final class NextWords {
     places = behind;
   }
 
-  /** All places that are reached without another token. */
+  /** Returns the states that are reachable without another token. */
   private Set<Place> reachable(boolean wordsAreNames) {
     Set<Place> reached = new HashSet<>();
     places.forEach(place -> reach(place, wordsAreNames, reached));

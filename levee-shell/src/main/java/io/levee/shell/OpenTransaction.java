@@ -7,8 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What stands between {@code BEGIN} and its end: one transaction of the store, and what groups have
- * handed out meanwhile. After an error nothing of it can happen any more.
+ * The state between {@code BEGIN} and its end: one store transaction, and the messages that groups have dispatched during it. After an error it can no longer commit.
  */
 final class OpenTransaction {
 
@@ -30,12 +29,11 @@ final class OpenTransaction {
     return givenUp;
   }
 
-  /** Remembers messages that a group has handed out for this transaction. */
+  /** Records messages that a group has dispatched for this transaction. */
   void take(ConsumerGroup group, List<Delivery> deliveries) {
     deliveries.forEach(delivery -> handedOut.add(new HandedOut(group, delivery)));
   }
 
-  /** Makes it all happen, or nothing. */
   void commit() {
     boolean committed = false;
     try {
@@ -48,15 +46,13 @@ final class OpenTransaction {
     }
   }
 
-  /** Takes it all back. */
+  /** Rolls back. */
   void cancel() {
     work.rollback();
     giveBack();
   }
 
-  /**
-   * The same after an error; what comes before the end of the transaction is refused from now on.
-   */
+  /** Rolls back after an error. Statements are refused until the transaction ends. */
   void giveUp() {
     givenUp = true;
     cancel();

@@ -8,10 +8,7 @@ import io.levee.store.topic.Seek;
 import io.levee.store.topic.Topic;
 import java.util.Optional;
 
-/**
- * {@code READ FROM}: the messages behind a place; or behind that of a reader, which moves on; or
- * what a group hands out.
- */
+/** {@code READ FROM}: reads after a position, advances a named reader, or receives from a group. */
 record Read(TableName table, Optional<String> consumer, Optional<Long> after, int limit)
     implements Statement {
 

@@ -4,17 +4,17 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Why a statement is refused that the store itself has nothing against. */
+/** The shell's own reasons to refuse a statement. */
 enum Refusal {
-  /** It is not a statement. */
+  /** The text is not a valid statement. */
   SYNTAX_ERROR,
   /** The statement exceeds the size limit. */
   STATEMENT_TOO_LARGE,
-  /** It says something that does not go, or does not go together. */
+  /** An option is invalid, or conflicts with another. */
   WRONG_OPTION,
   /** A message of a topic is never changed. */
   TOPIC_IS_APPEND_ONLY,
-  /** What a repetition would be recognized by is not a string, an integer, a UUID or bytes. */
+  /** The deduplication key is not a string, an integer, a UUID or bytes. */
   DEDUPLICATION_KEY,
   /** A member of a group cannot skip the group's work. */
   AFTER_ON_GROUP,
@@ -28,31 +28,31 @@ enum Refusal {
   NO_SUCH_DATABASE,
   /** There is no record of that identity. */
   NO_SUCH_RECORD,
-  /** There is such a namespace. */
+  /** The namespace already exists. */
   NAMESPACE_EXISTS,
-  /** There is such a database. */
+  /** The database already exists. */
   DATABASE_EXISTS,
-  /** There is such a collection. */
+  /** The collection already exists. */
   COLLECTION_EXISTS,
-  /** There is such a consumer. */
+  /** The consumer already exists. */
   CONSUMER_EXISTS,
-  /** It holds something, which has to go first. */
+  /** The object to drop still has contents. */
   NOT_EMPTY,
-  /** The statement cannot be taken back, and so does not fit into a transaction. */
+  /** The statement cannot be rolled back, so a transaction cannot contain it. */
   NOT_IN_TRANSACTION,
   /** There is no transaction to end. */
   NO_TRANSACTION,
-  /** The transaction was given up after an error, or never ended. Nothing of it happened. */
+  /** The transaction was rolled back after an error, or was never ended. */
   TRANSACTION_CANCELLED,
-  /** Only those who have signed in may do it. */
+  /** An anonymous session cannot run the statement. */
   SIGN_IN_REQUIRED;
 
-  /** The error of that name. */
+  /** Returns an exception with this reason. */
   ShellException because(String message) {
     return new ShellException(this, message);
   }
 
-  /** The name of an error as it is told: {@code TOPIC_EXISTS} as {@code TopicExists}. */
+  /** Returns the name that users see: {@code TopicExists} for {@code TOPIC_EXISTS}. */
   static String told(Enum<?> error) {
     return Arrays.stream(error.name().split("_"))
         .map(word -> word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT))

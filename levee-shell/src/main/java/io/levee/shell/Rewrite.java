@@ -10,9 +10,9 @@ import java.util.function.UnaryOperator;
  * {@code UPDATE} and {@code UPSERT}: changes a record of a collection.
  *
  * @param table the collection
- * @param identity the record
- * @param change what becomes of its value; of one that is not there yet that of an empty object
- * @param mustExist whether it has to be there
+ * @param identity the record's key
+ * @param change computes the new value; a missing record starts as an empty object
+ * @param mustExist whether a missing record is an error
  */
 record Rewrite(TableName table, String identity, UnaryOperator<JsonNode> change, boolean mustExist)
     implements Statement {
@@ -37,7 +37,7 @@ record Rewrite(TableName table, String identity, UnaryOperator<JsonNode> change,
         });
   }
 
-  /** The name of the collection in the store; a topic is none. */
+  /** Returns the collection's name in the store. Refuses a topic. */
   static String changeable(Session session, TableName table) {
     String name = session.nameOf(table);
     if (session.shell().store().topics().find(name).isPresent()) {

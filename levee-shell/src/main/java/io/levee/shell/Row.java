@@ -3,10 +3,9 @@ package io.levee.shell;
 import com.fasterxml.jackson.databind.JsonNode;
 
 /**
- * A value under its identity.
+ * A value with its identity.
  *
- * @param identity the identity; empty for one that the shell makes up
- * @param value the value
+ * @param identity empty if the shell should generate one
  */
 record Row(String identity, JsonNode value) {
 

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.antlr.v4.runtime.CommonToken;
 import org.antlr.v4.runtime.Token;
 
-/** Runs statements one after the other, and answers each in a line. */
+/** Runs statements in order, and prints one line for each result. */
 final class Script {
 
   private static final Set<Integer> READS =
@@ -30,7 +30,7 @@ final class Script {
   }
 
   /**
-   * Whether no statement was refused. Without {@code keepGoing} the first one that is, is the last.
+   * Returns whether no statement was refused. Without {@code keepGoing}, stops at the first error.
    */
   boolean run(Reader script, boolean keepGoing) {
     StatementSource statements = new StatementSource(script);
@@ -50,7 +50,7 @@ final class Script {
     boolean isFollowed();
   }
 
-  /** Does a step, and answers whether another one follows. An error is told, and counts. */
+  /** Runs a step, and returns whether another follows. An error is printed and recorded. */
   private boolean attempt(Step step) {
     try {
       return step.isFollowed();

@@ -15,8 +15,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * {@code SELECT * FROM}: the records of a collection in the order of their identities, as they were
- * committed; or one of them, as the open transaction leaves it.
+ * {@code SELECT * FROM}: the committed records of a collection in key order, or one record as the open transaction sees it.
  */
 record Select(TableName table, Optional<String> identity, int limit) implements Statement {
 
@@ -45,7 +44,7 @@ record Select(TableName table, Optional<String> identity, int limit) implements 
     return tx.get(collection, key).map(value -> new Item(key, value)).stream().toList();
   }
 
-  /** Whoever is not given all of them is told so. */
+  /** A truncated result says that there are more records. */
   private ObjectNode browse(Session session, String collection) {
     Collections collections = session.shell().store().collections();
     List<Item> items = new ArrayList<>();
@@ -53,7 +52,7 @@ record Select(TableName table, Optional<String> identity, int limit) implements 
     long bytes = 0;
     boolean more = true;
     boolean left = false;
-    while (more) { // a page also ends at its bytes
+    while (more) { // a page also has a byte limit
       Page<Item> page = collections.browse(collection, request);
       items.addAll(page.items());
       bytes += page.items().stream().mapToLong(item -> item.value().size()).sum();

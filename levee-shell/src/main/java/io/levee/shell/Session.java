@@ -10,13 +10,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.antlr.v4.runtime.Token;
 
-/**
- * Somebody who asks for one thing after the other: which database he uses, and the transaction that
- * he has begun. For one thread.
- */
+/** One user's current database and open transaction. Not thread-safe. */
 final class Session {
 
-  /** What a change answers, which is more once it is committed. */
+  /** The result of a change, which has more fields after the commit. */
   interface Outcome {
     ObjectNode toJson(boolean committed);
   }
@@ -40,13 +37,13 @@ final class Session {
     return signedIn;
   }
 
-  /** The transaction that {@code BEGIN} began, until it ends; refused after an error in it. */
+  /** Returns the open transaction, if any. Throws if an error has cancelled it. */
   Optional<OpenTransaction> transaction() {
     transaction.ifPresent(Session::requireSound);
     return transaction;
   }
 
-  /** Runs the statement that is written so. In a transaction an error gives up all of it. */
+  /** Parses and runs a statement. An error rolls back the open transaction. */
   ObjectNode run(List<Token> tokens, Consumer<String> warnings) {
     try {
       Statement statement = StatementParser.parse(tokens, warnings);
@@ -119,8 +116,7 @@ final class Session {
   }
 
   /**
-   * Changes the store in the transaction that is open, or at once. What was decided from what
-   * somebody else has changed meanwhile is decided again then.
+   * Applies a change in the open transaction, or else in one of its own, which is retried if it conflicts with another writer.
    */
   ObjectNode change(Function<StoreTransaction, Outcome> work) {
     return transaction()
@@ -148,7 +144,7 @@ final class Session {
     return Json.object().put("using", full);
   }
 
-  /** The full name of a database in the namespace that is in use. */
+  /** Returns the full name of a database in the current namespace. */
   String inNamespace(String name) {
     if (namespace.isEmpty()) {
       throw Refusal.NO_SUCH_NAMESPACE.because("No namespace is selected. Run USE NAMESPACE first.");
@@ -156,7 +152,7 @@ final class Session {
     return namespace + "/" + name;
   }
 
-  /** The full name of something in the database that is in use. */
+  /** Returns the full name of an object in the current database. */
   String inDatabase(String name) {
     if (database.isEmpty()) {
       throw Refusal.NO_SUCH_DATABASE.because("No database is selected. Run USE DATABASE first.");
@@ -164,12 +160,12 @@ final class Session {
     return inNamespace(database) + "/" + name;
   }
 
-  /** What the store calls a topic or a collection. */
+  /** Returns the name that a topic or collection has in the store. */
   String nameOf(TableName table) {
     return table.ofStore() ? table.text() : inDatabase(table.text());
   }
 
-  /** What statements call something of that name in the store. */
+  /** Converts a name in the store to the name that statements use. */
   String shortName(String name) {
     String here = isInDatabase() ? inDatabase("") : "";
     return name.startsWith(here) ? name.substring(here.length()) : name;
@@ -187,7 +183,7 @@ final class Session {
     return transaction.isPresent();
   }
 
-  /** Where statements are now, for people. */
+  /** Returns the current namespace and database, for display. */
   String location() {
     return isInDatabase() ? inNamespace(database) : namespace;
   }

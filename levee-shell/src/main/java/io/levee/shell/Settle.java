@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.levee.store.topic.ConsumerGroup;
 import java.util.List;
 
-/** {@code ACK} and {@code NACK}: what became of messages that a group has handed out. */
+/** {@code ACK} and {@code NACK}: settles messages that a group has dispatched. */
 final class Settle {
 
   private Settle() {}
 
-  /** They are done; in a transaction when that commits. */
+  /** Acknowledges the messages. In a transaction, that takes effect at the commit. */
   record Acknowledge(TableName table, String group, List<Long> positions) implements Statement {
     @Override
     public ObjectNode run(Session session) {
@@ -24,7 +24,7 @@ final class Settle {
     }
   }
 
-  /** They are to be handed out again, also when the transaction is cancelled. */
+  /** Releases the messages for redelivery, even if the transaction is then cancelled. */
   record Retry(TableName table, String group, List<Long> positions, long delayMillis)
       implements Statement {
     @Override

@@ -12,14 +12,14 @@ final class ShellException extends RuntimeException {
     this(refusal, message, 0);
   }
 
-  /** A refusal because of what stands in a line of the script. */
+  /** A refusal that points to a line of the script. */
   ShellException(Refusal refusal, String message, int line) {
     super(message);
     this.refusal = refusal;
     this.line = line;
   }
 
-  /** The line, from 1 on; 0 when it is the whole statement. */
+  /** The line, from 1; 0 if the error is about the whole statement. */
   int line() {
     return line;
   }

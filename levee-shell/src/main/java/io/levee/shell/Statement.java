@@ -2,28 +2,28 @@ package io.levee.shell;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** What somebody asks for, read and not yet done. */
+/** A parsed statement. */
 interface Statement {
 
   /**
-   * Does it, and answers.
+   * Runs it and returns its result.
    *
-   * @throws ShellException nothing was changed
-   * @throws io.levee.store.StoreException as the store says
+   * @throws ShellException if it is refused; nothing was changed
+   * @throws io.levee.store.StoreException if the store refuses it or fails
    */
   ObjectNode run(Session session);
 
-  /** Whether it may stand between {@code BEGIN} and {@code COMMIT}. */
+  /** Whether it is allowed between {@code BEGIN} and {@code COMMIT}. */
   default boolean fitsIntoTransaction() {
     return true;
   }
 
-  /** Whether somebody may ask for it who has not signed in. */
+  /** Whether an anonymous session may run it. */
   default boolean isForAnyone() {
     return false;
   }
 
-  /** A statement that the store carries out at once, and does not take back. */
+  /** A statement that takes effect at once and cannot be rolled back. */
   interface Declaration extends Statement {
     @Override
     default boolean fitsIntoTransaction() {
@@ -31,7 +31,7 @@ interface Statement {
     }
   }
 
-  /** A statement that anybody may ask for. */
+  /** A statement that an anonymous session may run. */
   interface ForAnyone extends Statement {
     @Override
     default boolean isForAnyone() {

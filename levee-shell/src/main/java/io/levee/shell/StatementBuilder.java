@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.antlr.v4.runtime.ParserRuleContext;
 
-/** Makes a statement of what the parser has read. */
+/** Builds a statement from its parse tree. */
 final class StatementBuilder extends ShellBaseVisitor<Statement> {
 
   private static final int DEFAULT_LIMIT = 100;

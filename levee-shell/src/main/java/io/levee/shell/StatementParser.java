@@ -14,7 +14,7 @@ import org.antlr.v4.runtime.Recognizer;
 import org.antlr.v4.runtime.Token;
 import org.antlr.v4.runtime.Vocabulary;
 
-/** Makes a statement of its tokens. */
+/** Parses the tokens of one statement. */
 final class StatementParser {
 
   private static final int MOST_WORDS = 12;
@@ -22,9 +22,9 @@ final class StatementParser {
   private StatementParser() {}
 
   /**
-   * The statement.
+   * Returns the statement.
    *
-   * @throws ShellException {@code SYNTAX_ERROR}, {@code WRONG_OPTION}
+   * @throws ShellException {@code SYNTAX_ERROR} or {@code WRONG_OPTION}
    */
   static Statement parse(List<Token> tokens, Consumer<String> warnings) {
     requireClosed(tokens.get(tokens.size() - 1));
@@ -51,7 +51,7 @@ final class StatementParser {
     }
   }
 
-  /** Tells of the first error, and ends the parsing with it. */
+  /** Aborts the parsing at the first error. */
   private static final class FirstError extends BaseErrorListener {
 
     private final List<Token> tokens;

@@ -9,8 +9,7 @@ import org.antlr.v4.runtime.CommonTokenFactory;
 import org.antlr.v4.runtime.Token;
 
 /**
- * Splits a script into its statements while it comes in, so that one without an end can be run. It
- * reads one character further than a semicolon.
+ * Splits a script into statements as it is read, so that an endless input can be run. It reads one character past each semicolon.
  */
 final class StatementSource {
 
@@ -26,7 +25,7 @@ final class StatementSource {
   }
 
   /**
-   * The tokens up to the next semicolon or the end; none at all when the script has ended.
+   * Returns the tokens up to the next semicolon or the end. Empty after the last statement.
    *
    * @throws ShellException if the statement is too large or not text; the script ends there
    */
@@ -52,7 +51,7 @@ final class StatementSource {
   private List<Token> readStatement() {
     if (lexer == null && !ended) {
       lexer = new ShellLexer(new AsciiLookahead(script)); // reads the first character
-      lexer.setTokenFactory(new CommonTokenFactory(true)); // copies them, for they are not kept
+      lexer.setTokenFactory(new CommonTokenFactory(true)); // copies the text, which the stream discards
     }
     List<Token> statement = new ArrayList<>();
     while (!ended && !isComplete(statement)) {

@@ -1,10 +1,8 @@
 package io.levee.shell;
 
 /**
- * What a statement calls a topic or a collection.
+ * The name of a topic or collection in a statement.
  *
- * @param text the name
- * @param ofStore whether it is the name that the store itself knows: of what a program or a broker
- *     made. All others are names within the database in use
+ * @param ofStore whether it is a name in the store itself, such as one that a program or a broker created. Otherwise it is relative to the current database
  */
 record TableName(String text, boolean ofStore) {}

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** What follows the name of a topic in its declaration, each clause at most once. */
+/** The clauses of a topic's declaration. Each may appear once. */
 final class TopicClauses extends ShellBaseVisitor<TopicClauses> {
 
   private final Set<Class<?>> seen = new HashSet<>();
@@ -31,7 +31,7 @@ final class TopicClauses extends ShellBaseVisitor<TopicClauses> {
     return all;
   }
 
-  /** The door opens last: it needs a bound, which may stand behind it. */
+  /** Applies the public access last, because it needs a limit that a later clause may set. */
   private void openWhenBounded() {
     options = publicRate.map(options::openToAnyone).orElse(options);
   }

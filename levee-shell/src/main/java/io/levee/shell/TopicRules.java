@@ -7,18 +7,17 @@ import io.levee.store.topic.TopicMessage;
 import java.util.Base64;
 
 /**
- * What a declaration says of a topic beyond the options that the store has for one.
+ * The parts of a topic's declaration that the store has no option for.
  *
- * @param deduplicateOn the field that a repetition is recognized by; empty for none
- * @param compactOn the field that is the key of a message, where the newest of each key is kept;
- *     empty for none
+ * @param deduplicateOn the field that identifies duplicates; empty for none
+ * @param compactOn the field that is the message's key for compaction; empty for none
  */
-@JsonIgnoreProperties(ignoreUnknown = true) // the public rate stood here once; the store has it now
+@JsonIgnoreProperties(ignoreUnknown = true) // older records also have the public rate
 record TopicRules(String deduplicateOn, String compactOn) {
 
   static final TopicRules NONE = new TopicRules("", "");
 
-  /** Rules that were kept before there was one of the fields do not have it. */
+  /** Older records lack the newer fields. */
   TopicRules {
     compactOn = compactOn == null ? "" : compactOn;
   }
@@ -31,14 +30,14 @@ record TopicRules(String deduplicateOn, String compactOn) {
     return new TopicRules(deduplicateOn, field);
   }
 
-  /** The message that says {@code value}. */
+  /** Returns the message for {@code value}. */
   TopicMessage message(String identity, JsonNode value) {
     TopicMessage message = about(value).withIdentity(identity);
     JsonNode key = deduplicateOn.isEmpty() ? null : value.get(deduplicateOn);
     return key == null ? message : message.withDeduplicationKey(key(key));
   }
 
-  /** What says no more than its key says that there is nothing any more under it. */
+  /** A value that has only its key field is a tombstone. */
   private TopicMessage about(JsonNode value) {
     JsonNode key = compactOn.isEmpty() ? null : value.get(compactOn);
     if (key == null) {
@@ -49,7 +48,7 @@ record TopicRules(String deduplicateOn, String compactOn) {
         : TopicMessage.of(Json.bytes(value)).withKey(Json.bytes(key));
   }
 
-  /** The text 1 and the number 1 are two keys. */
+  /** The string "1" and the number 1 are different keys. */
   private Bytes key(JsonNode value) {
     if (value.isTextual()) {
       return Bytes.utf8("text " + value.textValue());

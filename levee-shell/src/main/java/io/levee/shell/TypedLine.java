@@ -8,11 +8,11 @@ import org.jline.reader.CompletingParsedLine;
 import org.jline.reader.EOFError;
 
 /**
- * What somebody has typed so far, as the terminal looks at it.
+ * The input so far, for the terminal's completion.
  *
  * @param line the text
- * @param cursor where the cursor is, in code points, as the terminal and tokens count
- * @param tokens those of the statement that the cursor is in, up to the cursor
+ * @param cursor the cursor's offset in code points, the unit of both the terminal and the tokens
+ * @param tokens those of the current statement, up to the cursor
  */
 record TypedLine(String line, int cursor, List<Token> tokens) implements CompletingParsedLine {
 
@@ -45,7 +45,7 @@ record TypedLine(String line, int cursor, List<Token> tokens) implements Complet
     }
   }
 
-  /** The token that is being typed; empty between two. */
+  /** The token that is being typed; empty between tokens. */
   @Override
   public String word() {
     Token last = tokens.isEmpty() ? null : tokens.get(tokens.size() - 1);
@@ -55,7 +55,7 @@ record TypedLine(String line, int cursor, List<Token> tokens) implements Complet
         : "";
   }
 
-  /** What comes before that. */
+  /** The tokens before {@link #word}. */
   List<Token> before() {
     return word().isEmpty() ? tokens : tokens.subList(0, tokens.size() - 1);
   }

@@ -87,7 +87,7 @@ final class Words {
         return value;
       }
     } catch (ArithmeticException e) {
-      // told below, like the others
+      // reported below
     }
     throw Refusal.WRONG_OPTION.because(
         "%s must be an integer between %d and %d, but is %s.".formatted(what, least, most, digits));
@@ -112,14 +112,14 @@ final class Words {
         return millis;
       }
     } catch (ArithmeticException e) {
-      // told below, like the others
+      // reported below
     }
     throw Refusal.WRONG_OPTION.because(
         "%s must be a duration between %dms and 365000d, but is %s."
             .formatted(what, leastMillis, duration.getText()));
   }
 
-  /** A clause is known by its type. */
+  /** Refuses a second clause of the same type. */
   static void requireOnce(Set<Class<?>> seen, ParserRuleContext clause) {
     if (!seen.add(clause.getClass())) {
       throw Refusal.WRONG_OPTION.because(

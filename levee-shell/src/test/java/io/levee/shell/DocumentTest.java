@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Every example about topics runs as it is written, one after the other, in one script. */
+/** Runs the manual's examples about topics unchanged, in order, as one script. */
 final class DocumentTest extends ShellCase {
 
   private static final Pattern EXAMPLE = Pattern.compile("```text\n(.*?)```", Pattern.DOTALL);

@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Those who have not signed in append to topics that are open to anybody, and do nothing else. */
+/** Anonymous sessions can append to public topics, and do nothing else. */
 final class PublicAppendTest extends ShellCase {
 
   private static final String SIGN_UP = "CREATE signups = { name: 'ada' };";

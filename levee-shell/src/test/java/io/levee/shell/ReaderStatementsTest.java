@@ -6,7 +6,7 @@ import io.levee.testkit.Statement;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Readers that keep their place in the store, and move it with the effects of what they read. */
+/** Named readers, whose stored position commits together with the effects of a read. */
 final class ReaderStatementsTest extends ShellCase {
 
   private static final String BILLING = "READ FROM events FOR CONSUMER 'billing'";

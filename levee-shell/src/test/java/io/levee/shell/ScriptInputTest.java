@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Scripts as people write them: quotes, missing semicolons, units, and too much of it. */
+/** Mistakes in scripts: quotes, missing semicolons, units and oversized statements. */
 final class ScriptInputTest extends ShellCase {
 
   private static final String USE = "USE NAMESPACE shop; USE DATABASE orders;\n";

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Scripts are answered line by line, and errors say where and what. */
+/** A script gets one line per result, and errors name the line and the cause. */
 final class ScriptTest extends ShellCase {
 
   private static final String USE = "USE NAMESPACE shop; USE DATABASE orders;\n";

@@ -20,8 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 /**
- * What the tests of statements start from: a session in the database {@code shop/orders} of an
- * empty store, with a clock that stands still and identities that are counted.
+ * The fixture of the statement tests: a session in the database {@code shop/orders} of an empty store, with a manual clock and sequential identities.
  */
 abstract class ShellCase {
 
@@ -62,7 +61,7 @@ abstract class ShellCase {
     }
   }
 
-  /** Another shell on what this one left. */
+  /** Opens a new shell on the same data. */
   final void reopen() {
     closeAndCheck();
     open();
@@ -73,21 +72,21 @@ abstract class ShellCase {
     clock.advance(time);
   }
 
-  /** What the store does by itself now and then; on a busy machine a step each time. */
+  /** Runs the store's housekeeping. On a busy machine one call may do only one step. */
   final void keepHouse() {
     for (int steps = 0; steps < 3; steps++) {
       store.runHousekeeping();
     }
   }
 
-  /** Runs statements that are not refused. */
+  /** Runs statements that must succeed. */
   final void does(String statements) {
     for (List<Token> statement : split(statements)) {
       session.run(statement, warning -> {});
     }
   }
 
-  /** What a statement answers, with simple quotes; or the name of its refusal. */
+  /** Returns a statement's result with single quotes, or the name of its error. */
   final String says(String statement) {
     return says(session, statement);
   }
@@ -103,7 +102,7 @@ abstract class ShellCase {
     }
   }
 
-  /** The positions that a read answers, such as {@code 1 2 3}, and what lapsed. */
+  /** Returns the positions that a read returns, such as {@code 1 2 3}, and what has lapsed. */
   final String reads(String statement) {
     String answer = says(statement);
     if (!answer.startsWith("{")) {
@@ -118,7 +117,7 @@ abstract class ShellCase {
     return String.join(" ", words);
   }
 
-  /** One figure of a topic, such as {@code groups/mailer/lag}; empty when it is not told. */
+  /** Returns one metric of a topic, such as {@code groups/mailer/lag}; empty if it is absent. */
   final String info(String topic, String figure) {
     List<Token> statement = split("INFO FOR TOPIC " + topic + ";").get(0);
     return session.run(statement, warning -> {}).at("/" + figure).asText();

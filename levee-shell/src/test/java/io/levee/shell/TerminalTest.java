@@ -16,12 +16,12 @@ import org.jline.terminal.impl.DumbTerminal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What somebody at a terminal is offered and answered. */
+/** Completion and results in an interactive session. */
 final class TerminalTest extends ShellCase {
 
   private final TypedLine.Parser parser = new TypedLine.Parser();
 
-  /** What is offered at the end of a line that begins with what was typed of the word. */
+  /** Returns the completions for the last word of {@code typed}. */
   private List<String> offers(String typed) {
     TypedLine line =
         parser.parse(typed, typed.codePointCount(0, typed.length()), ParseContext.COMPLETE);

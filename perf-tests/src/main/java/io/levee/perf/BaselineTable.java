@@ -26,7 +26,7 @@ final class BaselineTable {
     }
   }
 
-  /** Returns whether every row was measured and meets its required figure. */
+  /** Returns whether every row was measured and meets its required bound. */
   boolean passed() {
     return passed;
   }

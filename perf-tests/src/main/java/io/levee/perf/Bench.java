@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The benchmarks of single calls. */
+/** The microbenchmarks. */
 @Command(
     name = "bench",
     description = "Runs the JMH microbenchmarks.",

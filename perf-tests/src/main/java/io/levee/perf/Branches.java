@@ -25,10 +25,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * A store that a transaction manager left with very many branches in doubt: how long it takes to
- * open, and how long to tell which there are. Every second branch would store a message, the others
- * hold one that is stored. In a process of its own, for a page that a collection of garbage falls
- * into takes as long as that does, and a large heap makes it long.
+ * Measures how long it takes to open a store with many in-doubt branches, and to list them. Half of the branches enqueue a message, and the others hold a stored one. It runs in a process with a small heap, because a long garbage collection would distort the time of a page.
  */
 @Command(
     name = "branches",
@@ -108,7 +105,7 @@ final class Branches extends SmallHeapScenario {
     }
   }
 
-  /** A prepare is synced, so that many must wait at the same time for it to go fast. */
+  /** Each prepare waits for an fsync, so many threads are needed to share the syncs. */
   private void inThreads(LongConsumer prepare) throws Exception {
     ExecutorService pool = Executors.newFixedThreadPool(threads);
     List<Future<?>> parts = new ArrayList<>();
@@ -128,13 +125,13 @@ final class Branches extends SmallHeapScenario {
     }
   }
 
-  /** As a transaction manager names them: long, and alike in front. */
+  /** Like a transaction manager's XIDs: long, with a common prefix. */
   private static BranchId branch(long number) {
     String global = "0:ffff7f000001:a7c5:674bf09e:%08x".formatted(number);
     return new BranchId(131_077, Bytes.utf8(global), Bytes.utf8(global + ":1"));
   }
 
-  /** Opens the store and lists every branch; answers how many milliseconds the opening took. */
+  /** Opens the store and lists every branch. Returns the time of the open in milliseconds. */
   private double openAndList(Path directory, List<Double> pages, int expected) {
     long begin = System.nanoTime();
     try (MessageStore store = open(directory)) {

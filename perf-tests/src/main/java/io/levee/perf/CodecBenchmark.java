@@ -14,7 +14,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** A message in the form that is stored, with its checksum: writing and reading it. */
+/** Encodes and decodes a stored message, including its checksum. */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @State(Scope.Thread)
@@ -29,7 +29,6 @@ public class CodecBenchmark {
   private EntryRecord message;
   private byte[] stored;
 
-  /** Makes the message. */
   @Setup
   public void fill() {
     Payload payload = new Payload(bytes);
@@ -41,13 +40,11 @@ public class CodecBenchmark {
     stored = encode();
   }
 
-  /** To bytes. */
   @Benchmark
   public byte[] encode() {
     return message.toBytes(KEY);
   }
 
-  /** From bytes. */
   @Benchmark
   public EntryRecord decode() {
     return EntryRecord.fromBytes(KEY, stored);

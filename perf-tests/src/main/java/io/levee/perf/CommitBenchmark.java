@@ -17,8 +17,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * One commit of one thread, on the disk but not forced to it: what the store itself costs. Each
- * takes as many messages as it sends, so that the store does not grow.
+ * One buffered commit on one thread: the store's own cost, without an fsync. Each commit acknowledges as many messages as it sends, so the store does not grow.
  */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -31,14 +30,14 @@ public class CommitBenchmark {
 
   private final Deque<Position> stored = new ArrayDeque<>();
 
-  /** Stores what the first acknowledgement takes. */
+  /** Stores the messages that the first commit acknowledges. */
   @Setup
   public void fill(OpenStore open) {
     stored.clear();
     enqueueAndAcknowledge(open, false);
   }
 
-  /** Sends messages and takes those of the commit before. */
+  /** Sends messages, and acknowledges those of the previous commit. */
   @Benchmark
   public Receipt sendAndTake(OpenStore open) {
     return enqueueAndAcknowledge(open, true);

@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Sets two runs side by side: two commits on one machine, or one commit on two machines. */
+/** Compares two runs: two commits on one machine, or one commit on two machines. */
 @Command(
     name = "compare",
     description = "Compares two result files written by 'run'.",

@@ -17,8 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * What many durable subscriptions cost whose clients are away, against a single one: to publish, on
- * the disk and in memory. Measured where the broker calls its store.
+ * Compares many offline durable subscriptions with a single one: publishing time, disk use and heap. It calls the adapter directly, as the broker would.
  */
 @Command(
     name = "durable-subscriptions",
@@ -70,7 +69,9 @@ final class DurableSubscriptions extends Scenario {
       }
     }
 
-    /** Answers how many seconds it took; nobody waits for the disk, which would hide the rest. */
+    /**
+     * Returns the time in seconds. It does not sync, because the fsync would hide the other costs.
+     */
     double publish(int count) throws Exception {
       ConnectionContext context = new ConnectionContext();
       long begin = System.nanoTime();
@@ -121,7 +122,7 @@ final class DurableSubscriptions extends Scenario {
     atMost("disk_many_to_one", disk / alone, DISK_WITHIN_TIMES, "times");
   }
 
-  /** What is still used after a collection. */
+  /** The heap in use after a garbage collection. */
   private static double usedHeapBytes() {
     System.gc();
     return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();

@@ -163,7 +163,7 @@ final class FailoverScenario extends Scenario {
     metric(prefix(backlog) + "peak_rss", peakResidentBytes / 0x1p20, "MiB");
   }
 
-  /** Gives addresses that are separated by commas the options of the URL in replication.md. */
+  /** Builds the URL that replication.md recommends, from comma-separated addresses. */
   static String tunedUrl(String addresses) {
     return "failover:(%s)?maxReconnectDelay=100"
         .formatted(addresses.replaceAll("[^,]+", "$0?connectionTimeout=1000"));

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Whether memory is independent of what waits. Measured in a small process of its own. */
+/** Checks that the heap does not grow with the backlog. Runs in a process with a small heap. */
 @Command(name = "flat-heap", description = "Measures heap use as a backlog grows.")
 final class FlatHeap extends SmallHeapScenario {
 
@@ -69,7 +69,7 @@ final class FlatHeap extends SmallHeapScenario {
     return drained;
   }
 
-  /** What is still used after a collection. */
+  /** The heap in use after a garbage collection. */
   private static double usedHeapMb() {
     System.gc();
     return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / 1e6;

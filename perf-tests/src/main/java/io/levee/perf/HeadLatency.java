@@ -13,8 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * How long the first message of a queue takes to find when very many were acknowledged before it: a
- * log-structured map walks what is deleted, unless it is told where to begin.
+ * Measures the time to find the head of a queue after many acknowledgements. Without a low watermark, an LSM tree would scan their tombstones.
  */
 @Command(
     name = "head-latency",
@@ -60,7 +59,7 @@ final class HeadLatency extends Scenario {
     }
   }
 
-  /** Sends and takes; looks at the head now and then. */
+  /** Sends and acknowledges messages, and periodically times a read of the head. */
   private Histogram work(MessageStore store) {
     Histogram nanos = new Histogram(3);
     Load load = new Load(store, QUEUE, new Payload(bodyBytes), 20);

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
-/** Tells which workloads there are. */
+/** Lists the workloads. */
 @Command(
     name = "list",
     description = "Lists the workloads and suites, with their peers and estimated durations.")

@@ -44,12 +44,12 @@ import picocli.CommandLine.ParseResult;
     })
 final class Main {
 
-  /** As all of {@code levee} ends when something could not be done. */
+  /** The exit status of a failed command, as in the rest of {@code levee}. */
   static final int FAILED = 3;
 
   private Main() {}
 
-  /** Ends with 0 when what must hold did, with {@link Scenario#NOT_HELD} when it did not. */
+  /** Exits with 0 if all required bounds are met, and otherwise with {@link Scenario#NOT_HELD}. */
   public static void main(String[] arguments) {
     System.exit(run(arguments));
   }
@@ -61,7 +61,7 @@ final class Main {
         .execute(arguments);
   }
 
-  /** What a user can do something about is said in a line; the rest is for who repairs it. */
+  /** Prints one line for an error that the user can fix, and a stack trace for any other. */
   private static int report(Exception e, CommandLine command, ParseResult parsed) {
     String name = command.getCommandSpec().qualifiedName();
     if (e instanceof IOException || e instanceof IllegalArgumentException) {

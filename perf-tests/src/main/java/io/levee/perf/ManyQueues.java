@@ -14,7 +14,7 @@ import org.apache.activemq.store.MessageStore;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** How long a broker takes to start that has very many queues with something in each. */
+/** Measures the start of a broker that has many non-empty queues. */
 @Command(name = "many-queues", description = "Measures broker startup with many queues.")
 final class ManyQueues extends Scenario {
 
@@ -68,7 +68,7 @@ final class ManyQueues extends Scenario {
     adapter.stop();
   }
 
-  /** Answers how many seconds it took until clients could have connected. */
+  /** Returns the seconds until the broker could accept clients. */
   private double start(Path directory) throws Exception {
     BrokerService broker = new BrokerService();
     broker.setBrokerName("queues");

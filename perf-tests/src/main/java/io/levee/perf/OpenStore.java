@@ -15,7 +15,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** A store on the disk for the length of one benchmark. */
+/** A store on disk that stays open for one benchmark. */
 @State(Scope.Benchmark)
 public class OpenStore {
 
@@ -27,7 +27,6 @@ public class OpenStore {
   private MessageStore store;
   private long sent;
 
-  /** Opens it. */
   @Setup(Level.Trial)
   public void open() throws IOException {
     workplace = Workplace.below(Path.of("target", "levee-perf"));
@@ -35,7 +34,7 @@ public class OpenStore {
     store.declare(QUEUE);
   }
 
-  /** Closes and deletes it. */
+  /** Closes and deletes the store. */
   @TearDown(Level.Trial)
   public void close() throws IOException {
     store.close();

@@ -25,8 +25,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * What the committing thread does for a group of sends before it writes: planning, encoding and
- * filling the batch. It bounds the speed of all producers together.
+ * The work for a group of sends before the write: planning, encoding and filling the batch. It limits the combined rate of all producers.
  */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)

@@ -10,7 +10,7 @@ import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
 import me.tongfei.progressbar.ProgressBarStyle;
 
-/** Shows a person how far a contest has come, and each result as soon as it is there. */
+/** Shows a contest's progress, and each result as soon as it is available. */
 final class Progress implements Contest.Observer, AutoCloseable {
 
   private static final int COLUMNS = 100;

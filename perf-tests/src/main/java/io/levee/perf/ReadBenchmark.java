@@ -14,7 +14,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** One page of a queue. */
+/** Reads one page of a queue. */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 @State(Scope.Thread)
@@ -28,13 +28,13 @@ public class ReadBenchmark {
 
   private long after;
 
-  /** Stores what is read. */
+  /** Fills the queue. */
   @Setup
   public void fill(OpenStore open) {
     Load.fill(open.store(), OpenStore.QUEUE, open.payload(), STORED);
   }
 
-  /** Reads page after page, and begins anew at the end. */
+  /** Reads the next page, and wraps around at the end. */
   @Benchmark
   public Page<StoredMessage> browse(OpenStore open) {
     Page<StoredMessage> found =

@@ -15,8 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Whether disk use follows what is stored: nearly everything that was sent is taken, and single
- * messages are left all over it. Nobody calls for a compaction; the store does it by itself.
+ * Checks that disk use follows the live data. Nearly all messages are acknowledged, with scattered survivors. The store must reclaim the space without a request to compact.
  */
 @Command(
     name = "reclaim",
@@ -73,7 +72,7 @@ final class Reclaim extends Scenario {
     }
   }
 
-  /** Answers the most disk space that was seen meanwhile. */
+  /** Returns the peak disk use. */
   private long sendAndTake(MessageStore store, Path directory) throws IOException {
     long most = 0;
     Load load = new Load(store, QUEUE, new Payload(bodyBytes), 20);

@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Makes runs into something that people can look at. */
+/** Writes reports from result files. */
 @Command(
     name = "report",
     description = {
@@ -91,8 +91,7 @@ final class ReportCommand implements Callable<Integer> {
   }
 
   /**
-   * The runs in these files and directories, judged by what their workloads ask by now. Those of a
-   * directory are in the order of the workloads, and then of their sync delays.
+   * Reads the runs in these files and directories, and judges them by their workloads' current goals. A directory's runs are sorted by workload, and then by sync delay.
    */
   private static List<Run> runs(List<Path> places) throws IOException {
     List<Run> runs = new ArrayList<>();
@@ -125,7 +124,7 @@ final class ReportCommand implements Callable<Integer> {
     return index < 0 ? known.size() : index;
   }
 
-  /** What a reader types to have it written again; where somebody's files lie is left out. */
+  /** Returns the command that regenerates the report, without local paths. */
   private String command() {
     StringBuilder command = new StringBuilder("./levee perf report");
     files.forEach(file -> command.append(' ').append(shown(file)));

@@ -32,7 +32,7 @@ import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Runs workloads, one after the other, and tells who did how much. */
+/** Runs workloads in order, and prints their results. */
 @Command(
     name = "run",
     description = {
@@ -177,7 +177,7 @@ final class RunCommand implements Callable<Integer> {
         baselineCheckout.isPresent()
             ? Optional.of(Build.ofCheckout(baselineCheckout.get()))
             : Optional.empty();
-    Files.createDirectories(results); // before there is anything to lose
+    Files.createDirectories(results); // fails before any result can be lost
     announce(jobs);
     requireSyncDelays(jobs);
     List<Verdict> verdicts = new ArrayList<>();
@@ -362,7 +362,7 @@ final class RunCommand implements Callable<Integer> {
             verdicts.addAll(run(job, jvms, pool, workplace.fresh("contest")).verdicts());
           }
         } catch (IOException | IllegalArgumentException e) {
-          failures.add(job.name() + ": " + e.getMessage()); // the others are worth having
+          failures.add(job.name() + ": " + e.getMessage()); // the other workloads still run
           pool.clear();
         }
       }
@@ -390,12 +390,12 @@ final class RunCommand implements Callable<Integer> {
     return run;
   }
 
-  /** That of a file without its folder and ending. */
+  /** Removes the directory and the extension from a file name. */
   private static String shortName(String name) {
     return Path.of(name).getFileName().toString().replaceFirst("\\.json$", "");
   }
 
-  /** For programs: each goal with the median of what was found. */
+  /** A machine-readable line with the median for each goal. */
   private static String lastLine(List<Verdict> verdicts) {
     return verdicts.stream()
         .map(

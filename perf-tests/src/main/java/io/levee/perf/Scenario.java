@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
 @Command(mixinStandardHelpOptions = true, showDefaultValues = true)
 abstract class Scenario implements Callable<Integer> {
 
-  /** How a run ends in which a bound was not kept. */
+  /** The exit status if a bound was missed. */
   static final int NOT_HELD = 1;
 
   private final List<Verdict> verdicts = new ArrayList<>();

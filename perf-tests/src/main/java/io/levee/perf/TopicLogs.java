@@ -19,8 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Topics that keep their messages: whether working on them costs more when much is stored, or much
- * in flight.
+ * Checks that operations on a log topic do not slow down with many stored or in-flight messages.
  */
 @Command(name = "topics", description = "Measures reads and consumer groups on a large log topic.")
 final class TopicLogs extends Scenario {
@@ -85,9 +84,7 @@ final class TopicLogs extends Scenario {
     atMost("topic_poll_and_ack_with_width", Spread.over(widths).median(), 2, "x");
   }
 
-  /**
-   * One message from places near the end: what lies further back may have to come from the disk.
-   */
+  /** Times single reads near the end of the topic, because older messages may not be cached. */
   private double readMicros(Topic topic) {
     long first = topic.info().last() - SMALL_BACKLOG;
     long begin = System.nanoTime();
@@ -97,7 +94,7 @@ final class TopicLogs extends Scenario {
     return seconds(begin) * 1e6 / operations;
   }
 
-  /** One message at a time is handed out and settled, with so many more in flight. */
+  /** Times the dispatch and acknowledgement of one message while others are in flight. */
   private double workMicros(Topic topic, int width) {
     ConsumerGroup group =
         topic.createGroup("workers", GroupOptions.withAckDeadlineMillis(3_600_000).holding(width));

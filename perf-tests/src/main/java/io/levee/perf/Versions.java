@@ -18,7 +18,7 @@ import org.fusesource.leveldbjni.internal.NativeDB;
 import org.h2.mvstore.MVStore;
 import org.rocksdb.RocksDB;
 
-/** Which versions are measured. */
+/** The versions of the measured software. */
 final class Versions {
 
   private static final Pattern JAR = Pattern.compile(".*/[a-z-]+-(?<version>\\d[^/]*)\\.jar");
@@ -39,7 +39,7 @@ final class Versions {
     return versions;
   }
 
-  /** As its manifest has it, or else its file's name. */
+  /** Reads the version from the jar's manifest, or else from its file name. */
   private static String ofJar(Class<?> type) {
     return Optional.ofNullable(type.getPackage().getImplementationVersion())
         .map(version -> version.replaceFirst(" .*", ""))

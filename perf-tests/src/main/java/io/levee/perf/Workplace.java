@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A directory for the stores of one run, on a disk that keeps what is forced to it. */
+/** A directory for the stores of one run, on a disk where an fsync is real. */
 final class Workplace implements AutoCloseable {
 
   private final Path root;
@@ -15,7 +15,9 @@ final class Workplace implements AutoCloseable {
     this.root = root;
   }
 
-  /** A new directory in {@code parent}; refused in memory, where forcing costs nothing. */
+  /**
+   * Creates a directory in {@code parent}. Refuses an in-memory file system, whose syncs are free.
+   */
   static Workplace below(Path parent) throws IOException {
     Files.createDirectories(parent);
     String kind = Files.getFileStore(parent).type();
@@ -29,7 +31,7 @@ final class Workplace implements AutoCloseable {
     return new Workplace(Files.createTempDirectory(parent, "run-"));
   }
 
-  /** A directory of that name that does not exist yet. */
+  /** Returns the path of a directory with that name, which does not exist yet. */
   Path fresh(String name) {
     return root.resolve(name + "-" + ++count);
   }

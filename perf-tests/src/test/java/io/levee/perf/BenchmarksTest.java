@@ -8,7 +8,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** That what is measured is what the benchmarks say. */
+/** Checks that each microbenchmark does what it claims to measure. */
 @Tag("slow")
 class BenchmarksTest {
 

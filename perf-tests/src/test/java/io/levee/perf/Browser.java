@@ -16,8 +16,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Chromium without a window. It is the one that the system property {@code levee.browser} names, or
- * the first on the path.
+ * Headless Chromium: the one in the system property {@code levee.browser}, or the first on the path.
  */
 final class Browser {
 
@@ -39,10 +38,10 @@ final class Browser {
   private static final long ENDS_WITHIN_MINUTES = 3;
 
   /**
-   * A page that was opened.
+   * A loaded page.
    *
-   * @param dom what had become of it
-   * @param console what it wrote to the browser's console, complaints of the browser included
+   * @param dom the document after its scripts have run
+   * @param console the browser's console output, including its own errors
    */
   record Opened(String dom, List<String> console) {}
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Contests run as a user starts them; that they tell their figures, not what these are. */
+/** Runs contests from the command line, and checks that they report metrics, but not the values. */
 @Tag("slow")
 public class ContestsTest {
 

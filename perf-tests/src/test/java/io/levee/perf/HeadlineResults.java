@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.stream.DoubleStream;
 
-/** Results of the bundled workloads that were not measured. */
+/** Synthetic results of the bundled workloads. */
 final class HeadlineResults {
 
   private HeadlineResults() {}

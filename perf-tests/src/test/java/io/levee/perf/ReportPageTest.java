@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The page of a run that was really made, opened by a real browser. */
+/** Opens the report of a real run in a real browser. */
 @Tag("slow")
 class ReportPageTest {
 
@@ -55,7 +55,7 @@ class ReportPageTest {
     assertThat(found.get("sideways").asInt()).as("pixels beside " + width).isZero();
   }
 
-  /** The same as on a phone: a window of the browser is never so narrow, a frame is. */
+  /** Simulates a phone with a frame, because a browser window cannot be that narrow. */
   private Path framed(Path page, int width) throws IOException {
     String inside = Files.readString(page).replace("&", "&amp;").replace("\"", "&quot;");
     return Files.writeString(
@@ -64,7 +64,7 @@ class ReportPageTest {
             .formatted(width, inside));
   }
 
-  /** Runs a workload, makes its page, and puts what looks at it at its end. */
+  /** Runs a workload, writes its page, and appends the script that inspects it. */
   private void report(Path page) throws IOException {
     Path workload = directory.resolve("own.json");
     Files.writeString(

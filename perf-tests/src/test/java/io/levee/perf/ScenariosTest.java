@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** That every scenario runs through and tells its figures; not what they are. */
+/** Checks that every scenario completes and reports its metrics, but not the values. */
 @Tag("slow")
 class ScenariosTest {
 
@@ -135,7 +135,7 @@ class ScenariosTest {
     assertThat(figures).contains("\"xa_crash_rounds\": 1.0", "\"xa_crash_rounds_failed\": 0.0");
   }
 
-  /** Runs a scenario and answers its figures. */
+  /** Runs a scenario and returns its metrics. */
   private String run(String... scenario) throws IOException {
     Path json = directory.resolve("figures.json");
     List<String> arguments = new ArrayList<>(List.of(scenario));

@@ -1,5 +1,4 @@
 /**
- * What statements look like: the lexer and the parser that are made from {@code Shell.g4}. It must
- * not know what they do.
+ * The lexer and parser that are generated from {@code Shell.g4}. They do not depend on the code that runs statements.
  */
 package io.levee.shell.grammar;

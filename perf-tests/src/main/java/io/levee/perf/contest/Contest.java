@@ -26,23 +26,22 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a workload: in each setting the contestants work in turn, round after round, and are idle
- * while another works.
+ * Runs a workload. In each setting the peers take turns, round after round, and are idle while another one works.
  */
 public final class Contest {
 
-  /** Is told what happens. */
+  /** Receives the contest's progress. */
   public interface Observer {
-    /** A contestant cannot take part in a trial. */
+    /** A peer cannot take part in a trial. */
     void leftOut(String trial, String contestant, String why);
 
-    /** A contestant begins a turn, the one to warm up included, but none beyond the minimum. */
+    /** A peer starts a warm-up or a round. Not called for rounds beyond the minimum. */
     void begins(String trial, Setting setting, String contestant);
 
-    /** It has ended. */
+    /** That warm-up or round has ended. */
     void ended();
 
-    /** All turns of a setting have ended. */
+    /** All rounds of a setting have ended. */
     void result(Result result);
 
     /** A line about a warm-up, or about rounds beyond the minimum. */
@@ -64,7 +63,7 @@ public final class Contest {
   /**
    * Prepares a contest.
    *
-   * @param directory where the contestants keep what they store and print
+   * @param directory for the peers' stores and logs
    * @param jvms starts each peer's process
    */
   public Contest(Workload workload, Path directory, PeerJvms jvms, Observer observer) {
@@ -75,10 +74,10 @@ public final class Contest {
   }
 
   /**
-   * Runs it.
+   * Runs the workload.
    *
-   * @param name the workload's name, for the record
-   * @param versions of what is measured, for the record
+   * @param name the workload's name, for the result file
+   * @param versions of the measured software, for the result file
    */
   public Run run(String name, Map<String, String> versions)
       throws IOException, InterruptedException {
@@ -169,7 +168,7 @@ public final class Contest {
         .findFirst();
   }
 
-  /** What another run needs to be the same. */
+  /** Returns the conditions that are needed to reproduce the run. */
   private Map<String, String> conditions(Map<String, String> versions) {
     Map<String, String> all = new LinkedHashMap<>(versions);
     all.putAll(jvms.facts());
@@ -210,7 +209,7 @@ public final class Contest {
         if (order.isEmpty()) {
           break;
         }
-        // Another one begins each time, so that nobody always follows the same.
+        // The first peer rotates, so that no peer always runs after the same one.
         Collections.rotate(order, -round);
         for (Place each : order) {
           each.turn(round == 0, round <= least);
@@ -222,7 +221,7 @@ public final class Contest {
     return steps.stream().map(step -> result(trial, step.setting(), contestants)).toList();
   }
 
-  /** Returns the places that need another round after so many. */
+  /** Returns the peers that need another round after {@code rounds}. */
   private List<Place> imprecise(List<Place> contestants, int rounds) {
     List<Place> again = new ArrayList<>();
     for (Place place : contestants) {
@@ -243,7 +242,7 @@ public final class Contest {
     return again;
   }
 
-  /** Closes every place, even if the clients of a failed broker cannot disconnect. */
+  /** Closes every peer, even if the clients of a failed broker cannot disconnect. */
   private static void closeAll(List<Place> places) throws IOException {
     if (!places.isEmpty()) {
       try {
@@ -268,7 +267,7 @@ public final class Contest {
     return new Result(trial.name(), setting, turns);
   }
 
-  /** Where one contestant works in one setting: its directory, and its process of the moment. */
+  /** One peer in one setting: its directory and its current process. */
   private final class Place implements AutoCloseable {
 
     private final Trial trial;
@@ -277,7 +276,7 @@ public final class Contest {
     private final int number;
     private final Path files;
     private final List<Turn> turns = new ArrayList<>();
-    private final Random moments = new Random(Payload.SEED); // the same for all contestants
+    private final Random moments = new Random(Payload.SEED); // the same for all peers
     private final WorkerPool pool;
     private Setting workerSetting;
     private Lengths lengths;
@@ -317,7 +316,7 @@ public final class Contest {
       return new WorkerProcess(trial.work(), contestant, files, workerSetting, jvms, log);
     }
 
-    /** Between turns. */
+    /** Ends the process between rounds. */
     private void end() throws IOException, InterruptedException {
       switch (trial.between()) {
         case NOTHING -> {}
@@ -330,7 +329,7 @@ public final class Contest {
       }
     }
 
-    /** Only a {@code planned} turn is announced. */
+    /** Only a {@code planned} round is reported to the observer. */
     void turn(boolean warmUp, boolean planned) throws IOException, InterruptedException {
       if (warmUp && lengths.warmUpSeconds() == 0) {
         return;
@@ -368,7 +367,7 @@ public final class Contest {
       }
     }
 
-    /** What it stored is deleted, for a run may store more than a disk has room for. */
+    /** Deletes the peer's store, because all stores of a run together may not fit on the disk. */
     @Override
     public void close() throws IOException {
       try {

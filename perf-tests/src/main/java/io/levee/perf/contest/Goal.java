@@ -14,21 +14,20 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A figure that is judged or told at the end of a run.
+ * A metric that is judged or only reported at the end of a run.
  *
- * @param name a short name; {@code {threads}} stands for what the setting has
- * @param figure which figure of a turn; without one, how much was done in a second
- * @param of whose
- * @param to divided by whose; without one the figure itself is meant
- * @param when in which settings: those that have these values; without any, in all
- * @param against divided by the figure in the setting that has these values instead
+ * @param name a short name; {@code {threads}} is replaced with the setting's value
+ * @param figure the metric of a round; by default the operations per second
+ * @param of the measured peer
+ * @param to the peer to divide by; without one, the metric itself is judged
+ * @param when restricts it to the settings that have these values
+ * @param against divides by the metric in the setting that has these values instead
  * @param atLeast the required lower bound, if any
  * @param atMost the required upper bound, if any
- * @param why what is known of it where it does not hold, and what would be needed; for reports
+ * @param why an explanation that reports show if it is missed
  * @param goalAtLeast a lower bound that is aimed for; missing it does not fail the run
  * @param goalAtMost an upper bound that is aimed for
- * @param toBestOf instead of {@code to}: the one of these peers with the best median. That is the
- *     lowest if there is an upper bound, and otherwise the highest
+ * @param toBestOf instead of {@code to}: the one of these peers with the best median. That is the lowest if there is an upper bound, and otherwise the highest
  * @param title if set, the label of its row in the report's table of results
  * @param bySyncDelay bounds that replace those above in a run with that sync delay
  */
@@ -48,7 +47,7 @@ public record Goal(
     String title,
     Map<SyncDelay, Bounds> bySyncDelay) {
 
-  /** The required figure and the goal for one sync delay; each may be null. */
+  /** The required bounds and the goals for one sync delay; each may be null. */
   public record Bounds(Double atLeast, Double atMost, Double goalAtLeast, Double goalAtMost) {}
 
   public Goal {
@@ -68,7 +67,7 @@ public record Goal(
     }
   }
 
-  /** One with required bounds only. */
+  /** A goal with required bounds only. */
   public Goal(
       String name,
       String figure,
@@ -94,7 +93,7 @@ public record Goal(
     return Stream.concat(Stream.of(of, to), toBestOf.stream()).filter(Objects::nonNull).toList();
   }
 
-  /** Whether it has a required figure or a goal. */
+  /** Whether it has a required bound or a goal. */
   boolean hasBound() {
     return atLeast != null
         || atMost != null
@@ -148,7 +147,7 @@ public record Goal(
         : Optional.empty();
   }
 
-  /** What came of it in each setting that it is about, and in which nobody needed is missing. */
+  /** Returns a verdict for each matching setting in which all its peers have run. */
   List<Verdict> judge(List<Result> results) {
     results.forEach(this::requireMeasured);
     return results.stream()
@@ -159,7 +158,7 @@ public record Goal(
         .toList();
   }
 
-  /** Refuses a figure that its contestant's turns lack: the goal would vanish, and seem to hold. */
+  /** Refuses a metric that the peer's rounds lack, because the goal would silently pass. */
   private void requireMeasured(Result result) {
     boolean asked = hasBound() && result.setting().has(when);
     if (asked && result.turns().containsKey(of) && result.figure(of, figure).isEmpty()) {

@@ -7,18 +7,18 @@ import java.lang.management.MemoryUsage;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What this process needs of the memory. */
+/** The memory use of this process. */
 final class Memory {
 
   /** The heap without its garbage. */
   static final String LIVE_HEAP = "live_heap_mb";
 
-  /** All beside the heap that no file backs: the JVM's own, buffers, and that of libraries. */
+  /** Anonymous memory outside the heap: the JVM's own, direct buffers and native libraries. */
   static final String NATIVE = "native_mb";
 
   private Memory() {}
 
-  /** Collects the garbage, so nothing may be timed meanwhile. */
+  /** Runs a garbage collection, so nothing may be timed meanwhile. */
   static Map<String, Double> figures() throws IOException {
     ManagementFactory.getMemoryMXBean().gc();
     MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
@@ -32,7 +32,7 @@ final class Memory {
     return figures;
   }
 
-  /** Otherwise nobody knows how much of the process's memory is the heap's. */
+  /** The heap's share of the process's memory is known only if the whole heap is resident. */
   private static boolean isHeapResident() {
     return Boolean.parseBoolean(
         ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)

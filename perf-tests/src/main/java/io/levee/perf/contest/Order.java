@@ -5,15 +5,15 @@ import io.levee.perf.peer.BrokerStatus;
 import io.levee.perf.result.Setting;
 import io.levee.perf.result.Turn;
 
-/** What is said to a worker, and what it answers: one line each. */
+/** The protocol between the driver and a worker: one line per request and per answer. */
 final class Order {
 
-  /** What a line begins with that is an answer: a JVM prints to the same place now and then. */
+  /** The prefix of an answer. The JVM itself sometimes prints to the same stream. */
   static final String ANSWER = "answer ";
 
   private Order() {}
 
-  /** What is asked. */
+  /** The kinds of request. */
   enum Kind {
     /** Replaces the closed work with that of the request. */
     OPEN,
@@ -26,12 +26,12 @@ final class Order {
     /** Repeats unmeasured rounds for its seconds, and up to its cap if it has one. */
     WARM_UP,
     TURN,
-    /** Is answered after its seconds, while the work goes on. */
+    /** Is answered after its seconds, while the work continues. */
     WORK_ON,
     CLOSE
   }
 
-  /** {@code seconds} is how long the work takes; 0 for what is none. */
+  /** {@code seconds} is the duration of the work; 0 for a request without work. */
   record Request(Kind kind, double seconds, Double capSeconds, Task task) {
 
     Request(Kind kind, double seconds) {

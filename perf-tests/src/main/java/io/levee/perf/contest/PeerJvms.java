@@ -105,8 +105,8 @@ public final class PeerJvms {
               .formatted(peer, syncDelay));
     }
     List<String> all = new ArrayList<>();
-    all.add("-XX:+ExitOnOutOfMemoryError"); // a broker would go on for ever, and do nothing
-    all.add("-XX:+DisplayVMOutputToStderr"); // only that is quoted when a peer fails
+    all.add("-XX:+ExitOnOutOfMemoryError"); // a broker would otherwise stay up and do nothing
+    all.add("-XX:+DisplayVMOutputToStderr"); // only that stream is quoted when a peer fails
     // Only Qpid brings this library here. ActiveMQ would spend half a second of each start on it.
     all.add("-Dorg.apache.activemq.broker.BouncyCastleNotAdded=true");
     all.addAll(Participation.jvmOptions(peer));

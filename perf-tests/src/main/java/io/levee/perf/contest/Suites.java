@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Workloads that are run together under one name. */
+/** Named groups of workloads. */
 public final class Suites {
 
   private static final JsonMapper JSON =
@@ -17,7 +17,7 @@ public final class Suites {
 
   private Suites() {}
 
-  /** All suites: the names of their workloads, by their own names. */
+  /** Returns the workload names of each suite, by suite name. */
   public static Map<String, List<String>> all() throws IOException {
     try (InputStream file = Suites.class.getResourceAsStream("/workloads/suites.json")) {
       Map<String, List<String>> suites =
@@ -27,7 +27,7 @@ public final class Suites {
     }
   }
 
-  /** The names of workloads, with those of a suite instead of its name; each once. */
+  /** Replaces each suite's name with its workloads, and removes duplicates. */
   public static List<String> expand(List<String> names) throws IOException {
     Map<String, List<String>> suites = all();
     return names.stream()

@@ -18,20 +18,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One kind of work in some settings, and who does it.
+ * One kind of work, with its settings and peers.
  *
- * @param name what it is called in reports
+ * @param name its name in reports
  * @param work the {@linkplain io.levee.perf.work.Works kind of work}
- * @param choices what is varied, by name; every combination is measured
- * @param contestants who takes part, in their order
- * @param between what happens to a contestant's process between its turns
- * @param goals what must hold, and what is only told
+ * @param choices the values of each setting, by name; every combination is measured
+ * @param contestants the peers, in order
+ * @param between what happens to a peer's process between its rounds
+ * @param goals the metrics to judge or report
  * @param lengths those that differ from the workload's
  * @param peak the reference rate of a paced trial; without one, each peer uses its own peak
- * @param cold whether it measures new stock brokers, in one round. Its warm-up is for the clients
- *     only
- * @param continues whether a cold trial follows the cold trial before it at once, on the same
- *     broker
+ * @param cold whether it measures new stock brokers, in one round. Its warm-up is for the clients only
+ * @param continues whether a cold trial follows the cold trial before it at once, on the same broker
  * @param baselineAtLeast the required ratio of Levee's rate to the baseline's, if any
  */
 public record Trial(
@@ -56,18 +54,18 @@ public record Trial(
   /** The peer that is the build under test. */
   public static final String LEVEE = "levee";
 
-  /** What happens to a contestant's process between its turns. */
+  /** What happens to a peer's process between its rounds. */
   public enum Between {
-    /** It goes on. */
+    /** It keeps running. */
     @JsonProperty("nothing")
     NOTHING,
-    /** It is closed, and another one opens what it stored. */
+    /** It shuts down, and a new process opens its store. */
     @JsonProperty("closed")
     CLOSED,
-    /** It is killed when it has come to rest, and another one opens what it stored. */
+    /** It is killed once it is idle, and a new process opens its store. */
     @JsonProperty("killed")
     KILLED,
-    /** It works on, is killed at some moment, and another one opens what it stored. */
+    /** It is killed under load, and a new process opens its store. */
     @JsonProperty("killed-at-work")
     KILLED_AT_WORK
   }
@@ -150,17 +148,17 @@ public record Trial(
         name, work, choices, peers, between, left, lengths, peak, cold, continues, baselineAtLeast);
   }
 
-  /** The contestants that can take part here. */
+  /** Returns the peers that can run on this machine. */
   List<String> present() {
     return contestants.stream().filter(each -> Participation.obstacle(each).isEmpty()).toList();
   }
 
-  /** Every combination of what is varied. */
+  /** Returns every combination of the choices. */
   List<Setting> settings() {
     return Setting.combinations(choices);
   }
 
-  /** What its goals make of those results that are its own. */
+  /** Applies its goals to the results of this trial. */
   List<Verdict> judge(List<Result> results, SyncDelay delay) {
     List<Result> own = results.stream().filter(each -> each.trial().equals(name)).toList();
     return allGoals().flatMap(goal -> goal.at(delay).judge(own).stream()).toList();
@@ -219,8 +217,7 @@ public record Trial(
   }
 
   /**
-   * The settings that are measured side by side: all of them when a goal compares them, and else
-   * each by itself.
+   * Groups the settings that are measured side by side: all together if a goal compares them, and otherwise each alone.
    */
   List<List<Setting>> groups() {
     return goals.stream().anyMatch(goal -> !goal.against().isEmpty())

@@ -18,25 +18,23 @@ import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
- * What a process has used since it began, as the operating system counts it. What Linux alone tells
- * is left out elsewhere.
+ * A process's resource use since its start. Counters that only Linux has are omitted elsewhere.
  *
- * @param processorNanos of all threads
- * @param writtenBytes given to the disk, or waiting for it. What was deleted while it waited never
- *     reached the disk, and does not count
- * @param flushes how often the disk was told to forget nothing; by all processes that use it
- * @param diskBytes of the files below the directory now
+ * @param processorNanos the CPU time of all threads
+ * @param writtenBytes written to the disk or waiting in the page cache. Data that was deleted before its writeback does not count
+ * @param flushes the disk's cache flushes, by all processes
+ * @param diskBytes the current size of the files in the directory
  */
 record Usage(long processorNanos, long writtenBytes, long flushes, long diskBytes) {
 
-  /** Those that are about all that a process did in a turn. */
+  /** The metrics that cover everything a process did in a round. */
   static final List<String> OF_WHOLE_TURN =
       List.of("processor_us", "written_per_byte", "flushes_per_operation", "settled_per_second");
 
-  /** Those that only a process has that comes to rest. */
+  /** The metrics that need a process which becomes idle after a round. */
   static final List<String> OF_SETTLING = List.of("settling_ms", "settled_per_second");
 
-  /** Those that only a store in this process has. */
+  /** The metrics that need the store to be in this process. */
   static final List<String> OF_THIS_PROCESS = List.of(Memory.LIVE_HEAP, Memory.NATIVE, "disk_mb");
 
   private static final int UNKNOWN = -1;
@@ -51,7 +49,7 @@ record Usage(long processorNanos, long writtenBytes, long flushes, long diskByte
         StoredFiles.bytes(directory));
   }
 
-  /** Without a look at the files: that of a large store would pass for its work. */
+  /** Omits the file sizes, because scanning a large store would count as its work. */
   private static Usage ofProcess(ProcessHandle process) throws IOException {
     String io = "/proc/" + process.pid() + "/io";
     return new Usage(
@@ -62,10 +60,9 @@ record Usage(long processorNanos, long writtenBytes, long flushes, long diskByte
   }
 
   /**
-   * Waits until the process has nothing left to do of what it was asked for. A store may go on to
-   * rewrite its files: that belongs to its turn, and must not disturb the next one.
+   * Waits until the process is idle. Background work, such as compaction, belongs to the round that caused it and must not disturb the next one.
    *
-   * @return for how many seconds it went on, in steps of {@code lookMillis}; after ten nobody waits
+   * @return the seconds of background work, in steps of {@code lookMillis}; it gives up after ten
    */
   static double awaitQuiet(ProcessHandle process, long lookMillis)
       throws IOException, InterruptedException {
@@ -88,7 +85,7 @@ record Usage(long processorNanos, long writtenBytes, long flushes, long diskByte
     return processorNanos <= TimeUnit.MILLISECONDS.toNanos(millis) / 10 && writtenBytes == 0;
   }
 
-  /** The number in the line that begins with {@code name}; negative without one. */
+  /** Returns the number in the line that starts with {@code name}; negative if there is none. */
   static long fromProc(String file, String name) throws IOException {
     if (!Files.isReadable(Path.of(file))) {
       return UNKNOWN;
@@ -102,7 +99,7 @@ record Usage(long processorNanos, long writtenBytes, long flushes, long diskByte
     }
   }
 
-  /** What was used since then; of the disk, what is in use now. */
+  /** Returns the use since {@code before}. The disk space is the current one, not a difference. */
   Usage since(Usage before) {
     return new Usage(
         processorNanos - before.processorNanos,
@@ -111,7 +108,7 @@ record Usage(long processorNanos, long writtenBytes, long flushes, long diskByte
         diskBytes);
   }
 
-  /** The turn in which it was used, after which the process worked on for so many seconds. */
+  /** Builds the round's result from this use and the seconds of background work after it. */
   Turn toTurn(Done done, double settlingSeconds) {
     Map<String, Double> figures = new LinkedHashMap<>();
     double operations = Math.max(1, done.operations());

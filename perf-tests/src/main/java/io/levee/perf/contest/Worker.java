@@ -28,8 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The process of one contestant. It does what its standard input says, a line each, and answers on
- * its standard output; whatever else is printed goes to the standard error.
+ * The process of one peer. It reads one request per line from standard input, and answers on standard output. All other output goes to standard error.
  */
 final class Worker {
 
@@ -55,7 +54,7 @@ final class Worker {
             work, directory, new MeasuredJvm.Current(), Participation.isElsewhere(contestant));
   }
 
-  /** Arguments: the kind of work, the contestant, its directory, the setting. */
+  /** Arguments: the kind of work, the peer, its directory, the setting. */
   public static void main(String[] arguments) throws IOException {
     endWithParent();
     PrintStream answers = System.out;
@@ -69,10 +68,10 @@ final class Worker {
         answers.println(Order.ANSWER + JSON.writeValueAsString(worker.handle(line)));
       }
     }
-    System.exit(0); // a broker may leave threads behind that would keep the process
+    System.exit(0); // a broker's threads could keep the JVM alive
   }
 
-  /** Whoever waits in the middle of a turn does not see that its input has ended. */
+  /** A worker that is blocked in a round would not notice the end of its input. */
   private static void endWithParent() {
     ProcessHandle.current()
         .parent()
@@ -141,7 +140,7 @@ final class Worker {
       endless.get((long) (seconds * 1_000), TimeUnit.MILLISECONDS);
       throw new IllegalStateException("the workload ended before its process was killed");
     } catch (TimeoutException expected) {
-      // It has not failed, and goes on.
+      // Not a failure, so the worker continues.
     }
   }
 }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A contestant's process, seen from the one that leads the contest. Used by one thread. */
+/** The driver's handle on a peer's process. Not thread-safe. */
 final class WorkerProcess implements MeasuredJvm, AutoCloseable {
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -98,7 +98,7 @@ final class WorkerProcess implements MeasuredJvm, AutoCloseable {
     return call(new Request(Kind.TURN, seconds)).turn();
   }
 
-  /** Returns after so many seconds of work that never ends; only {@link #kill} may follow. */
+  /** Starts endless work, and returns after {@code seconds}. Only {@link #kill} may follow. */
   void workOn(double seconds) throws IOException {
     call(new Request(Kind.WORK_ON, seconds));
   }
@@ -142,7 +142,7 @@ final class WorkerProcess implements MeasuredJvm, AutoCloseable {
     }
   }
 
-  /** Lets it close what it has open, and end. */
+  /** Closes its work, and lets the process exit. */
   @Override
   public void close() throws IOException {
     try {

@@ -22,23 +22,18 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * What is measured, as its file says it.
+ * The contents of a workload file.
  *
- * @param title what it is about, for people
- * @param about what somebody has to know to read its figures; may be missing
- * @param rounds how many turns each contestant has
- * @param seconds how long a turn is; work with an end of its own ends when it is done
- * @param warmUpSeconds how long each works before the first turn, for servers run for days; 0 for
- *     work on what is new
- * @param restSeconds without work before each turn, so that nobody pays for what another left
- * @param besideSeconds what starting, filling and going on towards the caps take, about, on two
- *     cores
- * @param trials one after the other
- * @param reusedWarmUpSeconds if set, each peer keeps its JVM from one setting and trial to the
- *     next, with a new broker and directory. This is then the warm-up of a JVM that has run before,
- *     unless the trial has its own; neither is longer than {@code warmUpSeconds}
- * @param stockBrokers whether each broker has its JVM to itself, with the settings of an installed
- *     broker. The clients then run in the driver
+ * @param title its heading in reports
+ * @param about notes on how to read its results; optional
+ * @param rounds the rounds per peer
+ * @param seconds the length of a round, unless the work has a fixed amount
+ * @param warmUpSeconds the load before the first round; 0 to measure a cold peer
+ * @param restSeconds the pause before each round, so that no peer pays for another's background work
+ * @param besideSeconds the estimated time for starts, fills and extra rounds, on two cores
+ * @param trials run in order
+ * @param reusedWarmUpSeconds if set, each peer keeps its JVM from one setting and trial to the next, with a new broker and directory. This is then the warm-up of a JVM that has run before, unless the trial has its own; neither is longer than {@code warmUpSeconds}
+ * @param stockBrokers whether each broker has its JVM to itself, with the settings of an installed broker. The clients then run in the driver
  * @param syncDelays the workload runs once with each; by default once, without a delay
  * @param caps how far rounds and warm-ups may be extended; by default not at all
  * @param coldStarts how many new JVMs each peer gets in a cold trial; by default one
@@ -71,7 +66,7 @@ public record Workload(
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
 
-  /** The workloads that come with the program, one name a line. */
+  /** Lists the bundled workloads, one name per line. */
   private static final String INDEX = "index.txt";
 
   public Workload {
@@ -151,7 +146,7 @@ public record Workload(
     }
   }
 
-  /** The names of those that come with the program. */
+  /** Returns the names of the bundled workloads. */
   public static List<String> names() throws IOException {
     try (InputStream index = resource(INDEX).openStream()) {
       return new String(index.readAllBytes(), java.nio.charset.StandardCharsets.UTF_8)
@@ -161,10 +156,10 @@ public record Workload(
   }
 
   /**
-   * The workload of that name, or in the file of that name.
+   * Returns the bundled workload with that name, or reads the file with that name.
    *
-   * @throws IllegalArgumentException when there is neither
-   * @throws IOException when it cannot be read, or is no workload
+   * @throws IllegalArgumentException if there is neither
+   * @throws IOException if it cannot be read, or is not a workload
    */
   public static Workload named(String name) throws IOException {
     if (names().contains(name)) {
@@ -197,7 +192,7 @@ public record Workload(
     return found;
   }
 
-  /** The same with other lengths in every trial, for a quick look or a thorough one. */
+  /** Returns it with other lengths in every trial. */
   public Workload withLengths(Lengths overrides) {
     Lengths all = overrides.or(new Lengths(rounds, seconds, warmUpSeconds));
     // With reused JVMs, the new warm-up caps those of the trials and does not replace them.
@@ -322,7 +317,7 @@ public record Workload(
     return new Lengths(own.rounds(), own.seconds(), warmUp);
   }
 
-  /** About how long it takes with all of its sync delays. */
+  /** Estimates its duration with all of its sync delays. */
   public Duration duration() {
     double all = besideSeconds;
     for (Trial trial : trials) {
@@ -336,8 +331,7 @@ public record Workload(
   }
 
   /**
-   * The run with what this workload says and asks by now; its figures stay. That of another
-   * workload, which only has the same name, is left as it is.
+   * Returns the run with this workload's current description and goals; the measurements stay. A run of a different workload with the same name is returned unchanged.
    */
   public Run explain(Run run) {
     return Objects.equals(run.title(), title)
@@ -349,7 +343,7 @@ public record Workload(
     return trials.stream().flatMap(trial -> trial.judge(results, delay).stream()).toList();
   }
 
-  /** How many turns there are at least per sync delay, those to warm up included. */
+  /** The minimum number of rounds per sync delay, including warm-ups. */
   public int turns() {
     return places().stream()
         .mapToInt(each -> each.rounds() + (each.warmUpSeconds() > 0 ? 1 : 0))

@@ -1,8 +1,6 @@
 /**
- * Contestants that do the same work in turn, each in a process of its own: so none of them inherits
- * what the compiler learned from another, and processor time, memory and writes are its own.
+ * Runs peers on the same work in turn, each in a process of its own. No peer inherits another's JIT profile, and CPU time, memory and writes can be attributed to it.
  *
- * <p>A workload is a file that says what is varied, who takes part and what must hold. What the
- * work is belongs to {@link io.levee.perf.work}.
+ * <p>A workload is a file that lists the settings, the peers and the goals. The work itself is in {@link io.levee.perf.work}.
  */
 package io.levee.perf.contest;

@@ -12,16 +12,14 @@ import org.apache.activemq.store.MessageStore;
 import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
 
-/**
- * A store as a broker sees it, worked on without a broker; each with the settings it comes with.
- */
+/** A persistence adapter with its default settings, called as a broker would call it. */
 final class AdapterStore implements StorePeer {
 
-  /** Which of the broker's two ways to store a message is taken. */
+  /** The broker's two ways to store a message. */
   enum Way {
     /** The sending thread stores it. */
     DIRECT,
-    /** The sending thread hands it over and waits: a queue with its cache on, as it starts. */
+    /** The sending thread queues it and waits, as in a queue whose cache is enabled. */
     QUEUED
   }
 

@@ -10,12 +10,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A file to which messages are appended, and nothing else: the most that a disk allows who forces
- * what he stores. Whoever comes while another forces the file waits, and then all that wait are
- * forced together. Space is filled with zeros ahead of small messages: to force what lies in new
- * space takes the file system about twice as long.
+ * A plain append-only file with group commit: the disk's limit for durable messages. Writers that arrive during a sync wait, and then share the next one. For small messages the file is filled with zeros in advance, because a sync of newly allocated space takes about twice as long.
  *
- * <p>It could not be read again: nothing says where a message ends, or whether it is whole.
+ * <p>It cannot be read back: records have no length and no checksum.
  */
 final class AppendOnlyFile implements StorePeer {
 
@@ -34,9 +31,9 @@ final class AppendOnlyFile implements StorePeer {
   private long forced;
   private boolean busy;
   private IOException failure;
-  private long together = 1; // how many were forced last
+  private long together = 1; // the size of the last group
   private long tookNanos;
-  private long end; // of what was written; used like what follows by the one who made it busy
+  private long end; // of the data; like the fields below, used only by the busy thread
   private long filled;
 
   AppendOnlyFile(Path directory, Payload payload) throws IOException {
@@ -88,7 +85,7 @@ final class AppendOnlyFile implements StorePeer {
     }
   }
 
-  /** Whoever waits is told, and whoever comes: nobody knows what of the file is on the disk. */
+  /** Fails waiting and later writers, because the file's state on disk is unknown. */
   private void fail(IOException cause) {
     lock.lock();
     try {
@@ -107,7 +104,7 @@ final class AppendOnlyFile implements StorePeer {
     return ByteBuffer.allocateDirect(capacity).put(buffer.flip());
   }
 
-  /** Those who were answered together come back together: the first gives the others a moment. */
+  /** The writers of one group return together, so the first waits briefly for the others. */
   private void gather() throws InterruptedException {
     long left = tookNanos / 4;
     while (appended - forced < together && left > 0) {
@@ -115,7 +112,7 @@ final class AppendOnlyFile implements StorePeer {
     }
   }
 
-  /** By the one thread that made it busy. */
+  /** Called only by the thread that set {@code busy}. */
   private void forceWhatWaits() throws IOException {
     long last;
     lock.lock();
@@ -144,7 +141,7 @@ final class AppendOnlyFile implements StorePeer {
     }
   }
 
-  /** A page at a time: what one call writes, Linux may write whole at every force. */
+  /** A page at a time: Linux may write all that one call wrote at every later sync. */
   private void fill() throws IOException {
     filled = end + AHEAD_BYTES;
     for (long at = end; at < filled; at += PAGE_BYTES) {

@@ -15,7 +15,7 @@ import org.apache.activemq.artemis.core.server.JournalType;
 import org.apache.activemq.artemis.core.server.embedded.EmbeddedActiveMQ;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 
-/** ActiveMQ Artemis with its journal on files, which it forces as it comes. */
+/** ActiveMQ Artemis with its file journal and its default syncs. */
 final class ArtemisBroker implements BrokerPeer {
 
   private static final String ACCEPTOR = "clients";
@@ -37,7 +37,7 @@ final class ArtemisBroker implements BrokerPeer {
 
   private static Configuration configuration(Path directory) throws IOException {
     AddressSettings queues = new AddressSettings();
-    queues.setMaxDeliveryAttempts(1); // a dead letter when it is refused
+    queues.setMaxDeliveryAttempts(1); // dead-letters after one failed delivery
     queues.setDeadLetterAddress(SimpleString.of("DLQ"));
     queues.setAutoCreateDeadLetterResources(true);
     queues.setExpiryAddress(SimpleString.of("ExpiryQueue"));
@@ -56,10 +56,7 @@ final class ArtemisBroker implements BrokerPeer {
   }
 
   /**
-   * How long a write takes that is forced to this disk, into space that a file has already. The
-   * journal, and the pages of a long queue, wait so long for others that share a force. Whoever
-   * installs the broker has it measured and noted; the value that it has without is that of a slow
-   * disk.
+   * Measures a synced write into preallocated space. The journal and the paging store wait this long to share a sync. Artemis's installer measures it too; the default suits a slow disk.
    */
   private static int forcedWriteNanos(Path directory) throws IOException {
     Path probe = Files.createDirectories(directory).resolve("probe");

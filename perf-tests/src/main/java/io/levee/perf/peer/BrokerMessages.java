@@ -7,7 +7,7 @@ import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.ProducerId;
 import org.apache.activemq.util.ByteSequence;
 
-/** The messages of one producer as a broker hands them to its store. Used by one thread. */
+/** One producer's messages, as a broker passes them to its store. Not thread-safe. */
 public final class BrokerMessages {
 
   private final ActiveMQDestination destination;
@@ -15,7 +15,7 @@ public final class BrokerMessages {
   private final ProducerId producer;
   private long sequence;
 
-  /** Those of the first producer. */
+  /** Uses the first producer's id. */
   public BrokerMessages(ActiveMQDestination destination, Payload payload) {
     this(destination, payload, new ProducerId(Payload.producerName(0)));
   }
@@ -26,7 +26,7 @@ public final class BrokerMessages {
     this.producer = producer;
   }
 
-  /** The next one; {@code sync} when its sender waits for an answer. */
+  /** Returns the next message; {@code sync} if its sender waits for a reply. */
   public Message next(boolean sync) {
     sequence++;
     ActiveMQBytesMessage message = new ActiveMQBytesMessage();

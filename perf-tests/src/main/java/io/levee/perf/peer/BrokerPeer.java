@@ -17,13 +17,13 @@ public interface BrokerPeer extends AutoCloseable {
         "only ActiveMQ Classic and Artemis run as stock brokers; remove this peer");
   }
 
-  /** For clients that connect as the {@link Transport} says. */
+  /** Returns a factory for clients on the configured {@link Transport}. */
   ConnectionFactory clients();
 
   /**
-   * For clients that take part in distributed transactions.
+   * Returns a factory for XA clients.
    *
-   * @throws UnsupportedOperationException when the broker has none
+   * @throws UnsupportedOperationException if the broker has no XA
    */
   XAConnectionFactory xaClients();
 
@@ -46,7 +46,7 @@ public interface BrokerPeer extends AutoCloseable {
     throw new UnsupportedOperationException("only ActiveMQ Classic reports its status");
   }
 
-  /** Stops it; what it stored can be opened again. */
+  /** Stops the broker. Its store can be opened again. */
   @Override
   void close() throws IOException;
 }

@@ -10,23 +10,23 @@ import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
 import org.apache.activemq.store.kahadb.disk.journal.Journal.JournalDiskSyncStrategy;
 import org.apache.activemq.store.memory.MemoryPersistenceAdapter;
 
-/** The brokers that can be measured: ActiveMQ, each time with another store, and others. */
+/** The brokers that can be measured: ActiveMQ Classic with each store, and others. */
 public enum BrokerPeers {
   /** With Levee. */
   LEVEE,
-  /** With KahaDB as it comes. */
+  /** With KahaDB's defaults. */
   KAHADB,
-  /** With KahaDB that stores each message before it is handed to a consumer. */
+  /** With KahaDB, without concurrent store and dispatch. */
   KAHADB_SERIAL,
-  /** With KahaDB that never forces its journal: a power cut takes what was confirmed. */
+  /** With KahaDB, without journal syncs. A power cut loses confirmed messages. */
   KAHADB_UNSYNCED,
-  /** With its tables in an H2 database in this process; it is as careless. */
+  /** With an H2 database in this process, which does not sync either. */
   JDBC_H2,
   /** With its tables in a PostgreSQL database, which {@link Participation#POSTGRESQL} names. */
   JDBC_POSTGRESQL,
-  /** With nothing on the disk: what the broker allows. */
+  /** With the memory store: the broker's own limit. */
   MEMORY,
-  /** With the memory store and one synced append per commit: what broker and disk allow. */
+  /** With the memory store and one synced append per commit: the limit of broker and disk. */
   BARE_JOURNAL,
   /** ActiveMQ Artemis. */
   ARTEMIS,
@@ -34,9 +34,9 @@ public enum BrokerPeers {
   QPID;
 
   /**
-   * The broker of that name, with what it stored in {@code directory} before, if anything.
+   * Starts the named broker on the store in {@code directory}, which may be new.
    *
-   * @throws UnsupportedOperationException when its clients cannot come this way
+   * @throws UnsupportedOperationException if it does not support the transport
    */
   public static BrokerPeer open(String name, Path directory, Transport transport) throws Exception {
     return open(name, directory, transport, BrokerMode.DEFAULT);

@@ -9,7 +9,7 @@ import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptAppender;
 import net.openhft.chronicle.queue.ExcerptTailer;
 
-/** Chronicle Queue with the settings it comes with: files that are mapped into memory. */
+/** Chronicle Queue with its defaults, which uses memory-mapped files. */
 final class ChronicleLog implements LogPeer {
 
   private final Path directory;
@@ -33,7 +33,7 @@ final class ChronicleLog implements LogPeer {
   private void open() {
     queue = ChronicleQueue.single(files().toString());
     appender = queue.createAppender();
-    appender.singleThreadedCheckDisabled(true); // it is handed from one thread to the next
+    appender.singleThreadedCheckDisabled(true); // several threads use it, one at a time
   }
 
   @Override
@@ -54,11 +54,11 @@ final class ChronicleLog implements LogPeer {
     return messages;
   }
 
-  /** With a thread that looks all the time: nobody wakes it. */
+  /** Uses a polling thread, because Chronicle has no notification. */
   @Override
   public AutoCloseable follow(Runnable arrived) {
     ExcerptTailer tailer = queue.createTailer().toEnd();
-    tailer.singleThreadedCheckDisabled(true); // from here on the reader has it
+    tailer.singleThreadedCheckDisabled(true); // only the reader uses it from here on
     Thread reader = new Thread(() -> follow(arrived, tailer), "perf-tailer");
     reader.start();
     return () -> {
@@ -83,7 +83,7 @@ final class ChronicleLog implements LogPeer {
   @Override
   public void clear() {
     queue.close();
-    BackgroundResourceReleaser.releasePendingResources(); // or its files go in the next turn
+    BackgroundResourceReleaser.releasePendingResources(); // or its files are deleted in the next round
     IOTools.deleteDirWithFilesOrThrow(files().toFile());
     cleared++;
     open();

@@ -16,14 +16,14 @@ import org.h2.jdbcx.JdbcConnectionPool;
 import org.h2.jdbcx.JdbcDataSource;
 import org.postgresql.ds.PGConnectionPoolDataSource;
 
-/** ActiveMQ's store in a database, with as many connections as it wants. */
+/** ActiveMQ's JDBC store, with a large connection pool. */
 final class Databases {
 
   private static final int MOST_CONNECTIONS = 100;
 
   private Databases() {}
 
-  /** H2 in this process, which does not wait for the disk: a power cut takes what was confirmed. */
+  /** H2 in this process. It does not sync, so a power cut loses confirmed messages. */
   static PersistenceAdapter h2(Path directory) {
     JdbcDataSource source = new JdbcDataSource();
     source.setURL("jdbc:h2:file:" + directory.resolve("h2").toAbsolutePath());
@@ -31,8 +31,7 @@ final class Databases {
   }
 
   /**
-   * A server that runs elsewhere. The tables are in a schema that is named after the directory: it
-   * is made anew with a new directory, and stays at the end.
+   * An external server. The tables are in a schema named after the directory. A new directory recreates the schema, and the end of a run does not drop it.
    */
   static PersistenceAdapter postgresql(Path directory) throws SQLException {
     String place = directory.getFileName().toString().replaceAll("[^A-Za-z0-9]", "_");

@@ -3,11 +3,9 @@ package io.levee.perf.peer;
 import java.nio.ByteBuffer;
 
 /**
- * An ordered map used as a message store by one thread, which commits for all producers at once and
- * then for the next; nothing is planned, sealed or announced.
+ * An ordered map used as a minimal message store. One thread commits one message for each producer at a time, without planning, checksums or notifications.
  *
- * <p>A message takes three keys, as it does in the store: itself, what finds it by its identity,
- * and how far its producer came.
+ * <p>A message has three keys, as in Levee: the message, its identity, and its producer's sequence.
  */
 final class GroupedKeys implements StorePeer {
 

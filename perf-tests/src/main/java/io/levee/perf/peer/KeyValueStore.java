@@ -1,12 +1,12 @@
 package io.levee.perf.peer;
 
-/** An ordered map on the disk; used by one thread. */
+/** An ordered map on disk. Not thread-safe. */
 interface KeyValueStore extends AutoCloseable {
 
-  /** Belongs to the next commit. */
+  /** Adds a write to the next commit. */
   void put(byte[] key, byte[] value) throws Exception;
 
-  /** Stores what was put since the last one; when it returns, that survives a power cut. */
+  /** Stores the writes since the last commit, and returns after the fsync. */
   void commit() throws Exception;
 
   @Override

@@ -12,7 +12,7 @@ import io.levee.store.StoreTransaction;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** The store itself. */
+/** Levee through its Java API. */
 final class LeveeStore implements StorePeer {
 
   private static final Destination QUEUE = Destination.queue("orders");

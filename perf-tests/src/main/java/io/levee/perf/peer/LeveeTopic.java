@@ -16,7 +16,7 @@ import io.levee.store.topic.TopicPage;
 import io.levee.store.topic.Visibility;
 import java.nio.file.Path;
 
-/** A topic of the store. Many messages in a commit are stored together, one by itself. */
+/** A log topic. The messages of one commit are stored as one record batch. */
 final class LeveeTopic implements LogPeer {
 
   private static final int PAGE = 10_000;

@@ -7,7 +7,7 @@ import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
 import java.nio.file.Path;
 
-/** LevelDB as the store uses it: the most that any store on it can do on this disk. */
+/** LevelDB as Levee configures it: the limit for any store that is built on it. */
 final class LevelDbKeys implements KeyValueStore {
 
   private final Engine engine;

@@ -14,9 +14,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Fills and drains one queue as fast as the store takes it: several operations in a transaction,
- * several transactions on their way, none of them forced. For the state that it leaves, not for its
- * speed.
+ * Fills and drains one queue as fast as possible, with several buffered transactions in flight. It prepares a state, and is not measured.
  */
 public final class Load {
 
@@ -33,7 +31,7 @@ public final class Load {
   private final int perTransaction;
   private long lastSequence;
 
-  /** For a queue that nobody else works on; it is declared if it is not there. */
+  /** Needs exclusive use of the queue, and declares it if necessary. */
   public Load(MessageStore store, Destination queue, Payload payload, int perTransaction) {
     this.store = store;
     this.queue = queue;
@@ -45,7 +43,7 @@ public final class Load {
     transaction = store.begin();
   }
 
-  /** Sends one message and answers the sequence that it will get: nobody else sends. */
+  /** Sends one message and returns its future sequence number, as this is the only sender. */
   public long send() {
     lastSequence++;
     transaction.enqueue(queue, payload.message(producer, lastSequence));
@@ -53,7 +51,6 @@ public final class Load {
     return lastSequence;
   }
 
-  /** Takes the message of that sequence. */
   public void acknowledge(long sequence) {
     transaction.acknowledge(new Position(destinationId, 0, sequence));
     commitIfFull();

@@ -2,13 +2,10 @@ package io.levee.perf.peer;
 
 import java.io.IOException;
 
-/**
- * A log: what is appended stays, and is read in its order as often as somebody wants. Nothing is
- * forced to the disk. Used by one thread.
- */
+/** A log that keeps its messages for replay. It never syncs. Not thread-safe. */
 public interface LogPeer extends AutoCloseable {
 
-  /** Appends so many messages; they can be read when this returns. */
+  /** Appends messages, which are readable when this returns. */
   void append(long messages) throws Exception;
 
   /**
@@ -23,27 +20,26 @@ public interface LogPeer extends AutoCloseable {
    */
   AutoCloseable follow(Runnable arrived) throws Exception;
 
-  /** Forgets all messages. */
+  /** Deletes all messages. */
   void clear() throws Exception;
 
   /**
-   * Somebody who shares the messages with others of his group.
+   * Returns a new member of the log's consumer group.
    *
-   * @throws UnsupportedOperationException when the log has no groups
+   * @throws UnsupportedOperationException if the log has no groups
    */
   default GroupMember member() {
     throw new UnsupportedOperationException(
         getClass().getSimpleName() + " does not support consumer groups");
   }
 
-  /** Stops it. */
   @Override
   void close() throws IOException;
 
-  /** One of a group; used by one thread. */
+  /** A member of a consumer group. Not thread-safe. */
   @FunctionalInterface
   interface GroupMember {
-    /** Appends some messages, and takes and settles as many; answers how many it took. */
+    /** Appends some messages, consumes as many, and returns the number consumed. */
     int work();
   }
 }

@@ -14,7 +14,7 @@ public enum LogPeers {
 
   private static final int PACKED = 100;
 
-  /** The log of that name, opened in a directory that does not exist yet. */
+  /** Opens the named log in a directory that does not exist yet. */
   public static LogPeer open(String name, Path directory, Payload payload) throws Exception {
     return switch (Named.find(List.of(values()), name, "log")) {
       case LEVEE_PACKED -> new LeveeTopic(directory, payload, PACKED);

@@ -7,7 +7,7 @@ import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.type.ByteArrayDataType;
 
-/** The map that the H2 database is built on, forced after each commit. */
+/** MVStore, the storage engine of H2, synced after each commit. */
 final class MvStoreKeys implements KeyValueStore {
 
   private final MVStore store;

@@ -3,7 +3,7 @@ package io.levee.perf.peer;
 import java.util.List;
 import java.util.Locale;
 
-/** Names as workloads have them: those of the constants, in small letters and with dashes. */
+/** Converts enum constants to the names in workload files: lower case, with dashes. */
 final class Named {
 
   private Named() {}
@@ -12,7 +12,7 @@ final class Named {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** The constant of that name, or a refusal that tells all names. */
+  /** Returns the constant with that name. The error for an unknown name lists all names. */
   static <E extends Enum<E>> E find(List<E> all, String name, String kind) {
     return all.stream()
         .filter(each -> of(each).equals(name))

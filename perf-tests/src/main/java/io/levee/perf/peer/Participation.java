@@ -3,13 +3,13 @@ package io.levee.perf.peer;
 import java.util.List;
 import java.util.Optional;
 
-/** What contestants need, apart from this program. */
+/** What peers need from their environment. */
 public final class Participation {
 
-  /** The system property with the address of a PostgreSQL database, as JDBC writes it. */
+  /** The system property with the JDBC URL of a PostgreSQL database. */
   public static final String POSTGRESQL = "levee.perf.postgresql";
 
-  /** Chronicle Queue looks into the JDK, and would report its use over the network. */
+  /** Chronicle Queue uses JDK internals, and would report its use over the network. */
   private static final List<String> CHRONICLE =
       List.of(
           "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
@@ -23,19 +23,19 @@ public final class Participation {
 
   private Participation() {}
 
-  /** Why a contestant cannot take part; empty when he can. */
+  /** Returns why a peer cannot take part; empty if it can. */
   public static Optional<String> obstacle(String contestant) {
     return isElsewhere(contestant) && System.getProperty(POSTGRESQL) == null
         ? Optional.of("set the system property " + POSTGRESQL + " to a JDBC URL to include it")
         : Optional.empty();
   }
 
-  /** Whether a contestant stores in another process than the one that is measured. */
+  /** Whether a peer's store runs outside the measured process. */
   public static boolean isElsewhere(String contestant) {
     return contestant.equals(Named.of(BrokerPeers.JDBC_POSTGRESQL));
   }
 
-  /** The options that a contestant's process is started with; most need none. */
+  /** Returns the JVM options that a peer needs; most need none. */
   public static List<String> jvmOptions(String contestant) {
     if (contestant.equals(Named.of(LogPeers.CHRONICLE))) {
       return CHRONICLE;

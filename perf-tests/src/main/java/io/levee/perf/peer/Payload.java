@@ -9,13 +9,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
-/**
- * Messages like those of a broker: a header of the size that OpenWire makes, and a body that no
- * compression makes smaller, unlike bytes that are all the same.
- */
+/** Messages like a broker's: a header of OpenWire's size, and an incompressible body. */
 public final class Payload {
 
-  /** What all bodies are made from: every run stores the same. */
+  /** Fixed, so that every run stores the same bodies. */
   public static final long SEED = 1;
 
   /** The size of each header. */
@@ -23,13 +20,12 @@ public final class Payload {
 
   private static final int LEAST_VARIETY = 64;
 
-  /** So far apart are two that are the same: no compression looks as far back. */
+  /** The distance between equal bodies, which exceeds any compression window. */
   private static final int APART_BYTES = 1 << 20;
 
   private final Bytes header;
   private final byte[][] bodies;
 
-  /** Bodies of so many bytes. */
   public Payload(int bodyBytes) {
     Random random = new Random(SEED);
     byte[] marshalled = new byte[HEADER_BYTES];
@@ -60,7 +56,7 @@ public final class Payload {
     return Message.of(header, Bytes.wrap(body(number)));
   }
 
-  /** Number {@code number} of a producer. */
+  /** The message with the sequence number {@code number} of a producer. */
   public Message message(Bytes producer, long number) {
     return message(number).withIdentity(new MessageIdentity(producer, number));
   }
@@ -74,7 +70,7 @@ public final class Payload {
     return messages;
   }
 
-  /** A name as ActiveMQ gives one to a producer. */
+  /** A producer id in ActiveMQ's format. */
   public static String producerName(int number) {
     return "ID:levee-perf-40000-1700000000000-1:" + (number + 1) + ":1:1";
   }

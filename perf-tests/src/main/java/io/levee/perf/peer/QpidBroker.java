@@ -45,7 +45,7 @@ final class QpidBroker implements BrokerPeer {
     address = "amqp://127.0.0.1:" + port() + "?amqp.vhost=" + HOST;
   }
 
-  /** What a new directory begins with: one port, one host, and queues that are made when used. */
+  /** The initial configuration: one port, one virtual host, and queues created on first use. */
   private static Map<String, Object> configuration() throws IOException {
     Map<String, Object> queues =
         Map.of(
@@ -109,7 +109,7 @@ final class QpidBroker implements BrokerPeer {
     broker.shutdown();
   }
 
-  /** Is given the broker once it has its parts. */
+  /** Receives the broker once its components exist. */
   private final class Listener extends DefaultSystemLauncherListener {
     @Override
     public void onContainerResolve(SystemConfig<?> system) {

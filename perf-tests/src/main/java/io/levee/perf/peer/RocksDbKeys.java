@@ -7,7 +7,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/** RocksDB with the settings it comes with, and a forced log. */
+/** RocksDB with its defaults and a synced write-ahead log. */
 final class RocksDbKeys implements KeyValueStore {
 
   private final Options options = new Options().setCreateIfMissing(true);

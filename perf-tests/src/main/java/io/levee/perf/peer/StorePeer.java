@@ -6,7 +6,7 @@ import java.util.Map;
 /** A store that producers in this process call, each from a thread of its own. */
 public interface StorePeer extends AutoCloseable {
 
-  /** How many threads work for so many producers. */
+  /** Returns how many threads run for this number of producers. */
   default int threads(int producers) {
     return producers;
   }
@@ -15,21 +15,20 @@ public interface StorePeer extends AutoCloseable {
   Producer producer(int number) throws Exception;
 
   /**
-   * The queue with so many messages; those that it lacks are added as fast as it takes them.
+   * Returns a queue with this many messages, after adding the missing ones.
    *
-   * @throws UnsupportedOperationException when it is only measured with producers
+   * @throws UnsupportedOperationException if the peer supports only producers
    */
   default Backlog backlog(long messages) {
     throw new UnsupportedOperationException(
         getClass().getSimpleName() + " does not support backlog workloads");
   }
 
-  /** What it tells of itself since the last call, by name; empty when it tells nothing. */
+  /** Returns the store's own metrics since the last call, by name; empty if it has none. */
   default Map<String, Double> figures() {
     return Map.of();
   }
 
-  /** Stops it. */
   @Override
   void close() throws IOException;
 
@@ -37,16 +36,16 @@ public interface StorePeer extends AutoCloseable {
   @FunctionalInterface
   interface Producer {
     /**
-     * Sends; when this returns, what was sent survives a power cut.
+     * Sends, and returns after the fsync.
      *
-     * @return how many messages that were
+     * @return the number of messages sent
      */
     int send() throws Exception;
   }
 
-  /** A queue in which messages wait; used by one thread. */
+  /** A queue with a backlog. Not thread-safe. */
   interface Backlog {
-    /** Adds a message, finds the oldest and takes it; none of it is forced to the disk. */
+    /** Adds a message, then reads and acknowledges the oldest, without an fsync. */
     void pass();
 
     /** Waits until everything is stored. */

@@ -5,15 +5,15 @@ import io.levee.perf.peer.AdapterStore.Way;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The stores that can be measured by being called. */
+/** The stores that can be measured without a broker. */
 public enum StorePeers {
   /** The store through its adapter, as a broker's queue calls it. */
   LEVEE,
   /** The store through its adapter, called by the sending threads. */
   LEVEE_DIRECT,
-  /** The store by its own interface. */
+  /** The store through its Java API. */
   LEVEE_STORE,
-  /** The engine below the store, written by one thread in groups of one message a producer. */
+  /** The engine below the store, written by one thread in groups of one message per producer. */
   LEVELDB,
   /** RocksDB, written as {@link #LEVELDB} is. */
   ROCKSDB,
@@ -23,11 +23,11 @@ public enum StorePeers {
   KAHADB,
   /** KahaDB, called by the sending threads. */
   KAHADB_DIRECT,
-  /** A file that is only appended to: what the disk allows. */
+  /** A plain append-only file: the disk's limit. */
   RAW_LOG;
 
   /**
-   * The store of that name, opened in a directory that does not exist yet, or was worked in.
+   * Opens the named store in a new or used directory.
    *
    * @param options for {@link #LEVEE_STORE}; all others have their defaults
    */

@@ -2,7 +2,7 @@ package io.levee.perf.peer;
 
 /** How clients reach a broker. */
 public enum Transport {
-  /** Over the loopback interface, on a port that was free: as clients of a server do. */
+  /** Over loopback TCP, on a free port. */
   TCP,
   /** Without a network, in the broker's process. */
   VM

@@ -1,7 +1,6 @@
 /**
- * Who is measured: stores that are called, and brokers that clients connect to. Each is opened in a
- * directory under a short name, with the settings it comes with unless its name says otherwise.
+ * The peers: stores that are called directly, and brokers that clients connect to. Each has a short name, and runs with its defaults unless that name says otherwise.
  *
- * <p>It knows nothing of what is done to them.
+ * <p>This package does not depend on the kinds of work.
  */
 package io.levee.perf.peer;

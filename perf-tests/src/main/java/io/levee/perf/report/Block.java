@@ -6,24 +6,24 @@ import java.util.List;
 sealed interface Block {
 
   /**
-   * The beginning of a section.
+   * A section's heading.
    *
-   * @param level 1 for the whole report, 2 for its sections, 3 for theirs
+   * @param level 1 for the whole report, 2 for its sections, 3 for subsections
    */
   record Heading(int level, String text) implements Block {}
 
-  /** A paragraph; what stands between backticks is code. */
+  /** A paragraph. Text between backticks is code. */
   record Text(String text) implements Block {}
 
   /**
    * A table.
    *
-   * @param title what it holds
-   * @param rows the first is the head; the first column names what the others are about
-   * @param detail whether a page shows it only when asked to
+   * @param title its caption
+   * @param rows the first row is the header, and the first column has the row labels
+   * @param detail whether a page shows it collapsed
    */
   record Grid(String title, List<List<String>> rows, boolean detail) implements Block {}
 
-  /** A chart, on a page; the tables beside it have its values. */
+  /** A chart, shown only in HTML. The tables beside it have its values. */
   record Drawing(Chart chart) implements Block {}
 }

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A chart as the script of the page reads it.
+ * A chart in the form that the page's script reads.
  *
  * @param title what it shows
  * @param about how to read it
  * @param kind how it is drawn
- * @param choices what the reader may choose, a name for each; none when there is one view
+ * @param choices the labels of the reader's selectors; empty if there is one view
  * @param views one for each combination of the choices
  */
 record Chart(String title, String about, Kind kind, List<String> choices, List<View> views) {
@@ -22,7 +22,7 @@ record Chart(String title, String about, Kind kind, List<String> choices, List<V
     /** A bar for each point, in groups by {@link View#marks}. */
     @JsonProperty("bars")
     BARS,
-    /** A line for each contestant. */
+    /** A line for each peer. */
     @JsonProperty("lines")
     LINES
   }
@@ -39,37 +39,36 @@ record Chart(String title, String about, Kind kind, List<String> choices, List<V
       return name().toLowerCase(Locale.ROOT);
     }
 
-    /** What shows these values best: small ones beside large ones need a logarithmic axis. */
+    /** Chooses a logarithmic axis if the values span a wide range. */
     static Scale of(double smallest, double largest) {
       return smallest > 0 && largest / smallest >= 30 ? LOGARITHMIC : LINEAR;
     }
   }
 
-  /** What an axis counts. */
+  /** An axis with its label. */
   record Axis(String title, Scale scale) {}
 
   /**
-   * What is shown for a choice.
+   * The data for one combination of choices.
    *
    * @param chosen a value for each of the chart's choices
-   * @param marks the names of groups of bars, or of places on the x axis; empty when that shows
-   *     numbers
+   * @param marks the labels of bar groups or of x values; empty for a numeric axis
    */
   record View(List<String> chosen, Axis x, Axis y, List<Mark> marks, List<Line> lines) {}
 
-  /** A name for an {@linkplain Point#x x}. */
+  /** A label for an {@linkplain Point#x x value}. */
   record Mark(double x, String text) {}
 
-  /** The points of one contestant. */
+  /** The points of one peer. */
   record Line(String contestant, List<Point> points) {}
 
   /**
    * A point.
    *
-   * @param x where; for bars the number of the group
+   * @param x for bars, the number of the group
    * @param y the median
-   * @param min the lowest value that was found
-   * @param max the highest
+   * @param min the lowest measured value
+   * @param max the highest measured value
    */
   record Point(double x, double y, double min, double max) {
 

@@ -30,7 +30,7 @@ final class Charts {
     this.sweep = sweep;
   }
 
-  /** Those that its results have something for. */
+  /** Returns the charts for which the results have data. */
   static List<Chart> of(Sweep sweep) {
     Charts charts = new Charts(sweep);
     List<Chart> all = new ArrayList<>();
@@ -44,7 +44,7 @@ final class Charts {
     return all;
   }
 
-  /** A group of bars for each value of what has the most values. */
+  /** A group of bars for each value of the setting that has the most values. */
   private Optional<Chart> speed() {
     Map<String, Set<Long>> varied = sweep.varied();
     String rows =
@@ -82,7 +82,7 @@ final class Charts {
     return value == null ? "" : Words.setting(name, value);
   }
 
-  /** Any figure over one setting. */
+  /** One metric over one setting. */
   private Optional<Chart> growth(String name) {
     List<View> views = new ArrayList<>();
     for (String figure : sweep.figures()) {
@@ -138,7 +138,7 @@ final class Charts {
         views);
   }
 
-  /** The names of all that changed during the turns of a result. */
+  /** Returns the names of the result's time series. */
   static Set<String> series(Result result) {
     return result.turns().values().stream()
         .flatMap(List::stream)
@@ -146,7 +146,7 @@ final class Charts {
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
-  /** What changed in the last turn; empty when that was not looked at. */
+  /** Returns a time series of the last round; empty if it was not recorded. */
   static List<Point> last(List<Turn> turns, String name) {
     return turns.stream()
         .skip(Math.max(0, turns.size() - 1))
@@ -169,7 +169,7 @@ final class Charts {
         views);
   }
 
-  /** Lines over a number, on axes that suit their values. */
+  /** Lines over a numeric x axis, with scales that suit their values. */
   private static View view(
       List<String> chosen, String x, String figure, List<Mark> marks, List<Line> lines) {
     return new View(
@@ -190,7 +190,7 @@ final class Charts {
     return values.length == 0 ? Scale.LINEAR : Scale.of(values[0], values[values.length - 1]);
   }
 
-  /** A line for each contestant that has points. */
+  /** A line for each peer that has points. */
   private List<Line> lines(Function<String, List<Point>> points) {
     return sweep.contestants().stream()
         .map(who -> new Line(who, points.apply(who)))

@@ -15,10 +15,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Two runs side by side: what the same contestants did in the same settings. */
+/** Compares two runs in the peers and settings that they share. */
 public final class Comparison {
 
-  /** One contestant in one setting that both runs have. */
+  /** One peer in one setting that both runs have. */
   private record Pair(String contestant, Result before, Result after) {
 
     Optional<List<String>> row(String figure) {
@@ -59,7 +59,7 @@ public final class Comparison {
   /**
    * Prepares the comparison.
    *
-   * @throws IllegalArgumentException when no contestant did the same in both
+   * @throws IllegalArgumentException if the runs share no peer in any setting
    */
   public Comparison(Run before, Run after) {
     this.before = before;
@@ -87,9 +87,9 @@ public final class Comparison {
   }
 
   /**
-   * A figure of both runs, and that of the second divided by that of the first.
+   * Returns a metric of both runs, and the ratio of the second to the first.
    *
-   * @throws IllegalArgumentException when they do not have it
+   * @throws IllegalArgumentException if they do not have that metric
    */
   public String table(String figure) {
     List<List<String>> rows = new ArrayList<>();
@@ -102,7 +102,7 @@ public final class Comparison {
     return Tables.table(rows);
   }
 
-  /** What differs in where and how they were measured: the commit, the machine, the versions. */
+  /** Returns the differences in commit, machine and versions. */
   public Optional<String> conditions() {
     Map<String, String> then = before.environment().facts();
     Map<String, String> now = after.environment().facts();
@@ -118,7 +118,9 @@ public final class Comparison {
             .toList());
   }
 
-  /** The goals that both have. A ratio within a run says more than the speeds of two days. */
+  /**
+   * Returns the goals that both have. Ratios within a run are more comparable than absolute rates.
+   */
   public Optional<String> goals() {
     List<List<String>> rows = new ArrayList<>();
     for (Verdict then : before.verdicts()) {

@@ -15,13 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What a report says, in its order, for somebody who sees one for the first time. */
+/** The sections of a report, in order. */
 final class Contents {
 
-  /** How a goal that holds is marked. */
+  /** The mark of a goal that is met. */
   static final String HOLDS = "✓ met";
 
-  /** How one is that does not. */
+  /** The mark of a goal that is missed. */
   static final String FAILS = "✗ not met";
 
   private final Map<String, Contestant> contestants;
@@ -31,14 +31,14 @@ final class Contents {
     contestants = contestants(runs);
   }
 
-  /** All who took part, by their names. */
+  /** Returns the peers of these runs, by name. */
   static Map<String, Contestant> contestants(List<Run> runs) {
     Set<String> names = new LinkedHashSet<>();
     runs.forEach(run -> run.results().forEach(result -> names.addAll(result.turns().keySet())));
     return Contestant.all(names);
   }
 
-  /** That of a report on these runs. */
+  /** Returns the blocks of a report on these runs. */
   static List<Block> of(List<Run> runs) {
     Contents contents = new Contents(runs);
     contents.introduce();

@@ -9,17 +9,17 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Who took part, as people are told. Each keeps its colour in all charts of all reports.
+ * How reports present a peer. It has the same colour in every chart.
  *
- * @param name as workloads and results have it
- * @param title a plain name
- * @param about what it is
+ * @param name its name in workloads and results
+ * @param title its display name
+ * @param about its description
  * @param colour the number of its colour, from 0 to {@link #COLOURS} - 1
- * @param dashed whether its lines are; tells two of one colour apart
+ * @param dashed whether its lines are dashed, which separates two peers of one colour
  */
 record Contestant(String name, String title, String about, int colour, boolean dashed) {
 
-  /** How many colours the page has, all of them different to colour-blind people, too. */
+  /** The number of colours on the page. Colour-blind readers can tell them apart. */
   static final int COLOURS = 8;
 
   private static final Map<String, Contestant> KNOWN =
@@ -148,7 +148,7 @@ record Contestant(String name, String title, String about, int colour, boolean d
           .stream()
           .collect(Collectors.toMap(Contestant::name, Function.identity()));
 
-  /** Those of these names, in their order; one that is not known here is told by its name. */
+  /** Returns the peers with these names, in order. An unknown peer has its name as its title. */
   static Map<String, Contestant> all(Collection<String> names) {
     Map<String, Contestant> all = new LinkedHashMap<>();
     List<Contestant> free = new ArrayList<>(free(names));
@@ -164,7 +164,7 @@ record Contestant(String name, String title, String about, int colour, boolean d
     return new Contestant(name, name, "", looks.colour, looks.dashed);
   }
 
-  /** Looks that nobody of {@code names} has, and all others after them. */
+  /** Returns the line styles, starting with those that no peer in {@code names} uses. */
   private static List<Contestant> free(Collection<String> names) {
     List<Contestant> free = new ArrayList<>();
     List<Contestant> taken = new ArrayList<>();

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import java.util.zip.DataFormatException;
 import org.HdrHistogram.Histogram;
 
-/** How long operations took, from what HdrHistogram wrote of each turn. */
+/** Latencies from the HdrHistogram of each round. */
 final class Latencies {
 
   private static final int DIGITS = 3;
@@ -20,7 +20,7 @@ final class Latencies {
 
   private Latencies() {}
 
-  /** Milliseconds over percentiles, of all turns together; empty when none was timed. */
+  /** Returns milliseconds by percentile over all rounds; empty if none was timed. */
   static List<Point> curve(List<Turn> turns) {
     Histogram all = sum(turns, DIGITS);
     if (all.getTotalCount() == 0) {
@@ -32,7 +32,7 @@ final class Latencies {
         .toList();
   }
 
-  /** Those of all turns, written as those of one, with fewer digits; empty when none was timed. */
+  /** Merges the rounds into one encoded histogram of lower precision; empty if none was timed. */
   static String together(List<Turn> turns) {
     Histogram all = sum(turns, KEPT_DIGITS);
     if (all.getTotalCount() == 0) {

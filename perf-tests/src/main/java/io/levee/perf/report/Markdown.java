@@ -12,7 +12,7 @@ public final class Markdown {
 
   private Markdown() {}
 
-  /** That of these runs, which says that {@code command} made it. */
+  /** Returns the report on these runs, which names {@code command} as its source. */
   public static String of(List<Run> runs, String command) {
     StringBuilder text = new StringBuilder("<!-- Written by: " + command + " -->\n");
     for (Block block : Contents.of(runs)) {

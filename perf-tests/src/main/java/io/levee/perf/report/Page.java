@@ -17,8 +17,7 @@ import java.util.Properties;
 import java.util.stream.Collectors;
 
 /**
- * A report as one HTML page that needs nothing else: its style, its script, the library that draws
- * and all values stand in it. It tells the browser to load nothing.
+ * A report as one self-contained HTML page, with its style, script, chart library and data. It forbids the browser to load anything else.
  */
 public final class Page {
 
@@ -34,7 +33,7 @@ public final class Page {
     this.contestants = contestants;
   }
 
-  /** That of these runs, which says that {@code command} made it. */
+  /** Returns the page for these runs, which names {@code command} as its source. */
   public static String of(List<Run> runs, String command) throws IOException {
     Page page = new Page(Contents.contestants(runs).values());
     for (Block block : Contents.of(runs)) {
@@ -69,7 +68,7 @@ public final class Page {
   private void grid(Grid grid) {
     String title = escape(grid.title());
     body.append(grid.detail() ? "<details><summary>%s</summary>%n".formatted(title) : "");
-    // What is wider than the window is scrolled alone, with the keyboard, too.
+    // A wide table scrolls on its own, also with the keyboard.
     body.append(
         "<div class=wide tabindex=0 role=region aria-label=\"%s\"><table>".formatted(title));
     for (int row = 0; row < grid.rows().size(); row++) {
@@ -84,7 +83,7 @@ public final class Page {
     body.append("</table></div>\n").append(grid.detail() ? "</details>\n" : "");
   }
 
-  /** A contestant has its colour beside it, and the result of a goal its own. */
+  /** Adds the colour of a peer, or of a goal's result. */
   private String cell(String text) {
     String escaped = escape(text);
     if (text.equals(Contents.HOLDS) || text.equals(Contents.FAILS)) {
@@ -148,7 +147,7 @@ public final class Page {
             resource("/report/charts.js"));
   }
 
-  /** The library for charts as its project ships it, without the reference to its source map. */
+  /** Returns the chart library unchanged, except for the reference to its source map. */
   private static String library() throws IOException {
     Properties about = new Properties();
     try (InputStream in = Page.class.getResourceAsStream(LIBRARY)) {
@@ -168,7 +167,7 @@ public final class Page {
     }
   }
 
-  /** JSON that cannot end the element it stands in. */
+  /** Returns JSON that cannot close the enclosing HTML element. */
   private static String json(Object value) throws JsonProcessingException {
     return JSON.writeValueAsString(value).replace("<", "\\u003c");
   }

@@ -10,8 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A run without what makes its file large: small enough to be kept beside the source. All figures
- * of all rounds stay as they are. Latencies are those of all rounds together, with fewer digits.
+ * Shrinks a run so that it can be committed. All metrics of all rounds stay. The latencies of the rounds are merged, at a lower precision.
  */
 public final class ShortForm {
 
@@ -20,7 +19,7 @@ public final class ShortForm {
 
   private ShortForm() {}
 
-  /** That of a run; a report on it has the same tables. */
+  /** Returns the short form, whose report has the same tables. */
   public static Run of(Run run) {
     return new Run(
         run.workload(),
@@ -49,7 +48,7 @@ public final class ShortForm {
     return shorter;
   }
 
-  /** With six digits, which is more than any of them is worth. */
+  /** Rounds to six digits, which exceeds the precision of any measurement. */
   private static Map<String, Double> rounded(Map<String, Double> figures) {
     Map<String, Double> rounded = new LinkedHashMap<>();
     figures.forEach(
@@ -58,7 +57,7 @@ public final class ShortForm {
     return rounded;
   }
 
-  /** The first, the last and the highest are among them. */
+  /** Keeps the first, the last and the highest point among others. */
   private static List<double[]> thinned(List<double[]> points) {
     int step = Math.max(1, points.size() / POINTS);
     double most = points.stream().mapToDouble(point -> point[1]).max().orElse(0);

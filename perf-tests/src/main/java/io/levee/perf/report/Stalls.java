@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** When nothing went on in a trial, the longest time first. */
+/** The stalls of a trial, longest first. */
 final class Stalls {
 
   private static final int SHOWN = 20;
 
-  /** One of them, and where it was. */
+  /** A stall, with the peer and setting in which it happened. */
   private record Found(String contestant, String setting, int round, Stall stall) {
 
     List<String> row() {

@@ -14,10 +14,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The results of one trial: one for each combination of what it varied. */
+/** The results of one trial: one for each combination of its settings. */
 record Sweep(List<Result> results) {
 
-  /** Those of a run, in their order. */
+  /** Returns the sweeps of a run, in order. */
   static List<Sweep> of(Run run) {
     return run.results().stream()
         .collect(Collectors.groupingBy(Result::trial, LinkedHashMap::new, Collectors.toList()))
@@ -33,14 +33,14 @@ record Sweep(List<Result> results) {
     return name.substring(0, 1).toUpperCase(Locale.ROOT) + name.substring(1);
   }
 
-  /** What has several values, by name. */
+  /** Returns the settings that have several values, by name. */
   Map<String, Set<Long>> varied() {
     Map<String, Set<Long>> values = values();
     values.values().removeIf(each -> each.size() == 1);
     return values;
   }
 
-  /** What has the same value in all results. */
+  /** Returns the settings that have the same value in all results. */
   Map<String, Long> fixed() {
     Map<String, Long> fixed = new LinkedHashMap<>();
     values()
@@ -64,14 +64,13 @@ record Sweep(List<Result> results) {
     return values;
   }
 
-  /** What is varied, of a result, in plain words; empty when nothing is. */
+  /** Describes a result's varied settings; empty if there are none. */
   String varied(Result result) {
     return without(result, fixed().keySet());
   }
 
   /**
-   * The results in groups in which only {@code name} is varied, and in its order. The others that
-   * are varied are the name of the group, in plain words.
+   * Groups the results so that only {@code name} varies within a group, sorted by its value. A group's key describes the other varied settings.
    */
   Map<String, List<Result>> along(String name) {
     Set<String> left = new LinkedHashSet<>(fixed().keySet());
@@ -90,14 +89,14 @@ record Sweep(List<Result> results) {
     return Words.settings(values);
   }
 
-  /** The names of all who took part. */
+  /** Returns the names of all peers. */
   Set<String> contestants() {
     return results.stream()
         .flatMap(result -> result.turns().keySet().stream())
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
-  /** The names of all figures. */
+  /** Returns the names of all metrics. */
   Set<String> figures() {
     return results.stream()
         .flatMap(Sweep::figures)

@@ -11,12 +11,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Tables in Markdown, which are as readable on a terminal. */
+/** Markdown tables that are also readable on a terminal. */
 public final class Tables {
 
   private Tables() {}
 
-  /** The figures of each contestant, the median of its turns. */
+  /** Returns each peer's metrics, as medians of its rounds. */
   public static String contestants(Result result) {
     List<List<String>> rows = new ArrayList<>();
     List<String> head = new ArrayList<>(List.of(result.title()));
@@ -32,7 +32,7 @@ public final class Tables {
     return table(rows);
   }
 
-  /** What was asked of a run, and what was found. */
+  /** Returns a run's bounds with the measured values. */
   public static String verdicts(List<Verdict> verdicts) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(
@@ -54,7 +54,7 @@ public final class Tables {
     return table(rows);
   }
 
-  /** How many required figures and how many goals are met; a kind that has none is left out. */
+  /** Counts the required bounds and the goals that are met. Omits a kind that has none. */
   static String tally(List<Verdict> verdicts) {
     Stream<Verdict> required = verdicts.stream().filter(each -> !each.bound().isEmpty());
     Stream<Verdict> goals = verdicts.stream().filter(each -> !each.goal().isEmpty());
@@ -69,7 +69,7 @@ public final class Tables {
         : "%d of %d %s met. ".formatted(Collections.frequency(met, true), met.size(), kind);
   }
 
-  /** The median, and behind it the lowest and the highest. */
+  /** Returns the median, followed by the range. */
   static String spread(Spread found, String unit) {
     String median = number(found.median()) + unit;
     return found.min() == found.max()
@@ -89,13 +89,13 @@ public final class Tables {
     return spread(verdict.value(), verdict.unit().equals("x") ? "×" : "") + error(verdict);
   }
 
-  /** With as many digits as tell something. */
+  /** Formats a number with only its meaningful digits. */
   static String number(double value) {
     double size = Math.abs(value);
     return String.format(Locale.ROOT, size >= 100 ? "%,.0f" : size >= 10 ? "%.1f" : "%.2f", value);
   }
 
-  /** The first row is the head. Columns of numbers are aligned to the right. */
+  /** The first row is the header. Numeric columns are right-aligned. */
   static String table(List<List<String>> rows) {
     List<List<String>> columns =
         IntStream.range(0, rows.get(0).size())
@@ -110,7 +110,7 @@ public final class Tables {
         .collect(Collectors.joining());
   }
 
-  /** The cells of a column, all of one width, with the line that follows the head. */
+  /** Pads the cells of a column to one width, and adds the line below the header. */
   private static List<String> column(List<String> cells) {
     List<String> escaped = cells.stream().map(cell -> cell.replace("|", "\\|")).toList();
     int width = Math.max(1, escaped.stream().mapToInt(String::length).max().orElse(0));
@@ -124,7 +124,7 @@ public final class Tables {
     return column;
   }
 
-  /** Whether it begins with one; what is missing does not count. */
+  /** Whether the cell starts with a number or is empty. */
   private static boolean isNumber(String cell) {
     return cell.matches("(-?\\d.*)?");
   }

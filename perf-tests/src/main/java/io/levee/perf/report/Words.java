@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Names of figures and settings in plain words, with their units. */
+/** Display names and units of metrics and settings. */
 final class Words {
 
   private static final Map<String, String> FIGURES =
@@ -40,14 +40,14 @@ final class Words {
           Map.entry("caught_up_per_second", "Catch-up rate (msg/s)"),
           Map.entry("replayed_per_second", "Replay rate (msg/s)"));
 
-  /** What a setting counts, where its name alone does not say it. */
+  /** What a setting counts, where its name does not say it. */
   private static final Map<String, String> COUNTED =
       Map.of(
           "bytes", "Message size",
           "waiting", "Backlog",
           "together", "Messages per transaction");
 
-  /** Settings that are not told as a number and their name. */
+  /** Settings that are not shown as a number followed by their name. */
   private static final Map<String, String> SETTINGS =
       Map.of(
           "backlogAtMost", "a backlog of at most %s",
@@ -74,7 +74,7 @@ final class Words {
 
   private static final Pattern SETTING = Pattern.compile(",? ([A-Za-z-]+)=(\\d+)");
 
-  /** As {@link io.levee.perf.result.Verdict#about} has it. */
+  /** Matches {@link io.levee.perf.result.Verdict#about}. */
   private static final Pattern COMPARED =
       Pattern.compile(
           "(?<where>.+): (?<figure>\\w+) of (?<of>[\\w-]+)(?: to (?<to>[\\w-]+))?"
@@ -82,7 +82,7 @@ final class Words {
 
   private Words() {}
 
-  /** A figure, with its unit in brackets where it has one. */
+  /** Returns a metric's display name, with its unit in brackets if it has one. */
   static String figure(String name) {
     String known = FIGURES.get(name);
     if (known != null) {
@@ -151,7 +151,7 @@ final class Words {
   }
 
   /**
-   * What a verdict is about, with plain names; the same when it is not about a figure of somebody.
+   * Rewrites a verdict's subject with display names. Text of another form is returned unchanged.
    */
   static String verdict(String about, Map<String, Contestant> contestants) {
     Matcher compared = COMPARED.matcher(about);
@@ -175,7 +175,7 @@ final class Words {
         .replaceAll(found -> ", " + setting(found.group(1), Long.parseLong(found.group(2))));
   }
 
-  /** Goes on with a sentence. */
+  /** Lowers the first letter, for use inside a sentence. */
   static String lowerFirst(String text) {
     return text.substring(0, 1).toLowerCase(Locale.ROOT) + text.substring(1);
   }

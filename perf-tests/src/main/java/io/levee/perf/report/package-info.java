@@ -1,5 +1,4 @@
 /**
- * Shows what was measured. It knows only {@linkplain io.levee.perf.result results}, and not how
- * they came about.
+ * Presents results. It depends only on {@linkplain io.levee.perf.result their values}, and not on the code that measures.
  */
 package io.levee.perf.report;

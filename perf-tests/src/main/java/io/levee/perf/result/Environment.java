@@ -9,9 +9,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Where a run took place.
+ * The machine and software of a run.
  *
- * @param facts each by its name: processor, memory, file system, versions
+ * @param facts by name: processor, memory, file system, versions
  */
 public record Environment(Map<String, String> facts) {
 
@@ -21,7 +21,9 @@ public record Environment(Map<String, String> facts) {
     facts = Collections.unmodifiableMap(new LinkedHashMap<>(facts));
   }
 
-  /** This machine and this Java, with stores in {@code directory}, and what else was given. */
+  /**
+   * Describes this machine, this JVM and the file system of {@code directory}, plus given facts.
+   */
   public static Environment here(Path directory, Map<String, String> conditions)
       throws IOException {
     Map<String, String> facts = new LinkedHashMap<>();
@@ -42,7 +44,7 @@ public record Environment(Map<String, String> facts) {
     return new Environment(more);
   }
 
-  /** Without what somebody's build of it is called. */
+  /** Returns the system's version without its build suffix. */
   private static String systemVersion() {
     return System.getProperty("os.version").replaceFirst("[^0-9.].*", "");
   }
@@ -57,7 +59,7 @@ public record Environment(Map<String, String> facts) {
     return kilobytes.isEmpty() ? "unknown" : (Long.parseLong(kilobytes) >> 20) + " GiB";
   }
 
-  /** The value of the first line that begins so; empty where the system has no such file. */
+  /** Returns the value in the first line with that prefix; empty if the file does not exist. */
   private static String fromProc(String file, String name) throws IOException {
     if (!Files.isReadable(Path.of(file))) {
       return "";

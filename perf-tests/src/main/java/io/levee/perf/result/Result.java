@@ -9,12 +9,11 @@ import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
 /**
- * The turns of all contestants in one setting of a trial.
+ * The rounds of all peers in one setting of a trial.
  *
  * @param trial the trial's name
  * @param setting the setting
- * @param turns those of each contestant, by its name, one for each round. A peer whose ratios were
- *     precise early lacks the last rounds
+ * @param turns the rounds of each peer, by its name. A peer whose ratios were precise early lacks the last rounds
  */
 public record Result(String trial, Setting setting, Map<String, List<Turn>> turns) {
 
@@ -22,12 +21,12 @@ public record Result(String trial, Setting setting, Map<String, List<Turn>> turn
     turns = Collections.unmodifiableMap(new LinkedHashMap<>(turns));
   }
 
-  /** Trial and setting in one line; tells it from all others of a run. */
+  /** Returns the trial and setting in one line, which is unique within a run. */
   public String title() {
     return setting.values().isEmpty() ? trial : trial + " " + setting;
   }
 
-  /** A contestant's figure over all rounds; empty when it did not take part or has none. */
+  /** Returns a peer's metric over all rounds; empty if the peer or the metric is missing. */
   public Optional<Spread> figure(String contestant, String figure) {
     return Spread.of(
         turns.getOrDefault(contestant, List.of()).stream()
@@ -36,14 +35,13 @@ public record Result(String trial, Setting setting, Map<String, List<Turn>> turn
             .toArray());
   }
 
-  /** One contestant's figure divided by another's, round by round. */
+  /** Divides one peer's metric by another's, round by round. */
   public Optional<Spread> ratio(String contestant, String other, String figure) {
     return ratio(contestant, this, other, figure);
   }
 
   /**
-   * One contestant's figure divided by what another, or itself, had in {@code elsewhere}, round by
-   * round: turns that lie close together are slowed by the same neighbours.
+   * Divides a peer's metric by that of a peer in {@code elsewhere}. It pairs the rounds, because rounds that are close in time suffer the same noise.
    */
   public Optional<Spread> ratio(String contestant, Result elsewhere, String other, String figure) {
     return Spread.of(ratios(contestant, elsewhere, other, figure));

@@ -10,15 +10,15 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /**
- * A workload that was run: everything that is needed to show it, or to compare it with another.
+ * The record of one run of a workload, with all that a report or a comparison needs.
  *
  * @param workload the workload's name
- * @param title what it is about, for people
- * @param about what somebody has to know to read its figures; may be empty
- * @param startedAt when, as ISO 8601 has it
- * @param environment where
+ * @param title its heading in reports
+ * @param about notes on how to read its results; may be empty
+ * @param startedAt in ISO 8601 format
+ * @param environment the machine and software
  * @param results one for each setting of each trial
- * @param verdicts what was asked of it, and whether it held
+ * @param verdicts its goals, and whether each was met
  */
 public record Run(
     String workload,
@@ -38,7 +38,7 @@ public record Run(
     verdicts = List.copyOf(verdicts);
   }
 
-  /** The same figures, otherwise described and judged. */
+  /** Returns the same measurements with another description and other verdicts. */
   public Run explained(String newAbout, List<Verdict> newVerdicts) {
     return new Run(workload, title, newAbout, startedAt, environment, results, newVerdicts);
   }
@@ -63,7 +63,7 @@ public record Run(
     return (name() + " " + environment.facts().getOrDefault("levee", "")).strip();
   }
 
-  /** How many turns of each contestant were measured. */
+  /** Returns the number of measured rounds per peer. */
   public int rounds() {
     return results.stream()
         .flatMap(result -> result.turns().values().stream())
@@ -82,7 +82,7 @@ public record Run(
   /**
    * Reads what {@link #write} wrote.
    *
-   * @throws IOException when it is not there, or something else; the message names the file
+   * @throws IOException if the file is missing or is not a result file; the message names the file
    */
   public static Run read(Path file) throws IOException {
     if (!Files.isRegularFile(file)) {

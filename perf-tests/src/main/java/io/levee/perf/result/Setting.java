@@ -39,9 +39,9 @@ public record Setting(@JsonValue Map<String, Long> values) {
   }
 
   /**
-   * The value of that name.
+   * Returns the named value.
    *
-   * @throws IllegalArgumentException when the workload does not set it
+   * @throws IllegalArgumentException if the workload does not set it
    */
   public int get(String name) {
     Long value = values.get(name);
@@ -51,7 +51,7 @@ public record Setting(@JsonValue Map<String, Long> values) {
     return Math.toIntExact(value);
   }
 
-  /** The value of that name, or another when the workload does not set it. */
+  /** Returns the named value, or {@code otherwise} if the workload does not set it. */
   public int get(String name, int otherwise) {
     return values.containsKey(name) ? get(name) : otherwise;
   }
@@ -61,7 +61,7 @@ public record Setting(@JsonValue Map<String, Long> values) {
     return values.entrySet().containsAll(some.entrySet());
   }
 
-  /** The same with some other values. */
+  /** Returns a copy with some values replaced. */
   public Setting with(Map<String, Long> others) {
     Map<String, Long> changed = new LinkedHashMap<>(values);
     changed.putAll(others);

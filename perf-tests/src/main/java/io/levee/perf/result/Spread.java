@@ -6,15 +6,11 @@ import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Several values of one quantity. The median stands for all, for a busy machine has outliers.
- *
- * @param min the smallest
- * @param median the one in the middle
- * @param max the largest
+ * The range and median of several values. Reports use the median, because a busy machine has outliers.
  */
 public record Spread(double min, double median, double max) {
 
-  /** That of the given values; empty when there are none. */
+  /** Returns the spread of these values; empty if there are none. */
   public static Optional<Spread> of(double... values) {
     if (values.length == 0) {
       return Optional.empty();

@@ -1,10 +1,10 @@
 package io.levee.perf.result;
 
 /**
- * A time in which no operation ended.
+ * A period in which no operation completed.
  *
- * @param atSeconds when it began, counted from the beginning of the turn
- * @param millis how long it lasted
- * @param doing what the process did meanwhile: the innermost calls of its busy threads
+ * @param atSeconds its start, from the start of the round
+ * @param millis its length
+ * @param doing the innermost stack frames of the threads that were busy meanwhile
  */
 public record Stall(double atSeconds, double millis, String doing) {}

@@ -7,13 +7,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What one contestant did in one turn.
+ * The result of one peer in one round.
  *
- * @param figures each by its name, whose end is its unit: {@code per_second}, {@code p99_ms}
- * @param latencies how long each operation took, in nanoseconds, as HdrHistogram writes it; empty
- *     when single operations were not timed
- * @param stalls when nothing went on
- * @param series what changed during the turn, by name: pairs of a second and a value
+ * @param figures the metrics by name, which ends with the unit: {@code per_second}, {@code p99_ms}
+ * @param latencies an encoded HdrHistogram of the operations, in nanoseconds; empty if they were not timed
+ * @param stalls the periods without progress
+ * @param series time series by name, as pairs of a second and a value
  */
 public record Turn(
     Map<String, Double> figures,
@@ -21,7 +20,7 @@ public record Turn(
     List<Stall> stalls,
     Map<String, List<double[]>> series) {
 
-  /** The figure that most comparisons are about. */
+  /** The throughput metric, which most comparisons use. */
   public static final String PER_SECOND = "per_second";
 
   /** The metric that is 1 if the warm-up ended with a quiet JIT, and 0 if it ended at its cap. */

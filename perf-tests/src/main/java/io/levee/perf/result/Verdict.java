@@ -7,17 +7,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * One thing that was asked of a run.
+ * The outcome of one goal in a run.
  *
  * @param name a short name, such as {@code store16}
  * @param about what is compared, for people
- * @param value what was found, with its spread
- * @param unit {@code x} for a workload's ratio, and empty for its other metrics, whose names have
- *     the unit. A scenario names any unit
- * @param bound the required figure, such as {@code >= 2}; empty when there is none
- * @param held whether the required figure is met; true when there is none
- * @param why what is known of a goal that does not hold; empty when nothing is
- * @param goal the figure that is aimed for, written like {@code bound}; empty when there is none
+ * @param value the measured value, with its spread
+ * @param unit {@code x} for a workload's ratio, and empty for its other metrics, whose names have the unit. A scenario names any unit
+ * @param bound the required bound, such as {@code >= 2}; empty when there is none
+ * @param held whether the required bound is met; true when there is none
+ * @param why explains a missed goal; may be empty
+ * @param goal the bound that is aimed for, written like {@code bound}; empty when there is none
  * @param goalMet whether the goal is met; true when there is none
  * @param title the label of its row in the table of results; empty when it has no row
  * @param reference the peer that a ratio is taken against; empty when there is none
@@ -49,7 +48,7 @@ public record Verdict(
         medians == null ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(medians));
   }
 
-  /** One without a goal or a row in the table of results. */
+  /** A verdict without a goal or a row in the table of results. */
   public Verdict(
       String name,
       String about,
@@ -61,7 +60,7 @@ public record Verdict(
     this(name, about, value, unit, bound, held, why, null, true, null, null, null, null);
   }
 
-  /** Whether it has a required figure or a goal. */
+  /** Whether it has a required bound or a goal. */
   @JsonIgnore
   public boolean isAsked() {
     return !bound.isEmpty() || !goal.isEmpty();

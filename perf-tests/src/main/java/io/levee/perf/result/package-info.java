@@ -1,6 +1,6 @@
 /**
- * What was measured: plain values that are written to a file and read back.
+ * Results: plain values that are written to a file and read back.
  *
- * <p>It knows neither who was measured nor how.
+ * <p>This package does not depend on the peers or on the code that measures.
  */
 package io.levee.perf.result;

@@ -19,12 +19,9 @@ import java.util.Optional;
 import org.apache.activemq.ActiveMQConnection;
 
 /**
- * What all work over a broker shares: the broker, its clients' connections, and messages. They come
- * over TCP, as those of users do; with the setting {@code vm} of 1 without a network.
+ * The base of all work on a broker: the broker, client connections and messages. Clients use TCP, or the VM transport if the setting {@code vm} is 1.
  *
- * <p>With the setting {@code syncSends} of 1, the messages of a backlog are sent synchronously, as
- * persistent messages outside a transaction are. ActiveMQ stores that flag with the message, and
- * asks the store for a sync when it later moves or dead-letters such a message.
+ * <p>With the setting {@code syncSends} of 1, the messages of a backlog are sent synchronously, as persistent messages outside a transaction are. ActiveMQ stores that flag with the message, and asks the store for a sync when it later moves or dead-letters such a message.
  */
 abstract class BrokerWork implements Work {
 
@@ -93,7 +90,7 @@ abstract class BrokerWork implements Work {
     return setting.get("bytes", 1024);
   }
 
-  /** A session of a new client, which stays connected until the end. */
+  /** Returns a session on a new connection, which stays open until the work is closed. */
   final Session session(int acknowledgeMode) throws JMSException {
     Connection connection = broker.clients().createConnection();
     keep(connection).start();
@@ -114,7 +111,7 @@ abstract class BrokerWork implements Work {
     return connection;
   }
 
-  /** Sends at least so many messages to a queue, in whole transactions, and returns how many. */
+  /** Sends at least {@code messages} to a queue, in whole transactions, and returns how many. */
   final long fill(String queue, long messages) throws Exception {
     try (Connection connection = backlogConnection()) {
       Session session = connection.createSession(true, Session.SESSION_TRANSACTED);

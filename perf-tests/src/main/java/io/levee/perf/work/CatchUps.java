@@ -13,8 +13,7 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Messages are published to durable {@code subscriptions} whose clients are away; then all clients
- * come back at once and catch up. What is timed one by one is the publishing.
+ * Publishes to offline durable {@code subscriptions}, and then lets all their clients reconnect at once and catch up. The latencies are those of the publishing.
  */
 final class CatchUps extends BrokerWork {
 
@@ -40,7 +39,7 @@ final class CatchUps extends BrokerWork {
     publisher = new Sender(session, List.of(session.createTopic(TOPIC)), payload(), 1);
   }
 
-  /** The clients of all subscriptions. */
+  /** Connects a client for each subscription. */
   private List<Connection> connect(MessageListener listener) throws JMSException {
     List<Connection> clients = new ArrayList<>();
     for (int number = 0; number < subscriptions; number++) {
@@ -64,7 +63,7 @@ final class CatchUps extends BrokerWork {
   public Done turn(double seconds) throws Exception {
     long end = System.nanoTime() + (long) (seconds * 1e9);
     Done last = publishAndCatchUp();
-    while (System.nanoTime() < end) { // a warm-up takes more than one of them
+    while (System.nanoTime() < end) { // a warm-up lasts for several passes
       last = publishAndCatchUp();
     }
     return last;

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
-/** Clients that work one operation after the other, all at once. */
+/** Runs concurrent clients, each of which performs one operation at a time. */
 final class Clients {
 
   private static final int DIGITS = 3;
@@ -22,7 +22,7 @@ final class Clients {
   /** One client; used by one thread. */
   @FunctionalInterface
   interface Client {
-    /** One operation; answers how many messages it was about. */
+    /** Performs one operation, and returns its number of messages. */
     int work() throws Exception;
   }
 
@@ -33,9 +33,9 @@ final class Clients {
   }
 
   /**
-   * Lets them work.
+   * Runs the clients.
    *
-   * @param bodyBytes what each message has
+   * @param bodyBytes the size of each message's body
    */
   static Done run(List<? extends Client> clients, Plan plan, int bodyBytes) throws Exception {
     ExecutorService pool =
@@ -81,7 +81,9 @@ final class Clients {
     }
   }
 
-  /** Each client counts for its own time, so that one that ends late does not slow the others. */
+  /**
+   * Uses each client's own duration, so that one that ends late does not lower the others' rates.
+   */
   private static Done sum(List<Future<Part>> running, StallWatch stalls, int bodyBytes)
       throws Exception {
     double perSecond = 0;

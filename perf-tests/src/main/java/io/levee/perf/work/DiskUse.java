@@ -11,8 +11,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The disk space that a broker takes during {@link Sends}, and for {@code idleSeconds} after them,
- * in which it may give back what nobody needs.
+ * Measures a broker's disk use during {@link Sends}, and for {@code idleSeconds} afterwards, in which it can reclaim space.
  */
 final class DiskUse implements Work {
 

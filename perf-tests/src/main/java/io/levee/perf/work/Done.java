@@ -9,15 +9,15 @@ import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
- * What was done in a turn.
+ * The work done in one round.
  *
- * @param operations how many operations ended, of those that the work is about
- * @param seconds how long they took together
+ * @param operations the completed operations of the measured kind
+ * @param seconds their total duration
  * @param payloadBytes the bytes of the bodies that were stored
- * @param nanos how long single operations took; without values when they were not timed
- * @param stalls when nothing went on
- * @param figures what else is told
- * @param series what changed meanwhile: pairs of a second and a value
+ * @param nanos the latencies of single operations; empty if they were not timed
+ * @param stalls the periods without progress
+ * @param figures further metrics
+ * @param series time series, as pairs of a second and a value
  */
 public record Done(
     long operations,
@@ -28,13 +28,13 @@ public record Done(
     Map<String, Double> figures,
     Map<String, List<double[]>> series) {
 
-  /** So many operations that were not timed one by one. */
+  /** Returns a result without latencies. */
   public static Done of(long operations, double seconds, long payloadBytes) {
     return new Done(
         operations, seconds, payloadBytes, Clients.histogram(), List.of(), Map.of(), Map.of());
   }
 
-  /** The same when it took another time until all of it was done. */
+  /** Returns a copy with another duration. */
   Done lasting(double otherSeconds) {
     return new Done(operations, otherSeconds, payloadBytes, nanos, stalls, figures, series);
   }
@@ -44,20 +44,20 @@ public record Done(
     return new Done(operations * factor, seconds, payloadBytes, nanos, stalls, figures, series);
   }
 
-  /** The same with more times in which nothing went on. */
+  /** Returns a copy with more stalls. */
   Done stalling(List<Stall> more) {
     List<Stall> all = Stream.concat(stalls.stream(), more.stream()).toList();
     return new Done(operations, seconds, payloadBytes, nanos, all, figures, series);
   }
 
-  /** The same with one more figure. */
+  /** Returns a copy with one more metric. */
   public Done with(String name, double value) {
     Map<String, Double> more = new LinkedHashMap<>(figures);
     more.put(name, value);
     return new Done(operations, seconds, payloadBytes, nanos, stalls, more, series);
   }
 
-  /** The same with more figures. */
+  /** Returns a copy with more metrics. */
   public Done with(Map<String, Double> added) {
     Done more = this;
     for (Map.Entry<String, Double> each : added.entrySet()) {
@@ -67,8 +67,7 @@ public record Done(
   }
 
   /**
-   * The same without figures that would say something else here, such as what was used of the
-   * processor where a turn does more than it counts.
+   * Returns a copy without metrics that would mislead, such as the CPU time per operation in a round that also does uncounted work.
    */
   public Done without(Collection<String> names) {
     Done less = this;
@@ -78,7 +77,7 @@ public record Done(
     return less;
   }
 
-  /** The same with something that changed meanwhile. */
+  /** Returns a copy with one more time series. */
   public Done withSeries(String name, List<double[]> points) {
     Map<String, List<double[]>> more = new LinkedHashMap<>(series);
     more.put(name, points);

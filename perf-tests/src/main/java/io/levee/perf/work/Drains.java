@@ -9,8 +9,7 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * A consumer that takes the messages of a queue in which {@code waiting} wait: for the time of a
- * turn, or so many {@code messages}. They are as many again when the next turn begins.
+ * One consumer drains a backlog of {@code waiting} messages, for the length of a round or for {@code messages}. The queue is refilled before the next round.
  */
 final class Drains extends BrokerWork {
 

@@ -10,11 +10,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Many messages expire at the same moment, with one behind them that does not. What is measured is
- * how many are passed in a second while a consumer that comes then waits for that one.
+ * Many messages expire at once, followed by one that does not. A new consumer waits for that one, and the rate is the expired messages skipped per second.
  *
- * <p>With the setting {@code messages}, so many expire, or as many as can be sent in a second.
- * Without it, as many as can be sent in the time of a round.
+ * <p>The setting {@code messages} gives their number, limited to what can be sent in a second. Without it, messages are sent for the length of a round.
  */
 final class Expiries extends BrokerWork {
 
@@ -55,7 +53,7 @@ final class Expiries extends BrokerWork {
     return false;
   }
 
-  /** Answers how many will expire. */
+  /** Returns how many messages will expire. */
   private long send(Plan plan, long expireAtMillis) throws Exception {
     try (Connection connection = backlogConnection()) {
       Session session = connection.createSession(true, Session.SESSION_TRANSACTED);

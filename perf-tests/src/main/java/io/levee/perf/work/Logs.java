@@ -85,7 +85,7 @@ final class Logs implements Work {
         Map.of());
   }
 
-  /** Answers how many seconds it took, the second time: the first finds the disk still busy. */
+  /** Returns the seconds of a second replay, because the disk is still busy during the first. */
   private double replay() throws Exception {
     long begin = 0;
     for (int time = 0; time < 2; time++) {

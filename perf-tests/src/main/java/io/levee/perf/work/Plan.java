@@ -1,12 +1,12 @@
 package io.levee.perf.work;
 
 /**
- * How long clients work, and how fast.
+ * The duration and rate of the clients' work.
  *
- * @param seconds how long; 0 when the messages decide
- * @param messages how many messages all of them have then; 0 when the time decides
- * @param perSecond how many operations all of them begin in a second; 0 for as many as they can
- * @param after how long after the others it begins, in operations of its own
+ * @param seconds the duration; 0 if {@code messages} ends the work
+ * @param messages the total for all clients; 0 if {@code seconds} ends the work
+ * @param perSecond the combined rate of operations; 0 for no limit
+ * @param after the delay of this client's start, as a fraction of its interval between operations
  */
 record Plan(double seconds, long messages, double perSecond, double after) {
 
@@ -18,7 +18,7 @@ record Plan(double seconds, long messages, double perSecond, double after) {
     return new Plan(0, messages, 0, 0);
   }
 
-  /** Ends early after so many messages; 0 for no limit. */
+  /** Ends early after {@code limit} messages; 0 for no limit. */
   Plan atMost(long limit) {
     return new Plan(seconds, limit, perSecond, after);
   }
@@ -27,7 +27,7 @@ record Plan(double seconds, long messages, double perSecond, double after) {
     return new Plan(seconds, messages, operationsPerSecond, 0);
   }
 
-  /** What one of so many clients has of it. They do not begin their operations all at once. */
+  /** Returns one client's share. The clients' operations are staggered. */
   Plan ofClient(int number, int clients) {
     return new Plan(
         seconds,
@@ -46,8 +46,7 @@ record Plan(double seconds, long messages, double perSecond, double after) {
   }
 
   /**
-   * When the next operation is due, after one that was due at {@code due} and ended at {@code now}.
-   * One that ends late does not put off those behind it: they are late, too, and that is counted.
+   * Returns when the next operation is due, after one that was due at {@code due} and ended at {@code now}. A late operation does not shift the schedule, so the delay of later ones counts too.
    */
   long nextDue(long due, long now) {
     return perSecond > 0 ? due + (long) (1e9 / perSecond) : now;

@@ -10,8 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Takes what comes to the consumers of one session, which calls it with one message at a time. In a
- * transacted session so many are taken together.
+ * The listener for the consumers of one session, which calls it with one message at a time. In a transacted session it commits in batches.
  */
 final class Receiver implements MessageListener {
 
@@ -24,10 +23,10 @@ final class Receiver implements MessageListener {
   private long arrived;
 
   /**
-   * Begins to receive.
+   * Starts to receive.
    *
-   * @param received counts what arrives, also for others
-   * @param refuseOneIn how many messages come to one that is refused; 0 when none is
+   * @param received counts the messages, and may be shared with other receivers
+   * @param refuseOneIn rejects one message in this many; 0 for none
    */
   Receiver(
       Session session,
@@ -62,9 +61,9 @@ final class Receiver implements MessageListener {
   }
 
   /**
-   * Waits until so many arrived at all who count there.
+   * Waits until the shared counter has reached {@code messages}.
    *
-   * @throws IllegalStateException when they do not
+   * @throws IllegalStateException if the messages do not arrive
    */
   static void await(LongAdder received, long messages) throws InterruptedException {
     long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);

@@ -9,9 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A broker starts in which {@code waiting} messages wait; measured is the time until a consumer has
- * the first. Then it sends and consumes {@code traffic} messages, which the next start has to
- * recover.
+ * Starts a broker with a backlog of {@code waiting} messages, and measures the time to the first delivery. Then it sends and consumes {@code traffic} messages, which the next start must recover.
  */
 final class Restarts extends BrokerWork {
 
@@ -48,7 +46,7 @@ final class Restarts extends BrokerWork {
     }
   }
 
-  /** Sends before it takes, so that no fewer wait wherever the kill comes. */
+  /** Sends before it consumes, so that a kill never leaves a smaller backlog. */
   @Override
   public void workOn() throws Exception {
     Session session = session(Session.SESSION_TRANSACTED);

@@ -33,12 +33,12 @@ final class Sender implements Clients.Client {
     this.together = Math.max(1, together);
   }
 
-  /** All that it sends from now on expires at that time; 0 for never. */
+  /** Sets the expiration time of later messages; 0 for never. */
   void expireAt(long millis) {
     expiresAtMillis = millis;
   }
 
-  /** What was sent is stored when this returns. */
+  /** Returns once the messages are stored. */
   @Override
   public int work() throws JMSException {
     send();
@@ -48,7 +48,7 @@ final class Sender implements Clients.Client {
     return together;
   }
 
-  /** Sends the messages of a transaction, which somebody else commits. */
+  /** Sends the messages of one transaction, which the caller commits. */
   void send() throws JMSException {
     for (int number = 0; number < together; number++) {
       Destination next = destinations.get((int) (++sequence % destinations.size()));

@@ -10,12 +10,11 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Notices when no operation ends for a while, and what the process does then. It looks every few
- * milliseconds, so a stall is told to within these.
+ * Detects periods in which no operation completes, and samples the busy threads. It polls every few milliseconds, which limits its precision.
  */
 final class StallWatch implements AutoCloseable {
 
-  /** A collection of garbage, or a machine that was taken away, holds up the watch as well. */
+  /** A garbage collection or a paused machine stops the watch too. */
   private static final String UNSEEN = "unknown: the stall ended before the threads were sampled";
 
   private static final long LOOK_MILLIS = 10;
@@ -73,7 +72,7 @@ final class StallWatch implements AutoCloseable {
     }
   }
 
-  /** Never empty: that all threads wait is worth telling, too. */
+  /** Never empty: it also reports that all threads are waiting. */
   private static String busyThreads() {
     String busy =
         Thread.getAllStackTraces().entrySet().stream()
@@ -85,7 +84,7 @@ final class StallWatch implements AutoCloseable {
     return busy.isEmpty() ? "all threads were waiting" : busy;
   }
 
-  /** One in native code passes for running, even while it waits for the disk; that is wanted. */
+  /** A thread in native code counts as busy, deliberately also while it waits for the disk. */
   private static boolean isBusy(Thread thread, StackTraceElement[] calls) {
     return thread.getState() == Thread.State.RUNNABLE
         && calls.length > 0
@@ -116,7 +115,7 @@ final class StallWatch implements AutoCloseable {
     return className.substring(className.lastIndexOf('.') + 1);
   }
 
-  /** What was noticed; the watch ends. */
+  /** Ends the watch and returns the stalls. */
   List<Stall> found() throws InterruptedException {
     close();
     thread.join();

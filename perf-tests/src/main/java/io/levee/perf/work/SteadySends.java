@@ -7,9 +7,7 @@ import java.nio.file.Path;
 import org.HdrHistogram.Histogram;
 
 /**
- * {@link Sends} at {@code percent} of the most that the contestant can do, which the second third
- * of the first turn finds out. A message that has to wait for those before it is late from when it
- * was due.
+ * {@link Sends} at {@code percent} of the peer's peak rate, which is measured in the middle third of the first round. A message's latency counts from when it was due.
  *
  * <p>With the setting {@link Works#PEAK}, that rate replaces the peer's own peak.
  */
@@ -37,8 +35,7 @@ final class SteadySends implements Work {
   }
 
   /**
-   * A JVM that has just begun is several times slower than it will be. It compiles some of its code
-   * anew when the clients begin to pause between their messages, so that comes before what counts.
+   * Runs three phases: a warm-up, the measurement of the peak, and a paced warm-up. A cold JVM is several times slower, and recompiles some code once the clients pause between messages.
    */
   private Done findMost(double seconds) throws Exception {
     sends.turn(Plan.seconds(seconds / 3));
@@ -59,9 +56,7 @@ final class SteadySends implements Work {
   }
 
   /**
-   * The 99.9th percentile to the median, for which no more counts than that at the highest speed:
-   * who falls behind for half of the time has a median of seconds, beside which any tail looks
-   * short.
+   * Divides the 99.9th percentile by the median, which is capped at the median at peak rate. A peer that lags for half of the time has a median of seconds, which would hide any tail.
    */
   static double tail(Histogram nanos, Histogram nanosAtMost) {
     long median = Math.min(nanos.getValueAtPercentile(50), nanosAtMost.getValueAtPercentile(50));

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Producers that each store a message, and the next when it would survive a power cut. */
+/** Producers that each store one message at a time, and wait for its fsync. */
 final class StoreSends implements Work {
 
   private final String contestant;
@@ -35,7 +35,7 @@ final class StoreSends implements Work {
 
   @Override
   public Done turn(double seconds) throws Exception {
-    store.figures(); // of what was before
+    store.figures(); // discards the earlier metrics
     List<Clients.Client> clients = new ArrayList<>();
     for (int number = 0; number < store.threads(producers); number++) {
       StorePeer.Producer producer = store.producer(number);

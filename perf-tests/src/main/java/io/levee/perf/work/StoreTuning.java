@@ -3,15 +3,15 @@ package io.levee.perf.work;
 import io.levee.leveldb.StoreOptions;
 import io.levee.perf.result.Setting;
 
-/** The options of the store that a workload can vary, by their own names. */
+/** The store options that a workload can vary, under their usual names. */
 final class StoreTuning {
 
-  /** The store takes no write buffer that is more than about a twelfth of its reserve. */
+  /** The store refuses a write buffer above about a twelfth of its disk reserve. */
   private static final long RESERVE_FOR_BUFFER = 13;
 
   private StoreTuning() {}
 
-  /** The defaults, but for what the setting has. */
+  /** Returns the defaults with the setting's overrides. */
   static StoreOptions options(Setting setting) {
     StoreOptions defaults = StoreOptions.DEFAULT;
     int writeBufferBytes =

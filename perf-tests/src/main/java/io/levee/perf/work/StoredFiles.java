@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What a store has in its directory, seen from outside, also while the store is working. */
+/** Measures a store's directory from outside, also while the store is running. */
 public final class StoredFiles {
 
   private static final int DU_ATTEMPTS = 3;
 
   private StoredFiles() {}
 
-  /** The bytes of all files below {@code directory}, leaving out what is deleted meanwhile. */
+  /** Returns the size of all files in {@code directory}. Skips files that are deleted meanwhile. */
   public static long bytes(Path directory) throws IOException {
     while (Files.exists(directory)) {
       try (Stream<Path> files = Files.walk(directory)) {

@@ -3,7 +3,7 @@ package io.levee.perf.work;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
-/** Votes for every commit and has nothing to keep. */
+/** An XA resource without data, which always votes to commit. */
 final class VotingResource implements XAResource {
 
   @Override

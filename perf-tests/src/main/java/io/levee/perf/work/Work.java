@@ -2,46 +2,46 @@ package io.levee.perf.work;
 
 import java.io.IOException;
 
-/** One kind of work that is done to one contestant in one setting. Used by one thread at a time. */
+/** One kind of work on one peer in one setting. Used by one thread at a time. */
 public interface Work extends AutoCloseable {
 
-  /** Brings the contestant to where the work begins; once for a new directory. */
+  /** Sets up the peer. Called once for a new directory. */
   void prepare() throws Exception;
 
   /**
-   * Brings the contestant back to where a turn begins; what this takes is not measured.
+   * Resets the peer for the next round. This is not measured.
    *
-   * @return whether that was work for the contestant
+   * @return whether that caused work for the peer
    */
   default boolean ready() throws Exception {
     return false;
   }
 
   /**
-   * Works for about so many seconds.
+   * Runs one round of about {@code seconds}.
    *
-   * @return what was done; what prepares or follows a measurement does not count
+   * @return the measured work, without its preparation and clean-up
    */
   Done turn(double seconds) throws Exception;
 
-  /** Whether the operations that a turn counts are all that it does. */
+  /** Whether a round does nothing but the operations that it counts. */
   default boolean isCountedWhole() {
     return true;
   }
 
-  /** Whether the contestant has nothing to do between turns. */
+  /** Whether the peer is idle between rounds. */
   default boolean rests() {
     return true;
   }
 
-  /** Works on after a turn, unmeasured, until the process is killed. */
+  /** Continues after a round, unmeasured, until the process is killed. */
   default void workOn() throws Exception {
     while (true) {
       turn(1);
     }
   }
 
-  /** Stops the contestant. */
+  /** Stops the peer. */
   @Override
   void close() throws IOException;
 }

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /** The kinds of work by the names that workloads give them. */
 public final class Works {
 
-  /** The kinds whose turn opens what an earlier process stored. */
+  /** The kinds whose round opens the store of an earlier process. */
   public static final List<String> REOPENING =
       List.of("restarts", "store-backlogs", "embedded-opens");
 
@@ -30,7 +30,7 @@ public final class Works {
   /** The setting that gives {@link #PACED} its peak rate, in operations per second. */
   public static final String PEAK = "peakPerSecond";
 
-  /** Makes the work for a contestant in a directory that does not exist yet, or was worked in. */
+  /** Creates the work for a peer, in a new or used directory. */
   @FunctionalInterface
   private interface Maker {
     Work make(String contestant, Path directory, Setting setting);
@@ -70,9 +70,9 @@ public final class Works {
   }
 
   /**
-   * The work of that name.
+   * Returns the named work.
    *
-   * @throws IllegalArgumentException when there is none, or the setting lacks something
+   * @throws IllegalArgumentException if there is none, or the setting lacks a value
    */
   public static Work open(String name, String contestant, Path directory, Setting setting) {
     Maker maker = ALL.get(name);

@@ -20,9 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Distributed transactions that Narayana decides, with its log on disk: each takes a message from a
- * queue and sends one to it. A second resource that only votes makes both phases happen, and costs
- * nothing.
+ * XA transactions under Narayana, with its log on disk. Each receives one message and sends one to the same queue. A second resource without data forces two-phase commit at no cost.
  */
 final class XaTransactions extends BrokerWork {
 
@@ -57,7 +55,7 @@ final class XaTransactions extends BrokerWork {
     return com.arjuna.ats.jta.TransactionManager.transactionManager();
   }
 
-  /** With a queue of its own, so that nobody waits for another's message. */
+  /** Each client has its own queue, so that none waits for another's message. */
   private Clients.Client client(String name) throws JMSException {
     XAConnection connection = keep(broker().xaClients().createXAConnection());
     connection.start();

@@ -1,7 +1,6 @@
 /**
- * What is done to those who are measured, and what of it is told.
+ * The kinds of work, and the metrics that each reports.
  *
- * <p>A piece of work knows its contestant only as a {@linkplain io.levee.perf.peer peer}, and
- * nothing of other contestants, of rounds or of goals.
+ * <p>Work sees only one {@linkplain io.levee.perf.peer peer}. It does not depend on other peers, rounds or goals.
  */
 package io.levee.perf.work;

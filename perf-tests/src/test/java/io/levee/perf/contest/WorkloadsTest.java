@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Everybody can do what the workloads ask of him, on a small scale; not how fast. */
+/** Checks on a small scale that every peer can run its workloads. Speed is not checked. */
 @Tag("slow")
 class WorkloadsTest {
 
@@ -168,7 +168,7 @@ class WorkloadsTest {
     return Usage.now(ProcessHandle.current(), place).since(before).toTurn(done, 0);
   }
 
-  /** For those who need options of the JVM. */
+  /** For peers that need JVM options. */
   private static void workElsewhere(Trial trial, String contestant, Path place, Setting setting)
       throws IOException {
     Path log = place.resolveSibling(place.getFileName() + ".log");

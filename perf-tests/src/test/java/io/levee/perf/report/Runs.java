@@ -12,12 +12,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Runs that nobody made, whose figures are known. */
+/** Synthetic runs with known values. */
 final class Runs {
 
   private Runs() {}
 
-  /** Two contestants with one and with 16 threads; the second is twice as fast. */
+  /** Two peers with 1 and 16 threads. The second is twice as fast. */
   static Run of(String trial, String first, String second) {
     return new Run(
         "own",

@@ -46,7 +46,7 @@ class ShortFormTest {
     return org.assertj.core.data.Percentage.withPercentage(1);
   }
 
-  /** One in which a hundred operations took that long. */
+  /** Returns a round of a hundred operations with this latency. */
   private static Turn turn(long nanos) {
     Histogram histogram = new Histogram(3);
     histogram.recordValueWithCount(nanos, 100);

@@ -136,7 +136,7 @@ class StallWatchTest {
     }
   }
 
-  /** Its writes keep a processor busy, as one in native code seems to while it waits for a disk. */
+  /** Its writes spin, because a thread that waits for the disk in native code also looks busy. */
   private static final class SlowEngine extends ForwardingEngine {
 
     private volatile Spinner spinner; // null while writes are fast
