@@ -1,23 +1,13 @@
 package io.levee.activemq.migration;
 
-import static io.levee.activemq.AdapterInternals.handle;
 import static io.levee.activemq.StartedAdapter.CONTEXT;
 import static io.levee.activemq.StartedAdapter.message;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.levee.activemq.FaultCase;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.RecordingRecoveryListener;
 import io.levee.activemq.XaBrokerCase;
-import io.levee.leveldb.LevelDbMessageStore;
-import io.levee.leveldb.StoreOptions;
-import io.levee.store.Bytes;
-import io.levee.store.Destination;
-import io.levee.store.StoreTransaction;
-import io.levee.store.topic.TopicMessage;
-import io.levee.store.topic.TopicOptions;
 import io.levee.testkit.ForkedJvm;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -31,9 +21,7 @@ import jakarta.jms.XASession;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -44,36 +32,24 @@ import org.apache.activemq.ActiveMQSession;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.broker.region.policy.PolicyEntry;
-import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.broker.scheduler.Job;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTextMessage;
 import org.apache.activemq.command.ActiveMQTopic;
-import org.apache.activemq.openwire.OpenWireFormat;
 import org.apache.activemq.store.MessageStore;
 import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.store.kahadb.FilteredKahaDBPersistenceAdapter;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
 import org.apache.activemq.store.kahadb.MultiKahaDBPersistenceAdapter;
-import org.apache.activemq.store.memory.MemoryPersistenceAdapter;
 import org.junit.jupiter.api.Test;
 
-/** A broker that had KahaDB goes on with Levee where it was. */
-final class StoreCopyTest extends FaultCase {
+/** Everything in a KahaDB arrives in Levee, also when the first attempt is interrupted. */
+final class StoreCopyTest extends KahaDbCopyCase {
 
   private static final ActiveMQTopic TOPIC = new ActiveMQTopic("prices");
   private static final ActiveMQQueue LATER = new ActiveMQQueue("later");
   private static final long AN_HOUR = 3_600_000;
   private static final int MANY = 20_000;
-
-  private boolean oldOpenWire;
-
-  private KahaDBPersistenceAdapter kahaDb() {
-    KahaDBPersistenceAdapter former = new KahaDBPersistenceAdapter();
-    former.setDirectory(directory.resolve("kahadb").toFile());
-    return former;
-  }
 
   private PersistenceAdapter oneKahaDbForEachDestination() {
     FilteredKahaDBPersistenceAdapter each = new FilteredKahaDBPersistenceAdapter();
@@ -83,48 +59,6 @@ final class StoreCopyTest extends FaultCase {
     former.setDirectory(directory.resolve("kahadb").toFile());
     former.setFilteredPersistenceAdapters(new ArrayList<>(List.of(each)));
     return former;
-  }
-
-  private BrokerService startFormer(PersistenceAdapter former) throws Exception {
-    BrokerService service = newBroker("fault");
-    service.setDataDirectoryFile(directory.resolve("data").toFile());
-    service.setPersistenceAdapter(former);
-    if (oldOpenWire) {
-      service.setStoreOpenWireVersion(OpenWireFormat.DEFAULT_LEGACY_VERSION);
-    }
-    service.setSchedulerSupport(true);
-    service.setDestinationPolicy(priorities());
-    service.addConnector(address());
-    service.start();
-    assertThat(service.waitUntilStarted()).isTrue();
-    return service;
-  }
-
-  private static void stop(BrokerService service) throws Exception {
-    service.stop();
-    service.waitUntilStopped();
-  }
-
-  private static PolicyMap priorities() {
-    PolicyEntry entry = new PolicyEntry();
-    entry.setQueue("urgent");
-    entry.setPrioritizedMessages(true);
-    PolicyMap policies = new PolicyMap();
-    policies.setPolicyEntries(List.of(entry));
-    return policies;
-  }
-
-  private void startWithACopyOf(PersistenceAdapter former) throws Exception {
-    adapter.setCopyFrom(former);
-    broker.setSchedulerSupport(true);
-    broker.setDestinationPolicy(priorities());
-    start();
-  }
-
-  private void sendBefore(String... texts) throws Exception {
-    BrokerService former = startFormer(kahaDb());
-    send(texts);
-    stop(former);
   }
 
   private void subscribe(String... names) throws Exception {
@@ -368,27 +302,6 @@ final class StoreCopyTest extends FaultCase {
   }
 
   @Test
-  void itIsCopiedOnce() throws Exception {
-    sendBefore("before");
-    startWithACopyOf(kahaDb());
-    assertThat(drain()).containsExactly("before");
-    stop();
-
-    startWithACopyOf(kahaDb());
-    assertThat(drain()).isEmpty();
-    assertThat(log.has("was already copied into this store")).isTrue();
-  }
-
-  @Test
-  void anotherKindOfStoreIsRefusedByNameBeforeAStoreIsCreated() throws Exception {
-    adapter.setCopyFrom(new MemoryPersistenceAdapter());
-
-    assertThat(refusal())
-        .hasStackTraceContaining("mKahaDB store, not " + MemoryPersistenceAdapter.class.getName());
-    assertThat(store()).doesNotExist();
-  }
-
-  @Test
   void copiedJobsAreReportedIfTheSchedulerIsOff() throws Exception {
     BrokerService former = startFormer(kahaDb());
     inSession(session -> schedule(session, "later", ScheduledMessage.AMQ_SCHEDULED_DELAY, AN_HOUR));
@@ -419,52 +332,6 @@ final class StoreCopyTest extends FaultCase {
 
     startWithACopyOf(kahaDb());
     assertThat(drain()).hasSize(2);
-  }
-
-  @Test
-  void aDirectoryThatWasMovedWithoutItsTimesIsTheSame() throws Exception {
-    sendBefore("before");
-    startWithACopyOf(kahaDb());
-    assertThat(drain()).containsExactly("before");
-    stop();
-    Path journal = directory.resolve("kahadb").resolve("db-1.log");
-    Files.setLastModifiedTime(journal, FileTime.from(Instant.now().plusSeconds(60)));
-
-    startWithACopyOf(kahaDb());
-    assertThat(drain()).isEmpty();
-  }
-
-  @Test
-  void anotherFormerStoreIsNotTakenForTheOneThatWasCopied() throws Exception {
-    sendBefore("before");
-    startWithACopyOf(kahaDb());
-    stop();
-    Path kahaDb = directory.resolve("kahadb");
-    Files.move(kahaDb, directory.resolve("kahadb-before"));
-    sendBefore("after a step back");
-
-    adapter.setCopyFrom(kahaDb());
-    assertThat(refusal()).hasStackTraceContaining("or is a different store");
-    assertThat(kahaDb.resolve(FormerSource.COPIED)).doesNotExist();
-  }
-
-  @Test
-  void aCopyThatFailsTakesNothingOfAStoreWithIt() throws Exception {
-    sendBefore("before");
-    Files.createDirectories(adapterDirectory());
-    try (io.levee.store.MessageStore used =
-        LevelDbMessageStore.open(store(), StoreOptions.DEFAULT.withDiskReserveBytes(0))) {
-      used.topics()
-          .create("news", TopicOptions.KEEP_ALL)
-          .append(TopicMessage.of(Bytes.utf8("yesterday")));
-    }
-    for (int start = 0; start < 2; start++) {
-      adapter.setCopyFrom(kahaDb());
-      assertThat(refusal()).hasStackTraceContaining("has already held messages, subscriptions");
-    }
-    start();
-    long kept = handle(adapter).gate().call(store -> store.topics().get("news").info().count());
-    assertThat(kept).isEqualTo(1);
   }
 
   /** Copies until it is killed, or is done. */
@@ -521,103 +388,6 @@ final class StoreCopyTest extends FaultCase {
     RecordingRecoveryListener all = new RecordingRecoveryListener();
     adapter.createQueueMessageStore(QUEUE).recover(all);
     assertThat(all.numbers()).isEqualTo(LongStream.rangeClosed(1, MANY).boxed().toList());
-  }
-
-  @Test
-  void nothingIsCopiedIntoAStoreWithADelayedJob() throws Exception {
-    sendBefore("before");
-    try (LevelDbMessageStore used =
-        LevelDbMessageStore.open(store(), StoreOptions.DEFAULT.withDiskReserveBytes(0))) {
-      Destination reminders = Destination.queue("reminders");
-      used.declare(reminders);
-      StoreTransaction transaction = used.begin();
-      transaction.enqueueAt(
-          reminders, io.levee.store.Message.of(Bytes.EMPTY, Bytes.EMPTY), Long.MAX_VALUE);
-      transaction.commit();
-    }
-
-    adapter.setCopyFrom(kahaDb());
-    assertThat(refusal()).hasStackTraceContaining("has already held messages");
-  }
-
-  @Test
-  void nothingIsCopiedIntoAStoreThatIsInUse() throws Exception {
-    sendBefore("before");
-    start();
-    send("after");
-    stop();
-
-    adapter.setCopyFrom(kahaDb());
-    assertThat(refusal())
-        .hasStackTraceContaining("the Levee store has already held messages, subscriptions");
-
-    start();
-    assertThat(drain()).containsExactly("after");
-  }
-
-  @Test
-  void whatWasCopiedIsNotCopiedToAnotherStoreByMistake() throws Exception {
-    sendBefore("before");
-    startWithACopyOf(kahaDb());
-    stop();
-    moveTo(directory.resolve("another"));
-    adapter.setCopyFrom(kahaDb());
-    assertThat(refusal())
-        .hasStackTraceContaining("store; a second copy would deliver its messages again");
-
-    moveTo(directory.resolve("levee"));
-    sendBefore("after a step back");
-    adapter.setCopyFrom(kahaDb());
-    assertThat(refusal()).hasStackTraceContaining("has changed since the migration");
-
-    moveTo(directory.resolve("one more"));
-    startWithACopyOf(kahaDb());
-    assertThat(drain()).containsExactly("before", "after a step back");
-  }
-
-  @Test
-  void aFormerSlaveDoesNotGetWhatWasCopied() throws Exception {
-    sendBefore("before");
-    startWithACopyOf(kahaDb());
-
-    KahaDBPersistenceAdapter slave = kahaDb();
-    slave.getLocker().setFailIfLocked(true);
-    assertThatThrownBy(slave::start).isInstanceOf(IOException.class);
-    stop();
-    slave.start();
-    slave.stop();
-  }
-
-  @Test
-  void withoutAFormerStoreThereIsNothingToCopy() throws Exception {
-    startWithACopyOf(kahaDb());
-    assertThat(log.has("Skipping the migration: " + kahaDb() + " has no data")).isTrue();
-    assertThat(directory.resolve("kahadb")).doesNotExist();
-  }
-
-  @Test
-  void whatIsToBeDeletedAtTheStartIsNotCopied() throws Exception {
-    sendBefore("before");
-    broker.setDeleteAllMessagesOnStartup(true);
-    startWithACopyOf(kahaDb());
-    assertThat(drain()).isEmpty();
-    stop();
-
-    startWithACopyOf(kahaDb());
-    assertThat(drain()).isEmpty();
-  }
-
-  @Test
-  void aStoreThatAnotherBrokerHasIsNotCopied() throws Exception {
-    KahaDBPersistenceAdapter former = kahaDb();
-    former.start();
-    adapter.setCopyFrom(kahaDb());
-    assertThat(refusal())
-        .hasStackTraceContaining("The migration from")
-        .hasStackTraceContaining("lock");
-    former.stop();
-
-    startWithACopyOf(kahaDb());
   }
 
   @Test
