@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
  * Backs up a store under transactional and XA load, again and again into one directory. Every
  * backup is restored and compared with what was confirmed before it began.
  */
-final class BackupCampaign implements Campaign {
+public final class BackupCampaign implements Campaign {
 
   @Override
   public String name() {

@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
 public interface Campaign {
 
   /** Consecutive rounds on one thread. */
-  interface Series extends AutoCloseable {
+  public interface Series extends AutoCloseable {
 
     /** Runs one round and returns the name of its good outcome. */
     String run(SplittableRandom random) throws IOException, InterruptedException, BadRoundException;

@@ -12,10 +12,10 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
 /** Prints a child process's events, each with one system call so that a kill cannot tear it. */
-final class ChildOutput {
+public final class ChildOutput {
 
   /** Makes the child print with writev, so that errors injected at write do not hit its output. */
-  static final String WRITEV_PROPERTY = "levee.faults.writev";
+  public static final String WRITEV_PROPERTY = "levee.faults.writev";
 
   /** Keeps a line below PIPE_BUF, up to which a write to a pipe is atomic. */
   private static final int MAX_TEXT_CHARS = 1_300;
@@ -26,7 +26,7 @@ final class ChildOutput {
   private ChildOutput() {}
 
   /** Turns the store's log and uncaught exceptions into events. */
-  static void install() {
+  public static void install() {
     System.setErr(new PrintStream(new LogLines(), false, UTF_8));
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, e) -> {
@@ -38,11 +38,11 @@ final class ChildOutput {
         });
   }
 
-  static void print(Event.Type type) {
+  public static void print(Event.Type type) {
     print(type, "");
   }
 
-  static synchronized void print(Event.Type type, String text) {
+  public static synchronized void print(Event.Type type, String text) {
     String shortened = text.substring(0, Math.min(text.length(), MAX_TEXT_CHARS));
     byte[] line = (type + " " + shortened.replace('\n', ' ') + "\n").getBytes(UTF_8);
     // An interrupted thread would close the channel.

@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** The steps that both kinds of child process take, each reported as an event. */
-final class ChildStore {
+public final class ChildStore {
 
   private ChildStore() {}
 
-  static Optional<MessageStore> open(Path directory, StoreSettings settings) {
+  public static Optional<MessageStore> open(Path directory, StoreSettings settings) {
     try {
       MessageStore store = LevelDbMessageStore.open(directory, settings.options());
       ChildOutput.print(Event.Type.OPENED);

@@ -47,7 +47,7 @@ public record Damage(Operation operation, Path file, int offset, int length, int
     }
   }
 
-  static String kind(Path file) {
+  public static String kind(Path file) {
     return file.toString().replaceAll("\\d+", "N");
   }
 

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** Damages one file in a copy of a closed or killed store, then opens, reads and uses the copy. */
-final class DamageCampaign implements Campaign {
+public final class DamageCampaign implements Campaign {
 
   @Override
   public String name() {

@@ -47,7 +47,7 @@ public final class Directories {
     }
   }
 
-  static void unzip(Path archive, Path target) throws IOException {
+  public static void unzip(Path archive, Path target) throws IOException {
     Files.createDirectories(target);
     try (FileSystem zip = FileSystems.newFileSystem(archive)) {
       Path root = zip.getPath("/");

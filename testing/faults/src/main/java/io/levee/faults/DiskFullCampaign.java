@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /** Fills a small file system from outside while the store commits, then frees the space. */
-final class DiskFullCampaign implements Campaign {
+public final class DiskFullCampaign implements Campaign {
 
   private static final long DISK_BYTES = 64 << 20;
   private static final long RESERVE_BYTES = 16 << 20;

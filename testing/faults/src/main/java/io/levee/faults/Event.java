@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** One line of a child process's output. */
-record Event(Type type, String text) {
+public record Event(Type type, String text) {
 
-  enum Type {
+  public enum Type {
     OPENED,
     /** Text: the exception. */
     OPEN_REFUSED,
@@ -48,21 +48,21 @@ record Event(Type type, String text) {
   private static final Map<String, Type> TYPES =
       Arrays.stream(Type.values()).collect(Collectors.toMap(Type::name, type -> type));
 
-  static Event parse(String line) {
+  public static Event parse(String line) {
     int space = line.indexOf(' ');
     Type type = space < 0 ? null : TYPES.get(line.substring(0, space));
     return type == null ? new Event(Type.OTHER, line) : new Event(type, line.substring(space + 1));
   }
 
-  static Optional<Event> first(List<Event> events, Type type) {
+  public static Optional<Event> first(List<Event> events, Type type) {
     return events.stream().filter(event -> event.type == type).findFirst();
   }
 
-  static boolean any(List<Event> events, Type type) {
+  public static boolean any(List<Event> events, Type type) {
     return first(events, type).isPresent();
   }
 
-  List<String> words() {
+  public List<String> words() {
     return List.of(text.split(" ", -1));
   }
 

@@ -3,11 +3,11 @@ package io.levee.faults;
 import java.util.zip.CRC32C;
 
 /** Stands for a body in events, so that the parent can compare bodies without receiving them. */
-final class Fingerprint {
+public final class Fingerprint {
 
   private Fingerprint() {}
 
-  static String of(byte[] bytes) {
+  public static String of(byte[] bytes) {
     CRC32C crc = new CRC32C();
     crc.update(bytes);
     return bytes.length + ":" + Long.toHexString(crc.getValue());

@@ -21,9 +21,9 @@ import java.util.Optional;
  * A child process that opens one store after another, which saves a JVM start for each. A request
  * is a line of input: {@link Mode}, {@link StoreSettings}, seed and directory.
  */
-final class InspectorMain {
+public final class InspectorMain {
 
-  enum Mode {
+  public enum Mode {
     /** Reads the store, then runs {@code StoreCheck}. */
     VERIFY,
     /** Reads the store, consumes and writes, and reads it again. */

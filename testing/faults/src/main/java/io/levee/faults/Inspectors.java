@@ -7,19 +7,19 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
 /** A pool of {@link InspectorMain} processes. */
-final class Inspectors implements AutoCloseable {
+public final class Inspectors implements AutoCloseable {
 
   private final ProductBuild build;
   private final Deque<StoreProcess> idle = new ConcurrentLinkedDeque<>();
 
-  record Request(InspectorMain.Mode mode, Path directory, StoreSettings settings, long seed) {}
+  public record Request(InspectorMain.Mode mode, Path directory, StoreSettings settings, long seed) {}
 
   Inspectors(ProductBuild build) {
     this.build = build;
   }
 
   /** Returns the events of one request. They go to {@code transcript} even if it throws. */
-  List<Event> inspect(Request request, List<Event> transcript)
+  public List<Event> inspect(Request request, List<Event> transcript)
       throws IOException, InterruptedException, BadRoundException {
     StoreProcess pooled = idle.poll();
     StoreProcess child = pooled == null ? start() : pooled;
@@ -38,7 +38,7 @@ final class Inspectors implements AutoCloseable {
   }
 
   /** As {@link #inspect}, in a JVM that has not loaded the native library yet. */
-  List<Event> inspectInNewJvm(Request request, List<Event> transcript)
+  public List<Event> inspectInNewJvm(Request request, List<Event> transcript)
       throws IOException, InterruptedException, BadRoundException {
     try (StoreProcess child = start()) {
       return run(child, request, transcript);

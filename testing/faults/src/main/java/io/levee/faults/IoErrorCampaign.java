@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
  * Makes system calls of the workload fail, once or from then on, by strace injection. Every third
  * series has a writeback error on a {@link SlowDisk} instead.
  */
-final class IoErrorCampaign implements Campaign {
+public final class IoErrorCampaign implements Campaign {
 
   private static final int TRANSACTIONS = 80;
   private static final int MAX_ATTEMPTS = 5;

@@ -24,7 +24,7 @@ import java.util.concurrent.locks.LockSupport;
  * store. A round ends with one SIGKILL; a process that a job has killed before that is restarted.
  * Each healthy job must take effect once and never early, and only bad jobs may be dead-lettered.
  */
-final class JobKillCampaign implements Campaign {
+public final class JobKillCampaign implements Campaign {
 
   /** A job may kill once unmarked, twice marked, and then once per attempt. */
   private static final int MAX_KILLS_PER_JOB = 3 + MixedJobsMain.ATTEMPTS;

@@ -7,7 +7,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
 
 /** Sends SIGKILL during commits, recovery and migration. */
-final class KillCampaign implements Campaign {
+public final class KillCampaign implements Campaign {
 
   private final OpenWatcher recoveries = new OpenWatcher();
   private final OpenWatcher migrations = new OpenWatcher();

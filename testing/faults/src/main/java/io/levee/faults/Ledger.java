@@ -13,10 +13,10 @@ import java.util.Set;
  * prefix must include all that the {@link Guarantee} covers. A partly applied transaction matches
  * no prefix.
  */
-final class Ledger {
+public final class Ledger {
 
   /** Which confirmed transactions must survive. */
-  enum Guarantee {
+  public enum Guarantee {
     ALL,
     /** The synced ones, and any that was confirmed before a surviving one began. */
     SYNCED
@@ -40,7 +40,7 @@ final class Ledger {
   private Map<String, String> contents = Map.of();
   private long now;
 
-  Ledger() {
+  public Ledger() {
     this(new HashSet<>());
   }
 
@@ -49,7 +49,7 @@ final class Ledger {
   }
 
   /** A ledger that expects the entries in {@code events}, for a store written elsewhere. */
-  static Ledger expecting(List<Event> events) {
+  public static Ledger expecting(List<Event> events) {
     Ledger ledger = new Ledger();
     ledger.replay(events, Guarantee.ALL);
     ledger.contents.forEach((name, value) -> ledger.everWritten.add(name + "=" + value));
@@ -57,7 +57,7 @@ final class Ledger {
   }
 
   /** A ledger for a copy of the store. */
-  Ledger copy() {
+  public Ledger copy() {
     Ledger copy = new Ledger(everWritten);
     byWriter.forEach((writer, list) -> copy.byWriter.put(writer, new ArrayList<>(list)));
     copy.contents = contents;
@@ -65,7 +65,7 @@ final class Ledger {
     return copy;
   }
 
-  List<Violation> replay(List<Event> events, Guarantee guarantee) {
+  public List<Violation> replay(List<Event> events, Guarantee guarantee) {
     List<Violation> violations = new ArrayList<>();
     Map<String, String> read = new HashMap<>();
     committing.clear();

@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
  * Shuts down ext4 and XFS under a store, which discards all that was not synced. This cannot
  * simulate a disk that ignores a flush. Half of the cuts during commits hit a {@link SlowDisk}.
  */
-final class PowerCutCampaign implements Campaign {
+public final class PowerCutCampaign implements Campaign {
 
   private static final long IMAGE_BYTES = 512 << 20;
 

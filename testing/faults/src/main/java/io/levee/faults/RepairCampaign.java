@@ -23,19 +23,19 @@ import java.util.SplittableRandom;
  * Damages one file of a closed or killed store, repairs it, and compares the result and the report
  * with what was stored. A message may be lost only if the damaged place held its only copy.
  */
-final class RepairCampaign implements Campaign {
+public final class RepairCampaign implements Campaign {
 
   private static final int FULL_MESSAGES = 100_000;
   private static final List<Shape> SHAPES = List.of(Shape.values());
 
   private final int messages;
 
-  RepairCampaign() {
+  public RepairCampaign() {
     this(FULL_MESSAGES);
   }
 
   /** A smaller store gets smaller files, so that it has as many of each kind. */
-  RepairCampaign(int messages) {
+  public RepairCampaign(int messages) {
     this.messages = messages;
   }
 

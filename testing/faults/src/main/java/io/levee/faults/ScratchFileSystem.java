@@ -109,7 +109,7 @@ public final class ScratchFileSystem {
   }
 
   /** Appends blocks of a given size until the disk is full. */
-  static void fill(Path file, int bytesPerWrite) throws IOException {
+  public static void fill(Path file, int bytesPerWrite) throws IOException {
     byte[] block = new byte[bytesPerWrite];
     try (OutputStream out = new FileOutputStream(file.toFile(), true)) {
       while (true) {

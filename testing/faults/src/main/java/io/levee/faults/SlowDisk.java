@@ -13,9 +13,9 @@ import java.util.Objects;
  * Makes the syncs of a child's commit log slow enough to overlap, and can fail one as Linux does.
  * See {@code slow-disk.c}.
  */
-final class SlowDisk {
+public final class SlowDisk {
 
-  static final int NO_FAILURE = 0;
+  public static final int NO_FAILURE = 0;
 
   private static final String SOURCE = "slow-disk.c";
 
@@ -23,7 +23,7 @@ final class SlowDisk {
   private final Path report;
 
   /** Compiles the library into {@code directory}. */
-  SlowDisk(Path directory) throws IOException {
+  public SlowDisk(Path directory) throws IOException {
     this.library = directory.resolve("slow-disk.so");
     this.report = directory.resolve("slow-disk.txt");
     Path source = directory.resolve(SOURCE);
@@ -35,14 +35,14 @@ final class SlowDisk {
         .run();
   }
 
-  static void checkPrerequisites() throws IOException {
+  public static void checkPrerequisites() throws IOException {
     if (!Prerequisites.exists("cc")) {
       throw new IOException("cc is not installed; install a C compiler such as gcc");
     }
   }
 
   /** Starts a new report, and returns the words for {@link Launcher#wrapper}. */
-  List<String> wrapper(int failingSync) throws IOException {
+  public List<String> wrapper(int failingSync) throws IOException {
     Files.writeString(report, "");
     return List.of(
         "env",
@@ -52,7 +52,7 @@ final class SlowDisk {
   }
 
   /** Names what the last process did, for the campaign's counts. */
-  String label() throws IOException {
+  public String label() throws IOException {
     return Files.readAllLines(report).contains("overlap") ? "overlapping" : "slow";
   }
 
@@ -61,7 +61,7 @@ final class SlowDisk {
    *
    * @return false if the last process never reached the failing sync
    */
-  boolean dropLostWrites() throws IOException {
+  public boolean dropLostWrites() throws IOException {
     for (String line : Files.readAllLines(report)) {
       String[] words = line.split(" ", 4);
       if (words[0].equals("lost")) {

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.LongAccumulator;
  * Checks that disk use follows the backlog: 60 s after the consumers of an aged store stop, {@code
  * du} must show at most twice the live bytes plus 64 MB.
  */
-final class SpaceCampaign implements Campaign {
+public final class SpaceCampaign implements Campaign {
 
   private static final Duration SETTLING = Duration.ofSeconds(60);
   private static final Duration WORKLOAD_LIMIT = Duration.ofMinutes(10);

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** A child process that uses a store, and the events it has printed. */
-final class StoreProcess implements AutoCloseable {
+public final class StoreProcess implements AutoCloseable {
 
   /** A commit must be answered within 30 s. The margin lets a late answer show its latency. */
   private static final Duration SILENCE_LIMIT = Duration.ofSeconds(35);
@@ -34,7 +34,7 @@ final class StoreProcess implements AutoCloseable {
     this.process = process;
   }
 
-  static StoreProcess start(Launcher launcher) throws IOException {
+  public static StoreProcess start(Launcher launcher) throws IOException {
     StoreProcess child = new StoreProcess(launcher.start());
     var unused =
         child
@@ -63,16 +63,16 @@ final class StoreProcess implements AutoCloseable {
     notifyAll();
   }
 
-  synchronized int count(Event.Type type) {
+  public synchronized int count(Event.Type type) {
     return counts.getOrDefault(type, 0);
   }
 
-  boolean hasEnded() {
+  public boolean hasEnded() {
     return outputRead.isDone();
   }
 
   /** Waits for the {@code count}th event of a type. Returns false if the process ends first. */
-  synchronized boolean await(Event.Type type, int count)
+  public synchronized boolean await(Event.Type type, int count)
       throws InterruptedException, BadRoundException {
     awaitedType = type;
     awaitedCount = count;
@@ -90,33 +90,33 @@ final class StoreProcess implements AutoCloseable {
   }
 
   /** Waits for the process to end and returns its exit status. */
-  int awaitExit() throws InterruptedException, BadRoundException {
+  public int awaitExit() throws InterruptedException, BadRoundException {
     await(Event.Type.DONE, Integer.MAX_VALUE);
     return process.waitFor();
   }
 
   /** Returns the events since the last call. */
-  synchronized List<Event> takeEvents() {
+  public synchronized List<Event> takeEvents() {
     List<Event> taken = List.copyOf(events);
     events.clear();
     counts.clear();
     return taken;
   }
 
-  void send(String line) throws IOException {
+  public void send(String line) throws IOException {
     process.sendLine(line);
   }
 
-  void closeInput() throws IOException {
+  public void closeInput() throws IOException {
     process.closeInput();
   }
 
-  void suspend() throws IOException, InterruptedException {
+  public void suspend() throws IOException, InterruptedException {
     Signals.suspend(List.of(process.handle()));
   }
 
   /** Sends SIGKILL and reads the remaining output. */
-  void kill() {
+  public void kill() {
     process.kill();
     outputRead.join();
   }

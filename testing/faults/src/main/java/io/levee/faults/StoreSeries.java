@@ -4,17 +4,17 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /** A series that owns a store and the working directory around it. */
-abstract class StoreSeries implements Campaign.Series {
+public abstract class StoreSeries implements Campaign.Series {
 
   private final StoreUnderTest store;
   private final Path directory;
 
-  StoreSeries(StoreUnderTest store, Path directory) {
+  protected StoreSeries(StoreUnderTest store, Path directory) {
     this.store = store;
     this.directory = directory;
   }
 
-  final StoreUnderTest store() {
+  protected final StoreUnderTest store() {
     return store;
   }
 

@@ -4,15 +4,15 @@ import io.levee.leveldb.StoreOptions;
 import java.util.SplittableRandom;
 
 /** The store options that campaigns vary, in a form that can be passed to a child process. */
-record StoreSettings(
+public record StoreSettings(
     int writeBufferBytes, long reserveBytes, long housekeepingMillis, boolean skipDamaged) {
 
   /** A write buffer of 64 to 256 KiB keeps checkpoints, segment reuse and relocation busy. */
-  static StoreSettings random(SplittableRandom random) {
+  public static StoreSettings random(SplittableRandom random) {
     return new StoreSettings((64 << 10) << random.nextInt(3), 0, 20, false);
   }
 
-  static StoreSettings parse(String text) {
+  public static StoreSettings parse(String text) {
     String[] fields = text.split(",", -1);
     return new StoreSettings(
         Integer.parseInt(fields[0]),
@@ -21,23 +21,23 @@ record StoreSettings(
         Boolean.parseBoolean(fields[3]));
   }
 
-  String format() {
+  public String format() {
     return writeBufferBytes + "," + reserveBytes + "," + housekeepingMillis + "," + skipDamaged;
   }
 
-  StoreSettings withReserve(long bytes) {
+  public StoreSettings withReserve(long bytes) {
     return new StoreSettings(writeBufferBytes, bytes, housekeepingMillis, skipDamaged);
   }
 
-  StoreSettings withoutHousekeeping() {
+  public StoreSettings withoutHousekeeping() {
     return new StoreSettings(writeBufferBytes, reserveBytes, 0, skipDamaged);
   }
 
-  StoreSettings withSkipDamaged(boolean skip) {
+  public StoreSettings withSkipDamaged(boolean skip) {
     return new StoreSettings(writeBufferBytes, reserveBytes, housekeepingMillis, skip);
   }
 
-  StoreOptions options() {
+  public StoreOptions options() {
     return StoreOptions.DEFAULT
         .withWriteBufferBytes(writeBufferBytes)
         .withDiskReserveBytes(reserveBytes)

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A store directory with its ledger and the transcript of the processes that have used it. */
-final class StoreUnderTest implements AutoCloseable {
+public final class StoreUnderTest implements AutoCloseable {
 
   private final Testbed testbed;
   private final Path directory;
@@ -20,7 +20,7 @@ final class StoreUnderTest implements AutoCloseable {
   private Ledger ledger = new Ledger();
   private Optional<StoreProcess> running = Optional.empty();
 
-  StoreUnderTest(
+  public StoreUnderTest(
       Testbed testbed, Path directory, StoreSettings settings, Ledger.Guarantee guarantee)
       throws IOException {
     this.testbed = testbed;
@@ -30,30 +30,30 @@ final class StoreUnderTest implements AutoCloseable {
     this.guarantee = guarantee;
   }
 
-  Path directory() {
+  public Path directory() {
     return directory;
   }
 
-  StoreSettings settings() {
+  public StoreSettings settings() {
     return settings;
   }
 
-  Ledger copyLedger() {
+  public Ledger copyLedger() {
     return ledger.copy();
   }
 
   /** Replaces the store with a copy of {@code source}, of which {@code expected} is the ledger. */
-  void restore(Path source, Ledger expected) throws IOException {
+  public void restore(Path source, Ledger expected) throws IOException {
     Directories.copy(source, directory);
     ledger = expected.copy();
   }
 
-  StoreProcess start(Workload workload) throws IOException {
+  public StoreProcess start(Workload workload) throws IOException {
     return start(testbed.product(), List.of(), List.of(), workload);
   }
 
   /** Starts the workload. {@link #finish} or {@link #close} ends the process. */
-  StoreProcess start(
+  public StoreProcess start(
       ProductBuild build, List<String> wrapper, List<String> jvmOptions, Workload workload)
       throws IOException {
     Launcher launcher =
@@ -71,7 +71,7 @@ final class StoreUnderTest implements AutoCloseable {
   }
 
   /** Kills the workload if it still runs, and returns its events. */
-  List<Event> finish() {
+  public List<Event> finish() {
     running.ifPresent(StoreProcess::close);
     List<Event> events = running.map(StoreProcess::takeEvents).orElse(List.of());
     running = Optional.empty();
@@ -80,12 +80,12 @@ final class StoreUnderTest implements AutoCloseable {
   }
 
   /** Enters a workload's events into the ledger, and checks what it read when it started. */
-  void record(List<Event> events) throws BadRoundException {
+  public void record(List<Event> events) throws BadRoundException {
     Verdicts.requireNoViolation(ledger.replay(events, guarantee));
   }
 
   /** Finishes and records a workload that must have run without trouble until now. */
-  List<Event> finishHealthy() throws BadRoundException {
+  public List<Event> finishHealthy() throws BadRoundException {
     boolean died = running.orElseThrow().hasEnded();
     List<Event> events = finish();
     Verdicts.requireHealthy(events);
@@ -97,7 +97,7 @@ final class StoreUnderTest implements AutoCloseable {
   }
 
   /** Runs a finite workload without faults, then closes or kills the store as it asks. */
-  void populate(ProductBuild build, Workload workload)
+  public void populate(ProductBuild build, Workload workload)
       throws IOException, InterruptedException, BadRoundException {
     StoreProcess child = start(build, List.of(), List.of(), workload);
     child.await(workload.close() ? Event.Type.CLOSED : Event.Type.IDLE, 1);
@@ -105,12 +105,12 @@ final class StoreUnderTest implements AutoCloseable {
   }
 
   /** Checks a copy of the store, so that the next workload still has to recover the original. */
-  void verify() throws IOException, InterruptedException, BadRoundException {
+  public void verify() throws IOException, InterruptedException, BadRoundException {
     Verdicts.requireNoViolation(ledger.copy().replay(readCopy(directory), guarantee));
   }
 
   /** Opens, reads and checks a copy of {@code source}. */
-  List<Event> readCopy(Path source) throws IOException, InterruptedException, BadRoundException {
+  public List<Event> readCopy(Path source) throws IOException, InterruptedException, BadRoundException {
     Path copy = scratch.resolve("copy");
     Directories.copy(source, copy);
     Inspectors.Request request =

@@ -67,7 +67,7 @@ public final class Testbed implements AutoCloseable {
   }
 
   /** Returns the classes of this module, and the jars of another build that match {@code names}. */
-  static List<Path> classPath(Path libraries, String names) throws IOException {
+  public static List<Path> classPath(Path libraries, String names) throws IOException {
     List<Path> classPath = new ArrayList<>();
     try (Stream<Path> jars = Files.list(libraries)) {
       classPath.add(
@@ -111,15 +111,15 @@ public final class Testbed implements AutoCloseable {
     return product;
   }
 
-  Optional<ProductBuild> baseline() {
+  public Optional<ProductBuild> baseline() {
     return baseline;
   }
 
-  Optional<Path> fixtures() {
+  public Optional<Path> fixtures() {
     return fixtures;
   }
 
-  Inspectors inspectors() {
+  public Inspectors inspectors() {
     return inspectors;
   }
 

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Checks on a child process's events that several campaigns share. */
-final class Verdicts {
+public final class Verdicts {
 
   private static final long MAX_COMMIT_MILLIS = 30_000;
   private static final Set<Event.Type> ANSWERS =
@@ -14,7 +14,7 @@ final class Verdicts {
 
   private Verdicts() {}
 
-  static void requireNone(List<Event> events, Event.Type type, String outcome)
+  public static void requireNone(List<Event> events, Event.Type type, String outcome)
       throws BadRoundException {
     Optional<Event> found = Event.first(events, type);
     if (found.isPresent()) {
@@ -22,12 +22,12 @@ final class Verdicts {
     }
   }
 
-  static void requireNoError(List<Event> events) throws BadRoundException {
+  public static void requireNoError(List<Event> events) throws BadRoundException {
     requireNone(events, Event.Type.ERROR, "ERROR");
   }
 
   /** For a process that met no fault while it ran. */
-  static void requireHealthy(List<Event> events) throws BadRoundException {
+  public static void requireHealthy(List<Event> events) throws BadRoundException {
     requireNoError(events);
     requireNone(events, Event.Type.OPEN_REFUSED, "UNOPENABLE");
     requireNone(events, Event.Type.READ_REFUSED, "UNREADABLE");
@@ -35,7 +35,7 @@ final class Verdicts {
     requireNone(events, Event.Type.CHECK_FAULT, "INCONSISTENT");
   }
 
-  static void requireTimelyAnswers(List<Event> events) throws BadRoundException {
+  public static void requireTimelyAnswers(List<Event> events) throws BadRoundException {
     for (Event event : events) {
       if (ANSWERS.contains(event.type())
           && Long.parseLong(event.words().get(1)) > MAX_COMMIT_MILLIS) {
@@ -44,14 +44,14 @@ final class Verdicts {
     }
   }
 
-  static void requireNoViolation(List<Violation> violations) throws BadRoundException {
+  public static void requireNoViolation(List<Violation> violations) throws BadRoundException {
     if (!violations.isEmpty()) {
       throw new BadRoundException(violations.get(0).kind().name(), Violation.describe(violations));
     }
   }
 
   /** For a process that ended when it should not have. */
-  static BadRoundException abort(List<Event> events) {
+  public static BadRoundException abort(List<Event> events) {
     return new BadRoundException(
         "ABORT",
         events.stream()

@@ -3,9 +3,9 @@ package io.levee.faults;
 import java.util.List;
 
 /** A difference between what a store holds and what it must hold. */
-record Violation(Kind kind, String name) {
+public record Violation(Kind kind, String name) {
 
-  enum Kind {
+  public enum Kind {
     /** An entry is missing, or has an older value. */
     LOST,
     /** An entry is there although it was consumed, or its transaction did not take effect. */
@@ -16,7 +16,7 @@ record Violation(Kind kind, String name) {
     DUPLICATED
   }
 
-  static String describe(List<Violation> violations) {
+  public static String describe(List<Violation> violations) {
     return violations.size() + " wrong entries: " + violations.stream().limit(5).toList();
   }
 

@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
  * be waiting, dead-lettered or done, and have had its effect once if it is done and otherwise
  * never.
  */
-final class WorkerKillCampaign implements Campaign {
+public final class WorkerKillCampaign implements Campaign {
 
   @Override
   public String name() {

@@ -9,22 +9,22 @@ import java.util.SplittableRandom;
  * @param stragglerPercent the share of messages that are not consumed soon
  * @param close whether to close the store at the end, or wait to be killed
  */
-record Workload(long seed, int transactions, int stragglerPercent, boolean close) {
+public record Workload(long seed, int transactions, int stragglerPercent, boolean close) {
 
   static final int WRITERS = 4;
-  static final int FEW_STRAGGLERS = 4;
+  public static final int FEW_STRAGGLERS = 4;
 
   /** Commits until the process is killed or its input is closed. */
-  static Workload endless(long seed) {
+  public static Workload endless(long seed) {
     return new Workload(seed, Integer.MAX_VALUE, FEW_STRAGGLERS, true);
   }
 
-  static Workload openOnly() {
+  public static Workload openOnly() {
     return new Workload(0, 0, 0, false);
   }
 
   /** Mostly few, to save time. A segment fills in about ten commits. */
-  static int commitsBeforeFault(SplittableRandom random) {
+  public static int commitsBeforeFault(SplittableRandom random) {
     return random.nextInt(1, random.nextInt(5) == 0 ? 600 : 120);
   }
 
@@ -37,7 +37,7 @@ record Workload(long seed, int transactions, int stragglerPercent, boolean close
         Boolean.parseBoolean(fields[3]));
   }
 
-  String format() {
+  public String format() {
     return seed + "," + transactions + "," + stragglerPercent + "," + close;
   }
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * The child process that meets the fault. It opens a store, reads it and commits transactions.
  * Arguments: directory, {@link StoreSettings}, {@link Workload}. It stops at the end of its input.
  */
-final class WorkloadMain {
+public final class WorkloadMain {
 
   private final AtomicBoolean failed = new AtomicBoolean();
   private final Thread inputReader = new Thread(WorkloadMain::awaitEndOfInput, "input");
