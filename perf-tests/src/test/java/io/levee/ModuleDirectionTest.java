@@ -240,12 +240,14 @@ class ModuleDirectionTest {
   void theStoreCampaignsNeedTheStoreOnly() {
     classes()
         .that()
-        .resideInAPackage("io.levee.faults")
+        .resideInAnyPackage("io.levee.faults", "io.levee.faults.system", "io.levee.faults.store..")
         .should()
         .onlyDependOnClassesThat()
         .resideInAnyPackage(
             "java..",
             "io.levee.faults",
+            "io.levee.faults.system",
+            "io.levee.faults.store..",
             "io.levee.testkit.process",
             "io.levee.store..",
             "io.levee.engine..",

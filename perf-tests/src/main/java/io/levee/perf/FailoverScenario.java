@@ -1,10 +1,10 @@
 package io.levee.perf;
 
-import io.levee.faults.Prerequisites;
 import io.levee.faults.cluster.BrokerCluster;
 import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.faults.cluster.fault.Network;
+import io.levee.faults.system.Prerequisites;
 import io.levee.perf.TakeoverLog.Phases;
 import io.levee.perf.process.PeakHeap;
 import io.levee.perf.process.Processes;

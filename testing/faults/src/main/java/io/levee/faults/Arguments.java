@@ -1,6 +1,17 @@
 package io.levee.faults;
 
 import io.levee.engine.IndexType;
+import io.levee.faults.store.Campaign;
+import io.levee.faults.store.backup.BackupCampaign;
+import io.levee.faults.store.crash.KillCampaign;
+import io.levee.faults.store.crash.PowerCutCampaign;
+import io.levee.faults.store.damage.DamageCampaign;
+import io.levee.faults.store.disk.DiskFullCampaign;
+import io.levee.faults.store.disk.IoErrorCampaign;
+import io.levee.faults.store.repair.RepairCampaign;
+import io.levee.faults.store.space.SpaceCampaign;
+import io.levee.faults.store.worker.JobKillCampaign;
+import io.levee.faults.store.worker.WorkerKillCampaign;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.levee.faults;
 
+import io.levee.faults.system.Directories;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

@@ -1,5 +1,7 @@
 package io.levee.faults;
 
+import io.levee.faults.store.Campaign;
+import io.levee.faults.store.Testbed;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;

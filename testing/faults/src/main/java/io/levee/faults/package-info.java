@@ -1,8 +1,6 @@
 /**
- * Fault campaigns against the store's public API. {@code scripts/fault-campaign} runs them.
- *
- * <p>The store runs only in child processes: {@code WorkloadMain} commits and meets the fault, and
- * {@code InspectorMain} opens what is left. Both print {@code Event}s. The parent process injects
- * the faults and replays the events into a {@code Ledger}, which is the oracle.
+ * The command line of the campaign scripts. The campaigns of {@code scripts/fault-campaign} are in
+ * {@code store}, which like {@code system} needs only the store's jars. The other subpackages also
+ * need a broker or a transaction manager.
  */
 package io.levee.faults;

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.levee.engine.IndexType;
+import io.levee.faults.store.Testbed;
+import io.levee.faults.store.disk.IoErrorCampaign;
+import io.levee.faults.system.Prerequisites;
 import io.levee.leveldb.engine.index.IndexLibraries;
 import io.levee.testkit.process.Platform;
 import java.io.ByteArrayOutputStream;

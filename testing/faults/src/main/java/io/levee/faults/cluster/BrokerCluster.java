@@ -1,6 +1,6 @@
 package io.levee.faults.cluster;
 
-import io.levee.faults.Signals;
+import io.levee.faults.system.Signals;
 import io.levee.leveldb.cluster.Cluster;
 import io.levee.store.StoreException;
 import io.levee.store.cluster.ClusterAdmin;

@@ -1,6 +1,6 @@
 package io.levee.faults.cluster;
 
-import io.levee.faults.Signals;
+import io.levee.faults.system.Signals;
 import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.levee.faults.cluster;
 
-import io.levee.faults.Directories;
+import io.levee.faults.system.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.levee.faults.shared;
 
-import io.levee.faults.Directories;
+import io.levee.faults.system.Directories;
 import io.levee.testkit.process.Launcher;
 import java.io.File;
 import java.io.IOException;

@@ -2,10 +2,10 @@ package io.levee.faults.shared;
 
 import io.levee.faults.CampaignCommand;
 import io.levee.faults.CommandLine;
-import io.levee.faults.Directories;
 import io.levee.faults.Main;
-import io.levee.faults.Prerequisites;
-import io.levee.faults.Testbed;
+import io.levee.faults.store.Testbed;
+import io.levee.faults.system.Directories;
+import io.levee.faults.system.Prerequisites;
 import io.levee.testkit.process.ChildProcess;
 import java.io.File;
 import java.io.IOException;

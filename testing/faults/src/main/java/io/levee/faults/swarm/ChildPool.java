@@ -1,7 +1,7 @@
 package io.levee.faults.swarm;
 
-import io.levee.faults.IoFault;
-import io.levee.faults.ProductBuild;
+import io.levee.faults.store.ProductBuild;
+import io.levee.faults.system.IoFault;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Path;

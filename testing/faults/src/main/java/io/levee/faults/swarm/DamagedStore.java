@@ -1,10 +1,10 @@
 package io.levee.faults.swarm;
 
-import io.levee.faults.Directories;
 import io.levee.faults.swarm.Child.Reply;
 import io.levee.faults.swarm.Findings.Kind;
 import io.levee.faults.swarm.Oracle.Exposure;
 import io.levee.faults.swarm.Seed.Aborted;
+import io.levee.faults.system.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.levee.faults.swarm;
 
-import io.levee.faults.BadRoundException;
+import io.levee.faults.store.BadRoundException;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.Map;

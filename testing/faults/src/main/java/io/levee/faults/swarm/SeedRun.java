@@ -1,14 +1,14 @@
 package io.levee.faults.swarm;
 
-import io.levee.faults.BadRoundException;
-import io.levee.faults.Campaign;
-import io.levee.faults.Directories;
-import io.levee.faults.IoFault;
-import io.levee.faults.ScratchFileSystem;
-import io.levee.faults.Signals;
+import io.levee.faults.store.BadRoundException;
+import io.levee.faults.store.Campaign;
 import io.levee.faults.swarm.Child.Reply;
 import io.levee.faults.swarm.Plan.Fault;
 import io.levee.faults.swarm.Seed.Aborted;
+import io.levee.faults.system.Directories;
+import io.levee.faults.system.IoFault;
+import io.levee.faults.system.ScratchFileSystem;
+import io.levee.faults.system.Signals;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

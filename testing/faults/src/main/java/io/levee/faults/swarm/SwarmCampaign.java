@@ -1,12 +1,12 @@
 package io.levee.faults.swarm;
 
-import io.levee.faults.Campaign;
-import io.levee.faults.Directories;
-import io.levee.faults.IoFault;
-import io.levee.faults.Prerequisites;
-import io.levee.faults.ScratchFileSystem;
-import io.levee.faults.Testbed;
+import io.levee.faults.store.Campaign;
+import io.levee.faults.store.Testbed;
 import io.levee.faults.swarm.Plan.Fault;
+import io.levee.faults.system.Directories;
+import io.levee.faults.system.IoFault;
+import io.levee.faults.system.Prerequisites;
+import io.levee.faults.system.ScratchFileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

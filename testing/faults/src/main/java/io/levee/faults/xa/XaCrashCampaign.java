@@ -1,6 +1,6 @@
 package io.levee.faults.xa;
 
-import io.levee.faults.Directories;
+import io.levee.faults.system.Directories;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

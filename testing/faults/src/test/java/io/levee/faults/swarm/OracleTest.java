@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.levee.faults.BadRoundException;
+import io.levee.faults.store.BadRoundException;
 import io.levee.faults.swarm.Findings.Kind;
 import io.levee.faults.swarm.Oracle.Exposure;
 import io.levee.faults.swarm.Oracle.Report;

@@ -1,9 +1,9 @@
 package io.levee.faults.cluster.fault;
 
-import io.levee.faults.Prerequisites;
-import io.levee.faults.ScratchFileSystem;
 import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.ClusterBuilder;
+import io.levee.faults.system.Prerequisites;
+import io.levee.faults.system.ScratchFileSystem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

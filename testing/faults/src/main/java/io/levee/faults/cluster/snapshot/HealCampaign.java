@@ -1,6 +1,5 @@
 package io.levee.faults.cluster.snapshot;
 
-import io.levee.faults.Directories;
 import io.levee.faults.cluster.BrokerCluster;
 import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.CampaignFailure;
@@ -9,6 +8,7 @@ import io.levee.faults.cluster.ClusterHealth;
 import io.levee.faults.cluster.DamagedFiles;
 import io.levee.faults.cluster.load.DuplicatesToDeadLetters;
 import io.levee.faults.cluster.load.Load;
+import io.levee.faults.system.Directories;
 import io.levee.store.cluster.ClusterStatus;
 import io.levee.store.cluster.ReplicaStatus;
 import jakarta.jms.JMSException;

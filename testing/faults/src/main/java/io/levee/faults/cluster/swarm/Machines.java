@@ -1,11 +1,11 @@
 package io.levee.faults.cluster.swarm;
 
-import io.levee.faults.Directories;
-import io.levee.faults.Prerequisites;
-import io.levee.faults.ScratchFileSystem;
 import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.faults.cluster.fault.Network;
+import io.levee.faults.system.Directories;
+import io.levee.faults.system.Prerequisites;
+import io.levee.faults.system.ScratchFileSystem;
 import io.levee.testkit.process.Launcher;
 import java.io.Closeable;
 import java.io.IOException;

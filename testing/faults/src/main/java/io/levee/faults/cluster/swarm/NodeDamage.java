@@ -1,7 +1,7 @@
 package io.levee.faults.cluster.swarm;
 
-import io.levee.faults.Damage;
-import io.levee.faults.Directories;
+import io.levee.faults.system.Damage;
+import io.levee.faults.system.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -2,7 +2,7 @@ package io.levee.faults.cluster.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.faults.Damage;
+import io.levee.faults.system.Damage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.levee.faults.Prerequisites;
+import io.levee.faults.system.Prerequisites;
 import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
 import io.levee.testkit.process.Platform;

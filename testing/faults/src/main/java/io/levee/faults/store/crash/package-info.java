@@ -1,0 +1,2 @@
+/** The campaigns {@code kill} and {@code power-cut}. */
+package io.levee.faults.store.crash;

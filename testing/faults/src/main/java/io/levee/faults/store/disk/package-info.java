@@ -1,0 +1,2 @@
+/** The campaigns {@code io-error} and {@code disk-full}. */
+package io.levee.faults.store.disk;

@@ -1,0 +1,231 @@
+package io.levee.faults.store.repair;
+
+import io.levee.faults.store.BadRoundException;
+import io.levee.faults.system.Directories;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.Bytes;
+import io.levee.store.CommitDurability;
+import io.levee.store.Destination;
+import io.levee.store.DestinationInfo;
+import io.levee.store.Message;
+import io.levee.store.MessageIdentity;
+import io.levee.store.MessageStore;
+import io.levee.store.Page;
+import io.levee.store.PageRequest;
+import io.levee.store.Position;
+import io.levee.store.Receipt;
+import io.levee.store.StoreTransaction;
+import io.levee.store.StoredMessage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * A store with a backlog in four queues, beside a queue that is consumed. Header and body of a
+ * message follow from its number, so the sample knows what a repaired store should hold.
+ */
+final class RepairSample {
+
+  /** The sizes of the bodies, which are random bytes. */
+  enum Shape {
+    /** Every message stays in the commit log. */
+    KIBIBYTE(1024, 1024),
+    /** Only in the index once the commit log has moved on. */
+    SMALL(100, 100),
+    /** In the index, in the commit log, and a few with a chunk of their own. */
+    MIXED(20, 4500),
+    /** So small that 4 KiB of a table are the only copy of more than 100 messages. */
+    TINY(8, 8);
+
+    private final int least;
+    private final int most;
+
+    Shape(int least, int most) {
+      this.least = least;
+      this.most = most;
+    }
+
+    /** What a message takes in a file at least: its random bytes, its checksum and its lengths. */
+    int leastStoredBytes() {
+      return least + Long.BYTES + Integer.BYTES + 5;
+    }
+  }
+
+  /** What a store holds of the sample. */
+  record Contents(BitSet missing, int consumedAgain, int misplaced) {}
+
+  private static final int QUEUES = 4;
+  private static final int CONSUMED_EVERY = 5;
+  private static final int CONSUMER_LAG = 300;
+  private static final int PAGE_SIZE = 1000;
+  private static final int COPY_ATTEMPTS = 20;
+
+  private final Shape shape;
+  private final Path directory;
+  private final BitSet live = new BitSet();
+  private final BitSet consumed = new BitSet();
+
+  private RepairSample(Shape shape, Path directory) {
+    this.shape = shape;
+    this.directory = directory;
+  }
+
+  /**
+   * Writes a store of {@code messages}. A killed one is a copy that was taken while it was open.
+   */
+  static RepairSample write(
+      Path directory, StoreOptions options, Shape shape, int messages, boolean killed, long seed)
+      throws IOException, BadRoundException {
+    RepairSample sample = new RepairSample(shape, directory);
+    Path running = killed ? directory.resolveSibling("running") : directory;
+    try (MessageStore store = LevelDbMessageStore.open(running, options)) {
+      sample.fill(store, messages, new SplittableRandom(seed));
+      store.flush();
+      if (killed) {
+        sample.copyWhileOpen(running);
+      }
+    }
+    Directories.delete(directory.resolveSibling("running"));
+    return sample;
+  }
+
+  Shape shape() {
+    return shape;
+  }
+
+  Path directory() {
+    return directory;
+  }
+
+  private void fill(MessageStore store, int messages, SplittableRandom random) {
+    for (int number = 0; number <= QUEUES; number++) {
+      store.declare(queueOf(number));
+    }
+    Deque<Position> positions = new ArrayDeque<>();
+    Deque<Integer> numbers = new ArrayDeque<>();
+    for (int next = 0, stored = 0; stored < messages; stored = live.cardinality()) {
+      int count = Math.min(messages - stored, 1 << random.nextInt(11));
+      StoreTransaction transaction = store.begin();
+      for (int number = next; number < next + count; number++) {
+        transaction.enqueue(queueOf(number), message(number));
+      }
+      while (positions.size() > CONSUMER_LAG) {
+        transaction.consume(positions.poll());
+        live.clear(numbers.peek());
+        consumed.set(numbers.poll());
+      }
+      Receipt receipt = transaction.commit(CommitDurability.BUFFERED);
+      for (int i = 0; i < count; i++, next++) {
+        live.set(next);
+        if (next % CONSUMED_EVERY == QUEUES) {
+          positions.add(receipt.outcomes().get(i).position().orElseThrow());
+          numbers.add(next);
+        }
+      }
+    }
+  }
+
+  /** Background work goes on meanwhile, so it copies until the files have held still. */
+  private void copyWhileOpen(Path running) throws IOException, BadRoundException {
+    for (int attempt = 0; attempt < COPY_ATTEMPTS; attempt++) {
+      try {
+        List<String> before = listing(running);
+        Directories.copy(running, directory);
+        if (before.equals(listing(running)) && read(directory).missing().isEmpty()) {
+          return;
+        }
+      } catch (NoSuchFileException changed) {
+        Directories.delete(directory);
+      } catch (UncheckedIOException e) {
+        if (!(e.getCause() instanceof NoSuchFileException)) {
+          throw e;
+        }
+        Directories.delete(directory);
+      }
+    }
+    throw new IOException("The files in " + running + " did not hold still for a copy");
+  }
+
+  /** The name, length and time of everything in a directory. */
+  static List<String> listing(Path root) throws IOException {
+    List<String> listing = new ArrayList<>();
+    for (Path name : Directories.list(root)) {
+      Path file = root.resolve(name);
+      boolean regular = Files.isRegularFile(file);
+      listing.add(name + (regular ? " " + Files.size(file) + Files.getLastModifiedTime(file) : ""));
+    }
+    return listing;
+  }
+
+  /** Reads every message in {@code store}. A changed or doubled one makes the round bad. */
+  Contents read(Path store) throws BadRoundException {
+    BitSet found = new BitSet();
+    int misplaced = 0;
+    try (MessageStore opened = LevelDbMessageStore.openReadOnly(store, StoreOptions.DEFAULT)) {
+      for (DestinationInfo info : opened.destinations()) {
+        Page<StoredMessage> page;
+        long after = 0;
+        int previous = -1;
+        do {
+          page = opened.browse(info.destination(), PageRequest.after(after, PAGE_SIZE));
+          for (StoredMessage message : page.items()) {
+            int number = ByteBuffer.wrap(message.header().toArray()).getInt(Long.BYTES);
+            if (number <= previous
+                || found.get(number)
+                || !opened.readBody(message).equals(Bytes.copyOf(body(number)))) {
+              throw new BadRoundException(
+                  "WRONG", message.position() + " is changed, doubled or out of order");
+            }
+            found.set(number);
+            misplaced += info.destination().equals(queueOf(number)) ? 0 : 1;
+            previous = number;
+            after = message.position().sequence();
+          }
+        } while (page.more());
+      }
+    }
+    BitSet missing = (BitSet) live.clone();
+    missing.andNot(found);
+    found.and(consumed);
+    return new Contents(missing, found.cardinality(), misplaced);
+  }
+
+  /** Random bytes at the start of the header, which survive compression. */
+  long headerMark(int number) {
+    return new SplittableRandom(~number).nextLong();
+  }
+
+  /** The last bytes of the body. */
+  long bodyMark(int number) {
+    byte[] body = body(number);
+    return ByteBuffer.wrap(body).getLong(body.length - Long.BYTES);
+  }
+
+  private Message message(int number) {
+    byte[] header = ByteBuffer.allocate(12).putLong(headerMark(number)).putInt(number).array();
+    return Message.of(Bytes.copyOf(header), Bytes.copyOf(body(number)))
+        .withIdentity(MessageIdentity.of("p" + number % CONSUMED_EVERY, 1L + number));
+  }
+
+  private byte[] body(int number) {
+    SplittableRandom random = new SplittableRandom(number);
+    double spread = Math.pow((double) shape.most / shape.least, random.nextDouble());
+    byte[] body = new byte[(int) (shape.least * spread)];
+    random.nextBytes(body);
+    return body;
+  }
+
+  private static Destination queueOf(int number) {
+    return Destination.queue("q" + number % CONSUMED_EVERY);
+  }
+}

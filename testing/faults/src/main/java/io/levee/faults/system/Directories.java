@@ -1,0 +1,70 @@
+package io.levee.faults.system;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Operations on directory trees. None follows symbolic links. */
+public final class Directories {
+
+  private Directories() {}
+
+  /** Everything below {@code root} as relative paths, parents first. */
+  public static List<Path> list(Path root) throws IOException {
+    try (Stream<Path> paths = Files.walk(root)) {
+      return paths.skip(1).map(root::relativize).sorted().toList();
+    }
+  }
+
+  /** Replaces {@code target} with a copy of {@code source}, or deletes it if there is none. */
+  public static void copy(Path source, Path target) throws IOException {
+    delete(target);
+    if (Files.exists(source)) {
+      Files.createDirectories(target);
+      for (Path path : list(source)) {
+        Files.copy(source.resolve(path), target.resolve(path), NOFOLLOW_LINKS);
+      }
+    }
+  }
+
+  /** Deletes {@code root} and everything below it, if it exists. */
+  public static void delete(Path root) throws IOException {
+    if (Files.exists(root, NOFOLLOW_LINKS)) {
+      try (Stream<Path> paths = Files.walk(root)) {
+        for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(path);
+        }
+      }
+    }
+  }
+
+  public static void unzip(Path archive, Path target) throws IOException {
+    Files.createDirectories(target);
+    try (FileSystem zip = FileSystems.newFileSystem(archive)) {
+      Path root = zip.getPath("/");
+      for (Path path : list(root)) {
+        Files.copy(root.resolve(path), target.resolve(path.toString()));
+      }
+    }
+  }
+
+  /** The fingerprint of each file by relative path. Directories and links have an empty one. */
+  public static Map<String, String> fingerprints(Path root) throws IOException {
+    Map<String, String> fingerprints = new TreeMap<>();
+    for (Path path : list(root)) {
+      Path file = root.resolve(path);
+      boolean regular = Files.isRegularFile(file, NOFOLLOW_LINKS);
+      fingerprints.put(path.toString(), regular ? Fingerprint.of(Files.readAllBytes(file)) : "");
+    }
+    return fingerprints;
+  }
+}
