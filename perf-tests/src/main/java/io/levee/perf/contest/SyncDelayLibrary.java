@@ -10,10 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** The compiled form of {@code sync-delay.c}, which slows the syncs of a child process. */
+/** Slows the syncs of a child process: the campaigns' {@code slow-disk.c}, without its faults. */
 final class SyncDelayLibrary {
 
-  private static final String SOURCE = "sync-delay.c";
+  private static final String FOLDER = "/io/levee/faults/system/";
+  private static final String SOURCE = "slow-disk.c";
   private static final String PRELOAD = "LD_PRELOAD";
 
   private final Path file;
@@ -28,7 +29,7 @@ final class SyncDelayLibrary {
   static SyncDelayLibrary compile(SyncDelay delay, String compiler, Path directory)
       throws IOException {
     Path source = directory.resolve(SOURCE);
-    try (InputStream text = SyncDelayLibrary.class.getResourceAsStream("/" + SOURCE)) {
+    try (InputStream text = SyncDelayLibrary.class.getResourceAsStream(FOLDER + SOURCE)) {
       Files.write(source, text.readAllBytes());
     }
     Path file = directory.resolve("sync-delay.so");

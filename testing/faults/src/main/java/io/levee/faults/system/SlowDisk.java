@@ -31,7 +31,7 @@ public final class SlowDisk {
       Files.copy(Objects.requireNonNull(in, SOURCE + " is not on the class path"), source);
     }
     Launcher.of("cc", "-shared", "-fPIC", "-pthread", "-o", library.toString())
-        .arguments(source.toString(), "-ldl")
+        .arguments("-DSEGMENT_FAULTS", source.toString(), "-ldl")
         .run();
   }
 
