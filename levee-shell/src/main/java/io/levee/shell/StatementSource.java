@@ -51,7 +51,7 @@ final class StatementSource {
   private List<Token> readStatement() {
     if (lexer == null && !ended) {
       lexer = new ShellLexer(new AsciiLookahead(script)); // reads the first character
-      lexer.setTokenFactory(new CommonTokenFactory(true)); // copies the text, which the stream discards
+      lexer.setTokenFactory(new CommonTokenFactory(true)); // the stream drops the text
     }
     List<Token> statement = new ArrayList<>();
     while (!ended && !isComplete(statement)) {

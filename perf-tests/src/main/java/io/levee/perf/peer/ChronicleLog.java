@@ -83,7 +83,7 @@ final class ChronicleLog implements LogPeer {
   @Override
   public void clear() {
     queue.close();
-    BackgroundResourceReleaser.releasePendingResources(); // or its files are deleted in the next round
+    BackgroundResourceReleaser.releasePendingResources(); // not in the next round
     IOTools.deleteDirWithFilesOrThrow(files().toFile());
     cleared++;
     open();

@@ -13,7 +13,7 @@ record RemoteBroker(
   static RemoteBroker activeMq(String address) {
     ActiveMQConnectionFactory clients = new ActiveMQConnectionFactory(address);
     clients.setWatchTopicAdvisories(false);
-    clients.getRedeliveryPolicy().setMaximumRedeliveries(0); // dead-letters after one failed delivery
+    clients.getRedeliveryPolicy().setMaximumRedeliveries(0); // dead-letter at once
     ActiveMQXAConnectionFactory xaClients = new ActiveMQXAConnectionFactory(address);
     xaClients.setWatchTopicAdvisories(false);
     return new RemoteBroker(address, clients, xaClients, () -> {});

@@ -20,7 +20,7 @@ public abstract class StoreSeries implements Campaign.Series {
   }
 
   /** Called when no process uses the working directory any more, before it is deleted. */
-  void release() throws IOException {}
+  protected void release() throws IOException {}
 
   @Override
   public void keep(Path target) throws IOException {

@@ -111,7 +111,7 @@ public final class PowerCutCampaign implements Campaign {
     }
 
     @Override
-    void release() throws IOException {
+    protected void release() throws IOException {
       disk.unmount();
     }
   }

@@ -110,7 +110,7 @@ public final class DiskFullCampaign implements Campaign {
     }
 
     @Override
-    void release() throws IOException {
+    protected void release() throws IOException {
       disk.unmount();
     }
   }
