@@ -211,7 +211,8 @@ public final class LeveePersistenceAdapter extends AdapterSettings
 
   private void startNode() throws IOException {
     NodeSettings settings =
-        new NodeSettings(storeDirectory().getParent().normalize(), replication().options(), options());
+        new NodeSettings(
+            storeDirectory().getParent().normalize(), replication().options(), options());
     Locker locker = getLocker();
     boolean customLocker = !locker.equals(defaultLocker) && !(locker instanceof LeaderLocker);
     ReplicationRules.checkReplicated(startSettings(), customLocker, lifecycle.deletesAtStart());

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Namespaces and their databases. Both are name prefixes: the topic {@code events} of the database {@code orders} in {@code shop} is {@code shop/orders/events} in the store.
+ * Namespaces and their databases. Both are name prefixes: the topic {@code events} of the database
+ * {@code orders} in {@code shop} is {@code shop/orders/events} in the store.
  */
 final class Databases {
 

@@ -7,7 +7,8 @@ import io.levee.store.Item;
 import java.util.Map;
 
 /**
- * A declared consumer, which writes the messages of a topic into a collection as a member of a group.
+ * A declared consumer, which writes the messages of a topic into a collection as a member of a
+ * group.
  *
  * @param name its full name
  * @param topic the topic's name in the store
@@ -15,7 +16,8 @@ import java.util.Map;
  * @param collection the collection's name in the store
  * @param identity the message field that holds the record's key
  * @param fields maps message fields to record fields; empty to store the whole message
- * @param quarantine whether a message that cannot be written is retried until the group dead-letters it; otherwise the consumer stops at it
+ * @param quarantine whether a message that cannot be written is retried until the group
+ *     dead-letters it; otherwise the consumer stops at it
  * @param parallelism how many messages are written at once
  * @param stopped why it has stopped; empty if it has not
  */

@@ -14,7 +14,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The handler of a declared consumer: writes each message as one record. A tombstone removes the record, if the topic and the consumer use the same key field.
+ * The handler of a declared consumer: writes each message as one record. A tombstone removes the
+ * record, if the topic and the consumer use the same key field.
  *
  * @param declared the consumer
  * @param rules the topic's current rules

@@ -69,7 +69,8 @@ final class Json {
   }
 
   /**
-   * Returns a stored value for a result. Other programs may store anything: text that is not JSON becomes a string, and binary data {@code {"base64": …}}.
+   * Returns a stored value for a result. Other programs may store anything: text that is not JSON
+   * becomes a string, and binary data {@code {"base64": …}}.
    */
   static JsonNode shown(Bytes stored) {
     try {

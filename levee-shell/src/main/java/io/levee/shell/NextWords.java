@@ -23,7 +23,8 @@ final class NextWords {
   private NextWords() {}
 
   /**
-   * Returns the token types that may follow. A keyword is included only where it acts as a keyword, and not where it would be a name.
+   * Returns the token types that may follow. A keyword is included only where it acts as a keyword,
+   * and not where it would be a name.
    */
   static IntervalSet after(List<Token> beginning) {
     NextWords walk = new NextWords();

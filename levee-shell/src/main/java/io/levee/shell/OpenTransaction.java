@@ -7,7 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The state between {@code BEGIN} and its end: one store transaction, and the messages that groups have dispatched during it. After an error it can no longer commit.
+ * The state between {@code BEGIN} and its end: one store transaction, and the messages that groups
+ * have dispatched during it. After an error it can no longer commit.
  */
 final class OpenTransaction {
 

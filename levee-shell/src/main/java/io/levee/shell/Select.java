@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * {@code SELECT * FROM}: the committed records of a collection in key order, or one record as the open transaction sees it.
+ * {@code SELECT * FROM}: the committed records of a collection in key order, or one record as the
+ * open transaction sees it.
  */
 record Select(TableName table, Optional<String> identity, int limit) implements Statement {
 

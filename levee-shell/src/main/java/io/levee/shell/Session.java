@@ -116,7 +116,8 @@ final class Session {
   }
 
   /**
-   * Applies a change in the open transaction, or else in one of its own, which is retried if it conflicts with another writer.
+   * Applies a change in the open transaction, or else in one of its own, which is retried if it
+   * conflicts with another writer.
    */
   ObjectNode change(Function<StoreTransaction, Outcome> work) {
     return transaction()

@@ -9,7 +9,8 @@ import org.antlr.v4.runtime.CommonTokenFactory;
 import org.antlr.v4.runtime.Token;
 
 /**
- * Splits a script into statements as it is read, so that an endless input can be run. It reads one character past each semicolon.
+ * Splits a script into statements as it is read, so that an endless input can be run. It reads one
+ * character past each semicolon.
  */
 final class StatementSource {
 

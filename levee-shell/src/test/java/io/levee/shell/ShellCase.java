@@ -20,7 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 /**
- * The fixture of the statement tests: a session in the database {@code shop/orders} of an empty store, with a manual clock and sequential identities.
+ * The fixture of the statement tests: a session in the database {@code shop/orders} of an empty
+ * store, with a manual clock and sequential identities.
  */
 abstract class ShellCase {
 

@@ -25,7 +25,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Measures how long it takes to open a store with many in-doubt branches, and to list them. Half of the branches enqueue a message, and the others hold a stored one. It runs in a process with a small heap, because a long garbage collection would distort the time of a page.
+ * Measures how long it takes to open a store with many in-doubt branches, and to list them. Half of
+ * the branches enqueue a message, and the others hold a stored one. It runs in a process with a
+ * small heap, because a long garbage collection would distort the time of a page.
  */
 @Command(
     name = "branches",

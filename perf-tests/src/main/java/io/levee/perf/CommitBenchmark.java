@@ -17,7 +17,8 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * One buffered commit on one thread: the store's own cost, without an fsync. Each commit acknowledges as many messages as it sends, so the store does not grow.
+ * One buffered commit on one thread: the store's own cost, without an fsync. Each commit
+ * acknowledges as many messages as it sends, so the store does not grow.
  */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)

@@ -17,7 +17,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Compares many offline durable subscriptions with a single one: publishing time, disk use and heap. It calls the adapter directly, as the broker would.
+ * Compares many offline durable subscriptions with a single one: publishing time, disk use and
+ * heap. It calls the adapter directly, as the broker would.
  */
 @Command(
     name = "durable-subscriptions",

@@ -13,7 +13,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Measures the time to find the head of a queue after many acknowledgements. Without a low watermark, an LSM tree would scan their tombstones.
+ * Measures the time to find the head of a queue after many acknowledgements. Without a low
+ * watermark, an LSM tree would scan their tombstones.
  */
 @Command(
     name = "head-latency",

@@ -22,7 +22,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * The heap that one large JMS transaction needs beyond its bodies, which the broker itself holds until the commit. The result is an upper bound for the store: it includes the broker's message objects and the client. The live heap is sampled by full collections, so times mean nothing here.
+ * The heap that one large JMS transaction needs beyond its bodies, which the broker itself holds
+ * until the commit. The result is an upper bound for the store: it includes the broker's message
+ * objects and the client. The live heap is sampled by full collections, so times mean nothing here.
  */
 @Command(
     name = "large-transaction",

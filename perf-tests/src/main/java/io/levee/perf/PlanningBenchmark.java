@@ -25,7 +25,8 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * The work for a group of sends before the write: planning, encoding and filling the batch. It limits the combined rate of all producers.
+ * The work for a group of sends before the write: planning, encoding and filling the batch. It
+ * limits the combined rate of all producers.
  */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)

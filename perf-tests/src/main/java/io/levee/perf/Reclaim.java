@@ -15,7 +15,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Checks that disk use follows the live data. Nearly all messages are acknowledged, with scattered survivors. The store must reclaim the space without a request to compact.
+ * Checks that disk use follows the live data. Nearly all messages are acknowledged, with scattered
+ * survivors. The store must reclaim the space without a request to compact.
  */
 @Command(
     name = "reclaim",

@@ -91,7 +91,8 @@ final class ReportCommand implements Callable<Integer> {
   }
 
   /**
-   * Reads the runs in these files and directories, and judges them by their workloads' current goals. A directory's runs are sorted by workload, and then by sync delay.
+   * Reads the runs in these files and directories, and judges them by their workloads' current
+   * goals. A directory's runs are sorted by workload, and then by sync delay.
    */
   private static List<Run> runs(List<Path> places) throws IOException {
     List<Run> runs = new ArrayList<>();

@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Headless Chromium: the one in the system property {@code levee.browser}, or the first on the path.
+ * Headless Chromium: the one in the system property {@code levee.browser}, or the first on the
+ * path.
  */
 final class Browser {
 

@@ -106,7 +106,8 @@ public final class AckPath {
   public void settle(SubscriptionKey subscription, Bytes name, long sequence, MessageAck ack)
       throws IOException {
     if (isOneWay(ack)) {
-      store.writeUnlessRemoved(() -> oneWay.take(tx -> tx.settle(store.storeDestination(), name, sequence)));
+      store.writeUnlessRemoved(
+          () -> oneWay.take(tx -> tx.settle(store.storeDestination(), name, sequence)));
       return;
     }
     commit(

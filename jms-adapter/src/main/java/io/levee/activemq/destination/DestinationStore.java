@@ -341,7 +341,11 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
 
   public final Page<StoredMessage> page(PageRequest request) throws IOException {
     return readByName(
-        store -> store.find(storeDestination()).isEmpty() ? NOTHING : store.browse(storeDestination(), request), NOTHING);
+        store ->
+            store.find(storeDestination()).isEmpty()
+                ? NOTHING
+                : store.browse(storeDestination(), request),
+        NOTHING);
   }
 
   /**
@@ -357,7 +361,8 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
         && position.destinationId() == declared.id()) {
       return Optional.of(position);
     }
-    return readByName(store -> store.locate(storeDestination(), JmsMessages.identity(id)), Optional.empty());
+    return readByName(
+        store -> store.locate(storeDestination(), JmsMessages.identity(id)), Optional.empty());
   }
 
   private Optional<StoredMessage> find(MessageId id) throws IOException {
@@ -410,7 +415,8 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   }
 
   private DestinationInfo noFigures() {
-    return new DestinationInfo(storeDestination(), declared.id(), declared.options(), 0, 0, 0, 0, 0);
+    return new DestinationInfo(
+        storeDestination(), declared.id(), declared.options(), 0, 0, 0, 0, 0);
   }
 
   /**

@@ -172,7 +172,8 @@ public final class BrokerEditor implements Editor {
       }
     } else if (region instanceof Topic topic && store instanceof TopicStoreAdapter own) {
       if (purge) {
-        throw new IOException("A request for " + store.storeDestination() + " must name each message.");
+        throw new IOException(
+            "A request for " + store.storeDestination() + " must name each message.");
       }
       new TopicEditor(topic, own, client).apply(edits);
     } else {
@@ -188,7 +189,8 @@ public final class BrokerEditor implements Editor {
 
   /** The broker's queue or topic without its interceptors, or null if it has none. */
   static Destination region(Broker broker, io.levee.store.Destination storeDestination) {
-    Destination destination = broker.getDestinationMap(name(storeDestination)).get(name(storeDestination));
+    Destination destination =
+        broker.getDestinationMap(name(storeDestination)).get(name(storeDestination));
     while (destination instanceof DestinationFilter filter) {
       destination = filter.getNext();
     }

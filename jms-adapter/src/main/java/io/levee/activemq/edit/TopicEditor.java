@@ -45,7 +45,8 @@ final class TopicEditor {
 
   /** Each subject is a {@link Subject.Stored} of this topic. */
   void apply(List<Edit> edits) throws IOException {
-    for (SubscriptionInfo each : store.read(open -> open.subscriptions().list(store.storeDestination()))) {
+    for (SubscriptionInfo each :
+        store.read(open -> open.subscriptions().list(store.storeDestination()))) {
       List<Edit> own =
           edits.stream()
               .filter(edit -> stored(edit).subscription().map(each.name()::equals).orElse(true))

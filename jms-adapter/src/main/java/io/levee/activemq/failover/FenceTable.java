@@ -81,8 +81,7 @@ public final class FenceTable {
     }
     StoreTransaction transaction = store.begin();
     transaction.useWholeReserve(); // consumers must be able to drain a full disk
-    transaction.put(
-        FENCES, key(connection), Bytes.utf8(number + " " + System.currentTimeMillis()));
+    transaction.put(FENCES, key(connection), Bytes.utf8(number + " " + System.currentTimeMillis()));
     return transaction;
   }
 
@@ -103,11 +102,7 @@ public final class FenceTable {
         .gate()
         .run(
             store -> {
-              if (store
-                  .collections()
-                  .find(FENCES)
-                  .filter(c -> c.count() >= capacity)
-                  .isPresent()) {
+              if (store.collections().find(FENCES).filter(c -> c.count() >= capacity).isPresent()) {
                 evictOldest(store);
               }
             });

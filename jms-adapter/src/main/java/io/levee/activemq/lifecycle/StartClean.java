@@ -31,7 +31,8 @@ final class StartClean {
 
   /** Deletes what is in {@code storeDirectory}; {@code opening} opens the store that is there. */
   static void run(Path storeDirectory, Callable<MessageStore> opening) throws Exception {
-    boolean emptied = StoreDirectory.hasIndex(storeDirectory) && emptiedAroundJobs(storeDirectory, opening);
+    boolean emptied =
+        StoreDirectory.hasIndex(storeDirectory) && emptiedAroundJobs(storeDirectory, opening);
     if (!emptied) {
       delete(storeDirectory);
     }
@@ -51,7 +52,8 @@ final class StartClean {
         Files.deleteIfExists(storeDirectory);
       }
     } catch (IOException e) {
-      throw new IOException("Cannot delete %s: %s".formatted(storeDirectory.toAbsolutePath(), e), e);
+      throw new IOException(
+          "Cannot delete %s: %s".formatted(storeDirectory.toAbsolutePath(), e), e);
     }
   }
 
@@ -70,7 +72,11 @@ final class StartClean {
       Throwable refusal = e instanceof StoreException ? e : e.getCause();
       if (!(refusal instanceof StoreException damage) || damage.code() != Code.CORRUPT) {
         throw new IOException(
-            "Cannot delete the messages in " + storeDirectory.toAbsolutePath() + ": " + e.getMessage(), e);
+            "Cannot delete the messages in "
+                + storeDirectory.toAbsolutePath()
+                + ": "
+                + e.getMessage(),
+            e);
       }
       LOG.warn("Deleting scheduled messages too, because the store is corrupt: {}", e.getMessage());
       return false;

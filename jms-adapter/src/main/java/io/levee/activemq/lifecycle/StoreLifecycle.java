@@ -65,7 +65,9 @@ public final class StoreLifecycle {
     }
     Files.createDirectories(storeDirectory.getParent());
     if (!brokerName.isEmpty()) {
-      settings.otherBroker().admit(brokerName, storeDirectory.getParent()); // before anything is deleted
+      settings
+          .otherBroker()
+          .admit(brokerName, storeDirectory.getParent()); // before anything is deleted
     }
     boolean wiped = wipeAtStart;
     rewritten = wiped;
@@ -150,7 +152,8 @@ public final class StoreLifecycle {
     } catch (StoreException e) {
       store.close();
       throw new IOException(
-          "Cannot complete a large transaction in %s: %s".formatted(storeDirectory, e.getMessage()), e);
+          "Cannot complete a large transaction in %s: %s".formatted(storeDirectory, e.getMessage()),
+          e);
     }
   }
 

@@ -152,7 +152,8 @@ public final class StoreOpening {
       store.makeWritesUninterruptible(); // the broker treats any exception as "not stored"
       return store;
     } catch (StoreException e) {
-      throw new IOException("Cannot open the store in " + storeDirectory + ": " + e.getMessage(), e);
+      throw new IOException(
+          "Cannot open the store in " + storeDirectory + ": " + e.getMessage(), e);
     }
   }
 
@@ -174,6 +175,7 @@ public final class StoreOpening {
       }
       TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MILLIS);
     }
-    throw new IOException("The broker was stopped while waiting for the store in " + storeDirectory);
+    throw new IOException(
+        "The broker was stopped while waiting for the store in " + storeDirectory);
   }
 }

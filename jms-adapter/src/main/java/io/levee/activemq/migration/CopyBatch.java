@@ -40,7 +40,9 @@ final class CopyBatch {
   /** Adds a message of the former store to {@code to}. */
   void copy(Message message, DestinationStore to) throws IOException {
     io.levee.store.Message stored = to.toStored(message);
-    add(message.getSize(), tx -> tx.enqueue(to.storeDestination(), stored, OnDuplicate.KEEP_STORED));
+    add(
+        message.getSize(),
+        tx -> tx.enqueue(to.storeDestination(), stored, OnDuplicate.KEEP_STORED));
   }
 
   /** Returns when the store has all that was added. */

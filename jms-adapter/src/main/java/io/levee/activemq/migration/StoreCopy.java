@@ -66,12 +66,13 @@ public final class StoreCopy implements AutoCloseable {
   }
 
   /**
-   * Opens the store in {@code storeDirectory}. What a copy has left there that was cut off is deleted.
+   * Opens the store in {@code storeDirectory}. What a copy has left there that was cut off is
+   * deleted.
    *
    * @param again whether it will be copied to again; otherwise such a store is refused
    */
-  public static MessageStore openWhole(Path storeDirectory, Callable<MessageStore> opening, boolean again)
-      throws Exception {
+  public static MessageStore openWhole(
+      Path storeDirectory, Callable<MessageStore> opening, boolean again) throws Exception {
     Path partial = MigrationNotes.partialOf(storeDirectory);
     if (!Files.exists(partial)) {
       MessageStore store = opening.call();
@@ -85,7 +86,8 @@ public final class StoreCopy implements AutoCloseable {
           "The store in %s holds an incomplete migration. Set copyFrom again, or delete that directory and %s."
               .formatted(storeDirectory, partial));
     }
-    LOG.info("The migration into {} was interrupted and restarts from the beginning", storeDirectory);
+    LOG.info(
+        "The migration into {} was interrupted and restarts from the beginning", storeDirectory);
     if (!Files.exists(partial)) {
       Files.move(storeDirectory, partial); // in one step: a half deleted store does not open
     }
@@ -93,8 +95,8 @@ public final class StoreCopy implements AutoCloseable {
   }
 
   /** What was cut off is told by the directory of its remains, until the new store says so. */
-  private static MessageStore openEmpty(Path storeDirectory, Path partial, Callable<MessageStore> opening)
-      throws Exception {
+  private static MessageStore openEmpty(
+      Path storeDirectory, Path partial, Callable<MessageStore> opening) throws Exception {
     IOHelper.deleteChildren(partial.toFile()); // the note needs room
     Files.createDirectories(storeDirectory);
     MessageStore empty = opening.call();
@@ -133,14 +135,16 @@ public final class StoreCopy implements AutoCloseable {
    * @param withMessages whether more than the scheduled messages is wanted
    * @param retire whether to retire {@code former} once the copy is complete
    */
-  public void run(PersistenceAdapter former, Path storeDirectory, boolean withMessages, boolean retire)
+  public void run(
+      PersistenceAdapter former, Path storeDirectory, boolean withMessages, boolean retire)
       throws Exception {
     source =
         isA(former, KAHADB) ? new KahaDbSource(former, broker) : new JdbcSource(former, broker);
     Optional<Bytes> state = stores.gate().call(store -> MigrationNotes.read(store, STATE));
     boolean begun = state.equals(Optional.of(BEGUN));
     boolean copied = state.isPresent() && !begun;
-    boolean mustRetire = retire && stores.gate().call(store -> MigrationNotes.read(store, RETIRED)).isEmpty();
+    boolean mustRetire =
+        retire && stores.gate().call(store -> MigrationNotes.read(store, RETIRED)).isEmpty();
     boolean exists;
     try {
       exists = source.exists();

@@ -134,7 +134,8 @@ final class TopicCopy {
   }
 
   private void settle(Position position, Bytes subscription) throws IOException {
-    batch.add(SETTLE_BYTES, tx -> tx.settle(to.storeDestination(), subscription, position.sequence()));
+    batch.add(
+        SETTLE_BYTES, tx -> tx.settle(to.storeDestination(), subscription, position.sequence()));
   }
 
   private IOException disagreement(String what) {

@@ -85,7 +85,8 @@ public final class BrokerStores implements AutoCloseable {
       return known;
     }
     DestinationInfo declared = declare(storeDestination, BrokerDestinations.TOPIC_OPTIONS);
-    TopicStoreAdapter created = new TopicStoreAdapter(topic, declared, session, () -> find(storeDestination));
+    TopicStoreAdapter created =
+        new TopicStoreAdapter(topic, declared, session, () -> find(storeDestination));
     stores.put(storeDestination, created);
     return created;
   }
@@ -118,7 +119,9 @@ public final class BrokerStores implements AutoCloseable {
       throws IOException {
     Optional<DestinationInfo> there = session.gate().call(store -> store.find(storeDestination));
     if (there.isEmpty()) {
-      return session.gate().call(store -> store.declare(storeDestination, options, CommitDurability.BUFFERED));
+      return session
+          .gate()
+          .call(store -> store.declare(storeDestination, options, CommitDurability.BUFFERED));
     }
     if (!there.get().options().equals(options)) {
       throw Refusals.of(Code.OPTIONS_DIFFER, storeDestination + FOREIGN);
@@ -164,8 +167,10 @@ public final class BrokerStores implements AutoCloseable {
     for (DestinationInfo info : session.gate().call(MessageStore::destinations)) {
       String name = info.destination().name();
       switch (info.destination().kind()) {
-        case QUEUE -> addIfOwn(info, BrokerDestinations.QUEUE_OPTIONS, new ActiveMQQueue(name), known);
-        case TOPIC -> addIfOwn(info, BrokerDestinations.TOPIC_OPTIONS, new ActiveMQTopic(name), known);
+        case QUEUE ->
+            addIfOwn(info, BrokerDestinations.QUEUE_OPTIONS, new ActiveMQQueue(name), known);
+        case TOPIC ->
+            addIfOwn(info, BrokerDestinations.TOPIC_OPTIONS, new ActiveMQTopic(name), known);
         case DEAD_LETTER_CHANNEL -> {
           // Made by applications on the store itself; the broker's own are queues.
         }

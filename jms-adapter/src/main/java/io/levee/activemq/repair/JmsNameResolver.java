@@ -100,7 +100,9 @@ public final class JmsNameResolver implements NameResolver {
   @Override
   public Optional<String> positionOf(String collection, Bytes key) {
     ByteBuffer job = key.asBuffer();
-    return BrokerCollections.schedulerOf(collection).isPresent() && key.size() == 17 && job.get() == 'D'
+    return BrokerCollections.schedulerOf(collection).isPresent()
+            && key.size() == 17
+            && job.get() == 'D'
         ? Optional.of(job.getLong() + "/" + job.getLong())
         : Optional.empty();
   }

@@ -30,7 +30,8 @@ final class GivenMessages {
   private final Map<Key, Given> unacknowledged = new LinkedHashMap<>();
 
   /** Gives the consumer a message of the log, one after the other. */
-  void give(Subscription consumer, ReplayCursor cursor, long position, Message message) throws Exception {
+  void give(Subscription consumer, ReplayCursor cursor, long position, Message message)
+      throws Exception {
     giving.lock();
     try {
       note(new Key(cursor.topic(), message.getMessageId(), position), new Given(cursor, position));

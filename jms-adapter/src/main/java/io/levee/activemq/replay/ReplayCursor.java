@@ -26,7 +26,8 @@ final class ReplayCursor {
   private boolean forgotten;
 
   /** The cursor of {@code consumer}, which asks to begin at {@code asked}. */
-  ReplayCursor(MessageLog log, ActiveMQDestination topic, String consumer, Seek asked) throws IOException {
+  ReplayCursor(MessageLog log, ActiveMQDestination topic, String consumer, Seek asked)
+      throws IOException {
     this.log = log;
     this.topic = topic;
     this.consumer = consumer;

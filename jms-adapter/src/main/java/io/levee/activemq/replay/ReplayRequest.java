@@ -29,7 +29,8 @@ record ReplayRequest(Seek from, String selector) {
     if (condition.find()) {
       String rest = condition.replaceFirst(ALWAYS);
       return Optional.of(
-          new ReplayRequest(parseStart(condition.group(1)), rest.strip().equals(ALWAYS) ? null : rest));
+          new ReplayRequest(
+              parseStart(condition.group(1)), rest.strip().equals(ALWAYS) ? null : rest));
     }
     return Optional.empty();
   }

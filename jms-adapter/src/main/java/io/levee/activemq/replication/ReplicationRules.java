@@ -49,7 +49,8 @@ public final class ReplicationRules {
         "Every failover would force the outcome of running XA transactions. Remove the setting, and"
             + " end abandoned branches over JMX.");
     Path storeDirectory = settings.storeDirectory();
-    if (!Files.exists(storeDirectory.resolveSibling(NODE_FILE)) && holdsIncompleteMigration(settings)) {
+    if (!Files.exists(storeDirectory.resolveSibling(NODE_FILE))
+        && holdsIncompleteMigration(settings)) {
       throw new IOException(
           ("The store in %s holds an incomplete migration, and cannot start a cluster. Finish the"
                   + " migration with copyFrom, and without nodeId and peers.")
@@ -65,7 +66,8 @@ public final class ReplicationRules {
     if (!Files.isDirectory(storeDirectory)) {
       return false;
     }
-    try (MessageStore store = LevelDbMessageStore.openReadOnly(storeDirectory, settings.options())) {
+    try (MessageStore store =
+        LevelDbMessageStore.openReadOnly(storeDirectory, settings.options())) {
       return MigrationNotes.isIncomplete(store);
     } catch (StoreException e) { // the node opens it next, and reports why it cannot
       LOG.debug("Cannot check {} for an incomplete migration", storeDirectory, e);

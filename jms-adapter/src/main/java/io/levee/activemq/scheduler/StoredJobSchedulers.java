@@ -102,7 +102,10 @@ public final class StoredJobSchedulers implements JobSchedulerStore {
         name,
         known ->
             new StoredJobScheduler(
-                known, new JobTable(store, BrokerCollections.jobsOf(known)), brokerStarted, payloads));
+                known,
+                new JobTable(store, BrokerCollections.jobsOf(known)),
+                brokerStarted,
+                payloads));
   }
 
   /** Removes the jobs with these ids durably, and returns the ids that had any. */

@@ -14,8 +14,8 @@ import org.apache.activemq.store.PListEntry;
 import org.apache.activemq.util.ByteSequence;
 
 /**
- * A list of byte sequences, each with an id. A locator is the position of an entry: positions go up at
- * the end and down at the beginning, and are never used again. For any thread.
+ * A list of byte sequences, each with an id. A locator is the position of an entry: positions go up
+ * at the end and down at the beginning, and are never used again. For any thread.
  *
  * <pre>
  *   key: list u32, position u64      value: id length u32, id, bytes

@@ -166,7 +166,11 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     }
     Start start = retroactive ? Start.AT_FIRST : Start.AFTER_LAST;
     writeUnlessRemoved(
-        () -> gate().call(store -> store.subscriptions().resubscribe(storeDestination(), name, data, start)));
+        () ->
+            gate()
+                .call(
+                    store ->
+                        store.subscriptions().resubscribe(storeDestination(), name, data, start)));
     subscribed = Optional.of(true);
     cursors.remove(name);
   }
@@ -175,7 +179,8 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   public synchronized void deleteSubscription(String clientId, String subscriptionName)
       throws IOException {
     Bytes name = JmsSubscriptions.name(clientId, subscriptionName);
-    writeUnlessRemoved(() -> gate().call(store -> store.subscriptions().unsubscribe(storeDestination(), name)));
+    writeUnlessRemoved(
+        () -> gate().call(store -> store.subscriptions().unsubscribe(storeDestination(), name)));
     subscribed = Optional.empty();
     cursors.remove(name);
     // The broker deletes a subscription from all of its topics, or from none.
@@ -300,7 +305,8 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     return new LaneScan(
         request ->
             readByName(
-                store -> store.subscriptions().browse(storeDestination(), subscription, request), NOTHING),
+                store -> store.subscriptions().browse(storeDestination(), subscription, request),
+                NOTHING),
         LANE,
         after);
   }
@@ -323,7 +329,8 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   @Override
   public Map<SubscriptionKey, List<Message>> recoverExpired(
       Set<SubscriptionKey> keys, int maxBrowse, MessageRecoveryListener listener) throws Exception {
-    ExpiredPending expired = new ExpiredPending(storeDestination(), this, session().messages(), keys);
+    ExpiredPending expired =
+        new ExpiredPending(storeDestination(), this, session().messages(), keys);
     LaneScan scan = new LaneScan(this::page, LANE, 0);
     for (int browsed = 0; browsed < maxBrowse && listener.hasSpace(); browsed++) {
       if (!scan.advance(maxBrowse - browsed)) {
@@ -339,7 +346,8 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   }
 
   private Optional<io.levee.store.SubscriptionInfo> find(Bytes name) throws IOException {
-    return readByName(store -> store.subscriptions().find(storeDestination(), name), Optional.empty());
+    return readByName(
+        store -> store.subscriptions().find(storeDestination(), name), Optional.empty());
   }
 
   private List<io.levee.store.SubscriptionInfo> list() throws IOException {

@@ -91,7 +91,8 @@ public final class InDoubtRemovalGuard extends BrokerFilter {
       return;
     }
     String name = destination.getPhysicalName();
-    Destination storeDestination = destination.isQueue() ? Destination.queue(name) : Destination.topic(name);
+    Destination storeDestination =
+        destination.isQueue() ? Destination.queue(name) : Destination.topic(name);
     whenNotNeeded(
         storeDestination,
         () ->
@@ -203,7 +204,8 @@ public final class InDoubtRemovalGuard extends BrokerFilter {
     Function<Destination, String> refusal =
         topic ->
             "The durable subscription %s of %s cannot be %s".formatted(subscription, topic, action);
-    whenNotNeeded(name, () -> branches.gate().call(store -> needing(store, name, refusal)), removal);
+    whenNotNeeded(
+        name, () -> branches.gate().call(store -> needing(store, name, refusal)), removal);
   }
 
   private static Optional<Need> needing(

@@ -376,7 +376,10 @@ final class StoreCopyTest extends KahaDbCopyCase {
 
     try (ForkedJvm copying =
         ForkedJvm.start(
-            List.of(), Copying.class, former.getDirectory().toString(), adapterDirectory().toString())) {
+            List.of(),
+            Copying.class,
+            former.getDirectory().toString(),
+            adapterDirectory().toString())) {
       await()
           .atMost(Duration.ofMinutes(1))
           .pollInterval(Duration.ofMillis(5))

@@ -110,7 +110,9 @@ final class ReplayReconnectTest extends ReplayCase {
         Session own = lost.createSession(false, Session.AUTO_ACKNOWLEDGE)) {
       MessageConsumer consumer = own.createConsumer(own.createTopic(TOPIC), FROM_BEGINNING);
       receive(consumer, 2);
-      await().untilAsserted(() -> assertThat(savedPositions()).containsExactly(2L)); // acks have no reply
+      await()
+          .untilAsserted(
+              () -> assertThat(savedPositions()).containsExactly(2L)); // acks have no reply
       restart();
       assertThat(savedPositions()).containsExactly(2L);
       await().until(((ActiveMQConnection) lost)::isTransportFailed); // or the close fails

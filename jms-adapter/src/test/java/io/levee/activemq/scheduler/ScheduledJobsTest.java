@@ -288,7 +288,8 @@ final class ScheduledJobsTest {
               store -> {
                 StoreTransaction transaction = store.begin();
                 transaction.enqueue(
-                    queue.storeDestination(), io.levee.store.Message.of(Bytes.utf8("h"), Bytes.utf8("b")));
+                    queue.storeDestination(),
+                    io.levee.store.Message.of(Bytes.utf8("h"), Bytes.utf8("b")));
                 job.noteStoredIn(queue.id(), transaction);
                 transaction.commit(CommitDurability.SYNC);
               });

@@ -58,7 +58,8 @@ final class BranchPartsTest extends FaultCase {
     assertThat(parts.add(consuming)).isTrue();
     for (int number = 2; number <= 3; number++) {
       StoreTransaction sending = store.begin();
-      sending.enqueue(queue.storeDestination(), queue.toStored(StartedAdapter.message(QUEUE, number)));
+      sending.enqueue(
+          queue.storeDestination(), queue.toStored(StartedAdapter.message(QUEUE, number)));
       assertThat(parts.add(sending)).isTrue();
     }
   }

@@ -121,7 +121,8 @@ public final class Inspection implements AutoCloseable {
   public boolean isBrokers() throws IOException {
     return backup().isPresent()
         ? backup().get().broker().isPresent()
-        : place.path().toRealPath().endsWith(BrokerLayout.STORE) || place.path().endsWith(BrokerLayout.STORE);
+        : place.path().toRealPath().endsWith(BrokerLayout.STORE)
+            || place.path().endsWith(BrokerLayout.STORE);
   }
 
   @Override

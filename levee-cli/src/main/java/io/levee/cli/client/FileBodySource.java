@@ -119,7 +119,8 @@ final class FileBodySource implements BodySource {
       boolean marked = line <= 1 && text.startsWith(BYTE_ORDER_MARK);
       return session.createTextMessage(marked ? text.substring(1) : text);
     } catch (CharacterCodingException e) {
-      throw new IOException(describeInput() + " is not UTF-8 text. Use --bytes to send it unchanged.", e);
+      throw new IOException(
+          describeInput() + " is not UTF-8 text. Use --bytes to send it unchanged.", e);
     }
   }
 

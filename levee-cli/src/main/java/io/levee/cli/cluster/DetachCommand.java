@@ -72,6 +72,7 @@ final class DetachCommand implements Callable<Integer> {
 
   /** The argument can be the node's directory or its store. */
   private boolean hasStore() {
-    return Files.exists(directory.resolve(BrokerLayout.STORE)) || StoreDirectory.hasIndex(directory);
+    return Files.exists(directory.resolve(BrokerLayout.STORE))
+        || StoreDirectory.hasIndex(directory);
   }
 }

@@ -125,7 +125,8 @@ public final class RepairCommand implements Callable<Integer> {
         RepairLayout layout = RepairLayout.of(directory, source, newDirectory);
         ProgressBar progress = output.progressBar()) {
       RepairReport report =
-          StoreRepair.repair(source, layout.store(), options, OfflineStore.nameResolver(), progress);
+          StoreRepair.repair(
+              source, layout.store(), options, OfflineStore.nameResolver(), progress);
       layout.complete(output::warn);
       return report;
     }

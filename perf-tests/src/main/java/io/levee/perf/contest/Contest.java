@@ -26,7 +26,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a workload. In each setting the peers take turns, round after round, and are idle while another one works.
+ * Runs a workload. In each setting the peers take turns, round after round, and are idle while
+ * another one works.
  */
 public final class Contest {
 

@@ -27,7 +27,8 @@ import java.util.stream.Stream;
  * @param why an explanation that reports show if it is missed
  * @param goalAtLeast a lower bound that is aimed for; missing it does not fail the run
  * @param goalAtMost an upper bound that is aimed for
- * @param toBestOf instead of {@code to}: the one of these peers with the best median. That is the lowest if there is an upper bound, and otherwise the highest
+ * @param toBestOf instead of {@code to}: the one of these peers with the best median. That is the
+ *     lowest if there is an upper bound, and otherwise the highest
  * @param title if set, the label of its row in the report's table of results
  * @param bySyncDelay bounds that replace those above in a run with that sync delay
  */

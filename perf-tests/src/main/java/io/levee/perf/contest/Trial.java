@@ -28,8 +28,10 @@ import java.util.stream.Stream;
  * @param goals the metrics to judge or report
  * @param lengths those that differ from the workload's
  * @param peak the reference rate of a paced trial; without one, each peer uses its own peak
- * @param cold whether it measures new stock brokers, in one round. Its warm-up is for the clients only
- * @param continues whether a cold trial follows the cold trial before it at once, on the same broker
+ * @param cold whether it measures new stock brokers, in one round. Its warm-up is for the clients
+ *     only
+ * @param continues whether a cold trial follows the cold trial before it at once, on the same
+ *     broker
  * @param baselineAtLeast the required ratio of Levee's rate to the baseline's, if any
  */
 public record Trial(
@@ -217,7 +219,8 @@ public record Trial(
   }
 
   /**
-   * Groups the settings that are measured side by side: all together if a goal compares them, and otherwise each alone.
+   * Groups the settings that are measured side by side: all together if a goal compares them, and
+   * otherwise each alone.
    */
   List<List<Setting>> groups() {
     return goals.stream().anyMatch(goal -> !goal.against().isEmpty())

@@ -21,7 +21,8 @@ import org.HdrHistogram.Histogram;
  * A process's resource use since its start. Counters that only Linux has are omitted elsewhere.
  *
  * @param processorNanos the CPU time of all threads
- * @param writtenBytes written to the disk or waiting in the page cache. Data that was deleted before its writeback does not count
+ * @param writtenBytes written to the disk or waiting in the page cache. Data that was deleted
+ *     before its writeback does not count
  * @param flushes the disk's cache flushes, by all processes
  * @param diskBytes the current size of the files in the directory
  */
@@ -60,7 +61,8 @@ record Usage(long processorNanos, long writtenBytes, long flushes, long diskByte
   }
 
   /**
-   * Waits until the process is idle. Background work, such as compaction, belongs to the round that caused it and must not disturb the next one.
+   * Waits until the process is idle. Background work, such as compaction, belongs to the round that
+   * caused it and must not disturb the next one.
    *
    * @return the seconds of background work, in steps of {@code lookMillis}; it gives up after ten
    */

@@ -28,7 +28,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The process of one peer. It reads one request per line from standard input, and answers on standard output. All other output goes to standard error.
+ * The process of one peer. It reads one request per line from standard input, and answers on
+ * standard output. All other output goes to standard error.
  */
 final class Worker {
 

@@ -29,11 +29,15 @@ import java.util.function.Predicate;
  * @param rounds the rounds per peer
  * @param seconds the length of a round, unless the work has a fixed amount
  * @param warmUpSeconds the load before the first round; 0 to measure a cold peer
- * @param restSeconds the pause before each round, so that no peer pays for another's background work
+ * @param restSeconds the pause before each round, so that no peer pays for another's background
+ *     work
  * @param besideSeconds the estimated time for starts, fills and extra rounds, on two cores
  * @param trials run in order
- * @param reusedWarmUpSeconds if set, each peer keeps its JVM from one setting and trial to the next, with a new broker and directory. This is then the warm-up of a JVM that has run before, unless the trial has its own; neither is longer than {@code warmUpSeconds}
- * @param stockBrokers whether each broker has its JVM to itself, with the settings of an installed broker. The clients then run in the driver
+ * @param reusedWarmUpSeconds if set, each peer keeps its JVM from one setting and trial to the
+ *     next, with a new broker and directory. This is then the warm-up of a JVM that has run before,
+ *     unless the trial has its own; neither is longer than {@code warmUpSeconds}
+ * @param stockBrokers whether each broker has its JVM to itself, with the settings of an installed
+ *     broker. The clients then run in the driver
  * @param syncDelays the workload runs once with each; by default once, without a delay
  * @param caps how far rounds and warm-ups may be extended; by default not at all
  * @param coldStarts how many new JVMs each peer gets in a cold trial; by default one
@@ -331,7 +335,8 @@ public record Workload(
   }
 
   /**
-   * Returns the run with this workload's current description and goals; the measurements stay. A run of a different workload with the same name is returned unchanged.
+   * Returns the run with this workload's current description and goals; the measurements stay. A
+   * run of a different workload with the same name is returned unchanged.
    */
   public Run explain(Run run) {
     return Objects.equals(run.title(), title)

@@ -10,7 +10,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A plain append-only file with group commit: the disk's limit for durable messages. Writers that arrive during a sync wait, and then share the next one. For small messages the file is filled with zeros in advance, because a sync of newly allocated space takes about twice as long.
+ * A plain append-only file with group commit: the disk's limit for durable messages. Writers that
+ * arrive during a sync wait, and then share the next one. For small messages the file is filled
+ * with zeros in advance, because a sync of newly allocated space takes about twice as long.
  *
  * <p>It cannot be read back: records have no length and no checksum.
  */

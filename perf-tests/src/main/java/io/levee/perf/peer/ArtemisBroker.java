@@ -56,7 +56,8 @@ final class ArtemisBroker implements BrokerPeer {
   }
 
   /**
-   * Measures a synced write into preallocated space. The journal and the paging store wait this long to share a sync. Artemis's installer measures it too; the default suits a slow disk.
+   * Measures a synced write into preallocated space. The journal and the paging store wait this
+   * long to share a sync. Artemis's installer measures it too; the default suits a slow disk.
    */
   private static int forcedWriteNanos(Path directory) throws IOException {
     Path probe = Files.createDirectories(directory).resolve("probe");

@@ -5,7 +5,8 @@ import java.util.Map;
 /**
  * A broker's own counters.
  *
- * @param blockedSends sends that flow control has stopped. ActiveMQ counts a synchronous send only while it waits for memory, and any other send permanently
+ * @param blockedSends sends that flow control has stopped. ActiveMQ counts a synchronous send only
+ *     while it waits for memory, and any other send permanently
  * @param memoryPercent of {@code memoryUsage}
  * @param storePercent of {@code storeUsage}
  * @param duplicates messages that a cursor has read from the store twice, and dropped

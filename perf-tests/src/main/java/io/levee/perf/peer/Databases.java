@@ -31,7 +31,8 @@ final class Databases {
   }
 
   /**
-   * An external server. The tables are in a schema named after the directory. A new directory recreates the schema, and the end of a run does not drop it.
+   * An external server. The tables are in a schema named after the directory. A new directory
+   * recreates the schema, and the end of a run does not drop it.
    */
   static PersistenceAdapter postgresql(Path directory) throws SQLException {
     String place = directory.getFileName().toString().replaceAll("[^A-Za-z0-9]", "_");

@@ -3,7 +3,8 @@ package io.levee.perf.peer;
 import java.nio.ByteBuffer;
 
 /**
- * An ordered map used as a minimal message store. One thread commits one message for each producer at a time, without planning, checksums or notifications.
+ * An ordered map used as a minimal message store. One thread commits one message for each producer
+ * at a time, without planning, checksums or notifications.
  *
  * <p>A message has three keys, as in Levee: the message, its identity, and its producer's sequence.
  */

@@ -14,7 +14,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Fills and drains one queue as fast as possible, with several buffered transactions in flight. It prepares a state, and is not measured.
+ * Fills and drains one queue as fast as possible, with several buffered transactions in flight. It
+ * prepares a state, and is not measured.
  */
 public final class Load {
 

@@ -17,7 +17,8 @@ import java.util.Properties;
 import java.util.stream.Collectors;
 
 /**
- * A report as one self-contained HTML page, with its style, script, chart library and data. It forbids the browser to load anything else.
+ * A report as one self-contained HTML page, with its style, script, chart library and data. It
+ * forbids the browser to load anything else.
  */
 public final class Page {
 

@@ -10,7 +10,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Shrinks a run so that it can be committed. All metrics of all rounds stay. The latencies of the rounds are merged, at a lower precision.
+ * Shrinks a run so that it can be committed. All metrics of all rounds stay. The latencies of the
+ * rounds are merged, at a lower precision.
  */
 public final class ShortForm {
 

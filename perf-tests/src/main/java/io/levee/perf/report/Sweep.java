@@ -70,7 +70,8 @@ record Sweep(List<Result> results) {
   }
 
   /**
-   * Groups the results so that only {@code name} varies within a group, sorted by its value. A group's key describes the other varied settings.
+   * Groups the results so that only {@code name} varies within a group, sorted by its value. A
+   * group's key describes the other varied settings.
    */
   Map<String, List<Result>> along(String name) {
     Set<String> left = new LinkedHashSet<>(fixed().keySet());

@@ -13,7 +13,8 @@ import java.util.stream.IntStream;
  *
  * @param trial the trial's name
  * @param setting the setting
- * @param turns the rounds of each peer, by its name. A peer whose ratios were precise early lacks the last rounds
+ * @param turns the rounds of each peer, by its name. A peer whose ratios were precise early lacks
+ *     the last rounds
  */
 public record Result(String trial, Setting setting, Map<String, List<Turn>> turns) {
 
@@ -41,7 +42,8 @@ public record Result(String trial, Setting setting, Map<String, List<Turn>> turn
   }
 
   /**
-   * Divides a peer's metric by that of a peer in {@code elsewhere}. It pairs the rounds, because rounds that are close in time suffer the same noise.
+   * Divides a peer's metric by that of a peer in {@code elsewhere}. It pairs the rounds, because
+   * rounds that are close in time suffer the same noise.
    */
   public Optional<Spread> ratio(String contestant, Result elsewhere, String other, String figure) {
     return Spread.of(ratios(contestant, elsewhere, other, figure));

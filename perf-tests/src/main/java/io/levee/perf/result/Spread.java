@@ -6,7 +6,8 @@ import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The range and median of several values. Reports use the median, because a busy machine has outliers.
+ * The range and median of several values. Reports use the median, because a busy machine has
+ * outliers.
  */
 public record Spread(double min, double median, double max) {
 

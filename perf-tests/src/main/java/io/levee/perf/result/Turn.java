@@ -10,7 +10,8 @@ import java.util.TreeMap;
  * The result of one peer in one round.
  *
  * @param figures the metrics by name, which ends with the unit: {@code per_second}, {@code p99_ms}
- * @param latencies an encoded HdrHistogram of the operations, in nanoseconds; empty if they were not timed
+ * @param latencies an encoded HdrHistogram of the operations, in nanoseconds; empty if they were
+ *     not timed
  * @param stalls the periods without progress
  * @param series time series by name, as pairs of a second and a value
  */

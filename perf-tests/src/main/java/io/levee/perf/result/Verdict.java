@@ -12,7 +12,8 @@ import java.util.Map;
  * @param name a short name, such as {@code store16}
  * @param about what is compared, for people
  * @param value the measured value, with its spread
- * @param unit {@code x} for a workload's ratio, and empty for its other metrics, whose names have the unit. A scenario names any unit
+ * @param unit {@code x} for a workload's ratio, and empty for its other metrics, whose names have
+ *     the unit. A scenario names any unit
  * @param bound the required bound, such as {@code >= 2}; empty when there is none
  * @param held whether the required bound is met; true when there is none
  * @param why explains a missed goal; may be empty

@@ -19,9 +19,12 @@ import java.util.Optional;
 import org.apache.activemq.ActiveMQConnection;
 
 /**
- * The base of all work on a broker: the broker, client connections and messages. Clients use TCP, or the VM transport if the setting {@code vm} is 1.
+ * The base of all work on a broker: the broker, client connections and messages. Clients use TCP,
+ * or the VM transport if the setting {@code vm} is 1.
  *
- * <p>With the setting {@code syncSends} of 1, the messages of a backlog are sent synchronously, as persistent messages outside a transaction are. ActiveMQ stores that flag with the message, and asks the store for a sync when it later moves or dead-letters such a message.
+ * <p>With the setting {@code syncSends} of 1, the messages of a backlog are sent synchronously, as
+ * persistent messages outside a transaction are. ActiveMQ stores that flag with the message, and
+ * asks the store for a sync when it later moves or dead-letters such a message.
  */
 abstract class BrokerWork implements Work {
 

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Publishes to offline durable {@code subscriptions}, and then lets all their clients reconnect at once and catch up. The latencies are those of the publishing.
+ * Publishes to offline durable {@code subscriptions}, and then lets all their clients reconnect at
+ * once and catch up. The latencies are those of the publishing.
  */
 final class CatchUps extends BrokerWork {
 

@@ -11,7 +11,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures a broker's disk use during {@link Sends}, and for {@code idleSeconds} afterwards, in which it can reclaim space.
+ * Measures a broker's disk use during {@link Sends}, and for {@code idleSeconds} afterwards, in
+ * which it can reclaim space.
  */
 final class DiskUse implements Work {
 

@@ -67,7 +67,8 @@ public record Done(
   }
 
   /**
-   * Returns a copy without metrics that would mislead, such as the CPU time per operation in a round that also does uncounted work.
+   * Returns a copy without metrics that would mislead, such as the CPU time per operation in a
+   * round that also does uncounted work.
    */
   public Done without(Collection<String> names) {
     Done less = this;

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * One consumer drains a backlog of {@code waiting} messages, for the length of a round or for {@code messages}. The queue is refilled before the next round.
+ * One consumer drains a backlog of {@code waiting} messages, for the length of a round or for
+ * {@code messages}. The queue is refilled before the next round.
  */
 final class Drains extends BrokerWork {
 

@@ -13,7 +13,8 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Fills {@code queues} with {@code messages}, one per synced commit; that is the reported rate. Then it reopens the store and drains one queue; with {@code cold}, from an empty page cache.
+ * Fills {@code queues} with {@code messages}, one per synced commit; that is the reported rate.
+ * Then it reopens the store and drains one queue; with {@code cold}, from an empty page cache.
  */
 class EmbeddedBacklogs extends EmbeddedWork {
   /** Rounded up, so that all threads send the same number. */

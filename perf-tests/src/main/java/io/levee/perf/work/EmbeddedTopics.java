@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * One thread appends {@code messages} to a log topic, at the reported rate, then reopens the store and replays them. Unlike {@link Logs}, it syncs each commit.
+ * One thread appends {@code messages} to a log topic, at the reported rate, then reopens the store
+ * and replays them. Unlike {@link Logs}, it syncs each commit.
  */
 final class EmbeddedTopics extends EmbeddedWork {
   private static final int BATCH = 100;

@@ -10,9 +10,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Many messages expire at once, followed by one that does not. A new consumer waits for that one, and the rate is the expired messages skipped per second.
+ * Many messages expire at once, followed by one that does not. A new consumer waits for that one,
+ * and the rate is the expired messages skipped per second.
  *
- * <p>The setting {@code messages} gives their number, limited to what can be sent in a second. Without it, messages are sent for the length of a round.
+ * <p>The setting {@code messages} gives their number, limited to what can be sent in a second.
+ * Without it, messages are sent for the length of a round.
  */
 final class Expiries extends BrokerWork {
 

@@ -46,7 +46,9 @@ record Plan(double seconds, long messages, double perSecond, double after) {
   }
 
   /**
-   * Returns when the next operation is due, after one that was due at {@code due} and ended at {@code now}. A late operation does not shift the schedule, so the delay of later ones counts too.
+   * Returns when the next operation is due, after one that was due at {@code due} and ended at
+   * {@code now}. A late operation does not shift the schedule, so the delay of later ones counts
+   * too.
    */
   long nextDue(long due, long now) {
     return perSecond > 0 ? due + (long) (1e9 / perSecond) : now;

@@ -10,7 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * The listener for the consumers of one session, which calls it with one message at a time. In a transacted session it commits in batches.
+ * The listener for the consumers of one session, which calls it with one message at a time. In a
+ * transacted session it commits in batches.
  */
 final class Receiver implements MessageListener {
 

@@ -9,7 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Starts a broker with a backlog of {@code waiting} messages, and measures the time to the first delivery. Then it sends and consumes {@code traffic} messages, which the next start must recover.
+ * Starts a broker with a backlog of {@code waiting} messages, and measures the time to the first
+ * delivery. Then it sends and consumes {@code traffic} messages, which the next start must recover.
  */
 final class Restarts extends BrokerWork {
 

@@ -18,7 +18,11 @@ import org.apache.activemq.command.ActiveMQQueue;
 /**
  * A {@link MessageFlow} through queues.
  *
- * <p>Further settings: {@code consumers}, without which the messages stay; {@code queues}, which each producer sends to in turn; {@code refuseOneIn}, to dead-letter one message in that many; {@code waiting}, the backlog of another queue, whose consumer is slow. With {@code backlogAtMost} and no consumers, a round ends at the latest with that many messages, and ActiveMQ Classic starts each round with empty queues.
+ * <p>Further settings: {@code consumers}, without which the messages stay; {@code queues}, which
+ * each producer sends to in turn; {@code refuseOneIn}, to dead-letter one message in that many;
+ * {@code waiting}, the backlog of another queue, whose consumer is slow. With {@code backlogAtMost}
+ * and no consumers, a round ends at the latest with that many messages, and ActiveMQ Classic starts
+ * each round with empty queues.
  */
 final class Sends extends MessageFlow {
 

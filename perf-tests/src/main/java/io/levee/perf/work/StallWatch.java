@@ -10,7 +10,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Detects periods in which no operation completes, and samples the busy threads. It polls every few milliseconds, which limits its precision.
+ * Detects periods in which no operation completes, and samples the busy threads. It polls every few
+ * milliseconds, which limits its precision.
  */
 final class StallWatch implements AutoCloseable {
 
@@ -67,7 +68,8 @@ final class StallWatch implements AutoCloseable {
   private void recordStall(long since, double millis, String activity) {
     if (millis > STALL_MILLIS) {
       synchronized (stalls) {
-        stalls.add(new Stall((since - begin) / 1e9, millis, activity.isEmpty() ? UNSEEN : activity));
+        stalls.add(
+            new Stall((since - begin) / 1e9, millis, activity.isEmpty() ? UNSEEN : activity));
       }
     }
   }

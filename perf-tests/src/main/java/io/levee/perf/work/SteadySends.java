@@ -7,7 +7,8 @@ import java.nio.file.Path;
 import org.HdrHistogram.Histogram;
 
 /**
- * {@link Sends} at {@code percent} of the peer's peak rate, which is measured in the middle third of the first round. A message's latency counts from when it was due.
+ * {@link Sends} at {@code percent} of the peer's peak rate, which is measured in the middle third
+ * of the first round. A message's latency counts from when it was due.
  *
  * <p>With the setting {@link Works#PEAK}, that rate replaces the peer's own peak.
  */
@@ -35,7 +36,8 @@ final class SteadySends implements Work {
   }
 
   /**
-   * Runs three phases: a warm-up, the measurement of the peak, and a paced warm-up. A cold JVM is several times slower, and recompiles some code once the clients pause between messages.
+   * Runs three phases: a warm-up, the measurement of the peak, and a paced warm-up. A cold JVM is
+   * several times slower, and recompiles some code once the clients pause between messages.
    */
   private Done findMost(double seconds) throws Exception {
     sends.turn(Plan.seconds(seconds / 3));
@@ -56,7 +58,8 @@ final class SteadySends implements Work {
   }
 
   /**
-   * Divides the 99.9th percentile by the median, which is capped at the median at peak rate. A peer that lags for half of the time has a median of seconds, which would hide any tail.
+   * Divides the 99.9th percentile by the median, which is capped at the median at peak rate. A peer
+   * that lags for half of the time has a median of seconds, which would hide any tail.
    */
   static double tail(Histogram nanos, Histogram nanosAtMost) {
     long median = Math.min(nanos.getValueAtPercentile(50), nanosAtMost.getValueAtPercentile(50));

@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * One client adds messages to a queue with a backlog of {@code waiting}, and consumes the oldest. A round in a new process also reports the time from the open to the first message. With {@code messages} per round, every open has the same amount to recover.
+ * One client adds messages to a queue with a backlog of {@code waiting}, and consumes the oldest. A
+ * round in a new process also reports the time from the open to the first message. With {@code
+ * messages} per round, every open has the same amount to recover.
  */
 final class StoreBacklogs implements Work {
 

@@ -20,7 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * XA transactions under Narayana, with its log on disk. Each receives one message and sends one to the same queue. A second resource without data forces two-phase commit at no cost.
+ * XA transactions under Narayana, with its log on disk. Each receives one message and sends one to
+ * the same queue. A second resource without data forces two-phase commit at no cost.
  */
 final class XaTransactions extends BrokerWork {
 

@@ -15,7 +15,6 @@ public final class ToolCollections {
 
   /** Whether the collection belongs to a tool or to the broker, and not to an application. */
   public static boolean contains(String name) {
-    return name.equals(IMPORTS)
-        || name.equals(UNDO) || BrokerCollections.contains(name);
+    return name.equals(IMPORTS) || name.equals(UNDO) || BrokerCollections.contains(name);
   }
 }

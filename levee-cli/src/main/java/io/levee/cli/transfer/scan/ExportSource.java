@@ -183,7 +183,8 @@ public final class ExportSource implements AutoCloseable {
       if (scheduler.isEmpty()) {
         continue;
       }
-      offline.openJobs(scheduler.get())
+      offline
+          .openJobs(scheduler.get())
           .forEach(
               (job, sent) -> {
                 Optional<JmsMessage> message = codec.decodeJob(job.payload());

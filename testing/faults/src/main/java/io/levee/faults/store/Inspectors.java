@@ -15,7 +15,8 @@ public final class Inspectors implements AutoCloseable {
   private final ProductBuild build;
   private final Deque<StoreProcess> idle = new ConcurrentLinkedDeque<>();
 
-  public record Request(InspectorMain.Mode mode, Path directory, StoreSettings settings, long seed) {}
+  public record Request(
+      InspectorMain.Mode mode, Path directory, StoreSettings settings, long seed) {}
 
   Inspectors(ProductBuild build) {
     this.build = build;

@@ -116,7 +116,8 @@ public final class StoreUnderTest implements AutoCloseable {
   }
 
   /** Opens, reads and checks a copy of {@code source}. */
-  public List<Event> readCopy(Path source) throws IOException, InterruptedException, BadRoundException {
+  public List<Event> readCopy(Path source)
+      throws IOException, InterruptedException, BadRoundException {
     Path copy = scratch.resolve("copy");
     Directories.copy(source, copy);
     Inspectors.Request request =
