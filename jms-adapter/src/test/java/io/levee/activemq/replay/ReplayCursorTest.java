@@ -36,7 +36,7 @@ final class ReplayCursorTest {
 
     @Override
     public void savePosition(ActiveMQDestination topic, String consumer, long position) {
-      position = OptionalLong.of(position);
+      this.position = OptionalLong.of(position);
     }
 
     @Override
