@@ -1,6 +1,5 @@
 package io.levee.activemq;
 
-import io.levee.activemq.codec.ScheduledPayload;
 import io.levee.activemq.destination.BrokerSequence;
 import io.levee.activemq.edit.BrokerEditor;
 import io.levee.activemq.jmx.AdapterMBean;
@@ -21,7 +20,9 @@ import io.levee.activemq.replication.LeaderLocker;
 import io.levee.activemq.replication.NodeSettings;
 import io.levee.activemq.replication.ReplicationRules;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
+import io.levee.activemq.schema.codec.ScheduledPayload;
 import io.levee.activemq.temporary.TemporaryLists;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.store.Destination;
 import io.levee.store.FlowControlReason;
 import io.levee.store.StoreMetrics;
@@ -91,9 +92,6 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     implements PersistenceAdapter, NoLocalSubscriptionAware, PListStore {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeveePersistenceAdapter.class);
-
-  // Apart from the broker's lock file, whose name differs from the store's only in its case.
-  private static final String STORE_DIRECTORY = "store";
 
   private static final long LOCK_KEEP_ALIVE_MILLIS = 2_000;
   private static final long LOCK_ACQUIRE_MILLIS = 1_000;
@@ -172,9 +170,9 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   @Override
   public void init() throws IOException {
     PrivateMembers.requireAll();
-    StoreOpening.requireNotABackup(place());
+    StoreOpening.requireNotABackup(storeDirectory());
     if (copyFrom().isEmpty()) {
-      StoreOpening.requireNotKahaDb(place());
+      StoreOpening.requireNotKahaDb(storeDirectory());
     } else if (quotaRules().isEmpty()) {
       FormerLimits.warnIfAny(copyFrom().get());
     }
@@ -203,8 +201,8 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   }
 
   private void prepareDirectory() throws IOException {
-    ReplicationRules.checkSingle(place().getParent());
-    StoreOpening.requireNotAStore(place());
+    ReplicationRules.checkSingle(storeDirectory().getParent());
+    StoreOpening.requireNotAStore(storeDirectory());
     StoreOpening.requireWritable(getDirectory().toPath().toAbsolutePath());
     if (isUseLock()) {
       getLocker().configure(this);
@@ -213,7 +211,8 @@ public final class LeveePersistenceAdapter extends AdapterSettings
 
   private void startNode() throws IOException {
     NodeSettings settings =
-        new NodeSettings(place().getParent().normalize(), replication().options(), options());
+        new NodeSettings(
+            storeDirectory().getParent().normalize(), replication().options(), options());
     Locker locker = getLocker();
     boolean customLocker = !locker.equals(defaultLocker) && !(locker instanceof LeaderLocker);
     ReplicationRules.checkReplicated(startSettings(), customLocker, lifecycle.deletesAtStart());
@@ -257,7 +256,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
 
   private Exception stoppedMeanwhile(Exception e) {
     return new BrokerStoppedException(
-        "The broker was stopped while opening the store in " + place(), e);
+        "The broker was stopped while opening the store in " + storeDirectory(), e);
   }
 
   private void openStores() throws Exception {
@@ -283,12 +282,12 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     }
     usageWatch.ifPresent(UsageWatch::start);
     registerMBean();
-    LOG.info("{}", lifecycle.startLine(place()));
+    LOG.info("{}", lifecycle.startLine(storeDirectory()));
   }
 
   private StartSettings startSettings() {
     return new StartSettings(
-        place(),
+        storeDirectory(),
         options(),
         isUseLock(),
         brokerName,
@@ -301,8 +300,8 @@ public final class LeveePersistenceAdapter extends AdapterSettings
         usage);
   }
 
-  private Path place() {
-    return getDirectory().toPath().toAbsolutePath().resolve(STORE_DIRECTORY);
+  private Path storeDirectory() {
+    return getDirectory().toPath().toAbsolutePath().resolve(BrokerLayout.STORE);
   }
 
   private void registerMBean() throws Exception {
@@ -418,11 +417,11 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     remove(Destination.topic(topic.getPhysicalName()));
   }
 
-  private void remove(Destination place) {
+  private void remove(Destination destination) {
     try {
-      handle.opened().remove(place);
+      handle.opened().remove(destination);
     } catch (IOException e) {
-      throw new UncheckedIOException("Cannot remove " + place, e);
+      throw new UncheckedIOException("Cannot remove " + destination, e);
     }
   }
 
@@ -447,7 +446,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   @Override
   public void checkpoint(boolean cleanup) throws IOException {
     if (cleanup && !replication().isSet()) {
-      lifecycle.reopenIfAllowed(place());
+      lifecycle.reopenIfAllowed(storeDirectory());
     }
     handle.opened().flush();
   }

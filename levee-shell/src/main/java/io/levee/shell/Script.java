@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.antlr.v4.runtime.CommonToken;
 import org.antlr.v4.runtime.Token;
 
-/** Runs statements one after the other, and answers each in a line. */
+/** Runs statements in order, and prints one line for each result. */
 final class Script {
 
   private static final Set<Integer> READS =
@@ -30,7 +30,7 @@ final class Script {
   }
 
   /**
-   * Whether no statement was refused. Without {@code keepGoing} the first one that is, is the last.
+   * Returns whether no statement was refused. Without {@code keepGoing}, stops at the first error.
    */
   boolean run(Reader script, boolean keepGoing) {
     StatementSource statements = new StatementSource(script);
@@ -50,7 +50,7 @@ final class Script {
     boolean isFollowed();
   }
 
-  /** Does a step, and answers whether another one follows. An error is told, and counts. */
+  /** Runs a step, and returns whether another follows. An error is printed and recorded. */
   private boolean attempt(Step step) {
     try {
       return step.isFollowed();
@@ -59,12 +59,12 @@ final class Script {
         throw e;
       }
       int at = e instanceof ShellException refused && refused.line() > 0 ? refused.line() : line;
-      tell(at, ErrorText.of(e));
+      printError(at, ErrorText.of(e));
       return !(e instanceof StoreException refused) || refused.category() != Category.FATAL;
     }
   }
 
-  private void tell(int at, String error) {
+  private void printError(int at, String error) {
     sound = false;
     errors.println("line " + at + ": " + error);
     errors.flush();
@@ -82,14 +82,14 @@ final class Script {
       if (e.refusal() != Refusal.SYNTAX_ERROR || !Quoting.isSuspect(statement)) {
         throw e;
       }
-      tell(Math.max(line, e.line()), ErrorText.of(e));
-      tell(
+      printError(Math.max(line, e.line()), ErrorText.of(e));
+      printError(
           line,
           "A quote in this statement is missing or needs a backslash. Nothing after it was run.");
       return false;
     }
     if (answers.checkError()) {
-      tell(line, "Cannot write to the output. The script was stopped.");
+      printError(line, "Cannot write to the output. The script was stopped.");
       return false;
     }
     return true;

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 
 /**
  * The heap that one large JMS transaction needs beyond its bodies, which the broker itself holds
- * until the commit. The figure is an upper bound for the store: it includes the broker's message
+ * until the commit. The result is an upper bound for the store: it includes the broker's message
  * objects and the client. The live heap is sampled by full collections, so times mean nothing here.
  */
 @Command(

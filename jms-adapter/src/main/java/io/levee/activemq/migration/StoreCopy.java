@@ -1,16 +1,18 @@
 package io.levee.activemq.migration;
 
+import static io.levee.activemq.schema.MigrationNotes.BEGUN;
+import static io.levee.activemq.schema.MigrationNotes.RETIRED;
+import static io.levee.activemq.schema.MigrationNotes.STATE;
+
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
-import io.levee.activemq.topic.NoLocalNote;
+import io.levee.activemq.schema.MigrationNotes;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.store.Bytes;
-import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
-import io.levee.store.StoreTransaction;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -29,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Copies all that a broker's former store has into a new store, before the broker uses that: the
  * queues, the durable subscriptions with what they wait for, and the scheduled messages.
  *
- * <p>The new store notes in the collection {@value #NOTES} that it is being copied to, and then the
+ * <p>The new store records in its {@link MigrationNotes} that it is being copied to, and then the
  * checksum of what it has. What a copy has left that was cut off is deleted, and the next one
  * begins anew. The former store is marked as copied, and nobody else can open it until this is
  * closed. Its retirement keeps them out for good, and is noted too.
@@ -37,11 +39,6 @@ import org.slf4j.LoggerFactory;
 public final class StoreCopy implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
-
-  public static final String NOTES = NoLocalNote.COLLECTION;
-  private static final Bytes STATE = Bytes.utf8("state");
-  private static final Bytes BEGUN = Bytes.utf8("begun");
-  private static final Bytes RETIRED = Bytes.utf8("retired");
 
   private static final String JDBC = "org.apache.activemq.store.jdbc.JDBCPersistenceAdapter";
   private static final Set<String> KAHADB =
@@ -69,16 +66,17 @@ public final class StoreCopy implements AutoCloseable {
   }
 
   /**
-   * Opens the store in {@code place}. What a copy has left there that was cut off is deleted.
+   * Opens the store in {@code storeDirectory}. What a copy has left there that was cut off is
+   * deleted.
    *
    * @param again whether it will be copied to again; otherwise such a store is refused
    */
-  public static MessageStore openWhole(Path place, Callable<MessageStore> opening, boolean again)
-      throws Exception {
-    Path partial = partialOf(place);
+  public static MessageStore openWhole(
+      Path storeDirectory, Callable<MessageStore> opening, boolean again) throws Exception {
+    Path partial = MigrationNotes.partialOf(storeDirectory);
     if (!Files.exists(partial)) {
       MessageStore store = opening.call();
-      if (!isIncomplete(store)) {
+      if (!MigrationNotes.isIncomplete(store)) {
         return store;
       }
       store.close();
@@ -86,33 +84,30 @@ public final class StoreCopy implements AutoCloseable {
     if (!again) {
       throw new IOException(
           "The store in %s holds an incomplete migration. Set copyFrom again, or delete that directory and %s."
-              .formatted(place, partial));
+              .formatted(storeDirectory, partial));
     }
-    LOG.info("The migration into {} was interrupted and restarts from the beginning", place);
+    LOG.info(
+        "The migration into {} was interrupted and restarts from the beginning", storeDirectory);
     if (!Files.exists(partial)) {
-      Files.move(place, partial); // in one step: a half deleted store does not open
+      Files.move(storeDirectory, partial); // in one step: a half deleted store does not open
     }
-    return openEmpty(place, partial, opening);
+    return openEmpty(storeDirectory, partial, opening);
   }
 
   /** What was cut off is told by the directory of its remains, until the new store says so. */
-  private static MessageStore openEmpty(Path place, Path partial, Callable<MessageStore> opening)
-      throws Exception {
+  private static MessageStore openEmpty(
+      Path storeDirectory, Path partial, Callable<MessageStore> opening) throws Exception {
     IOHelper.deleteChildren(partial.toFile()); // the note needs room
-    Files.createDirectories(place);
+    Files.createDirectories(storeDirectory);
     MessageStore empty = opening.call();
     try {
-      note(empty, STATE, BEGUN);
+      MigrationNotes.write(empty, STATE, BEGUN);
       DurableFiles.deleteTree(partial);
       return empty;
     } catch (Exception e) {
       empty.close();
       throw e;
     }
-  }
-
-  private static Path partialOf(Path place) {
-    return place.resolveSibling(place.getFileName() + ".partial");
   }
 
   /** Refuses a source that cannot be copied. Compares names, because its jar may be missing. */
@@ -134,49 +129,22 @@ public final class StoreCopy implements AutoCloseable {
     return false;
   }
 
-  /** Whether a broker was discarding an earlier attempt at {@code place}, which may be missing. */
-  public static boolean wasRestarting(Path place) {
-    Path absolute = place.toAbsolutePath().normalize();
-    return absolute.endsWith("store") && Files.exists(partialOf(absolute));
-  }
-
-  /** Whether a migration into {@code store}, which is in {@code place}, has begun but not ended. */
-  public static boolean isIncomplete(Path place, MessageStore store) {
-    return wasRestarting(place) || isIncomplete(store);
-  }
-
-  /** Whether {@code store} holds only part of a migration. */
-  public static boolean isIncomplete(MessageStore store) {
-    return noted(store, STATE).equals(Optional.of(BEGUN));
-  }
-
-  static Optional<Bytes> noted(MessageStore store, Bytes key) {
-    return store.collections().find(NOTES).isEmpty()
-        ? Optional.empty()
-        : store.collections().get(NOTES, key);
-  }
-
-  private static void note(MessageStore store, Bytes key, Bytes value) {
-    store.collections().declare(NOTES);
-    StoreTransaction transaction = store.begin();
-    transaction.put(NOTES, key, value);
-    transaction.commit(CommitDurability.SYNC);
-  }
-
   /**
    * Copies what {@code former} has, unless that was done before or there is nothing.
    *
    * @param withMessages whether more than the scheduled messages is wanted
    * @param retire whether to retire {@code former} once the copy is complete
    */
-  public void run(PersistenceAdapter former, Path place, boolean withMessages, boolean retire)
+  public void run(
+      PersistenceAdapter former, Path storeDirectory, boolean withMessages, boolean retire)
       throws Exception {
     source =
         isA(former, KAHADB) ? new KahaDbSource(former, broker) : new JdbcSource(former, broker);
-    Optional<Bytes> state = stores.gate().ask(store -> noted(store, STATE));
+    Optional<Bytes> state = stores.gate().call(store -> MigrationNotes.read(store, STATE));
     boolean begun = state.equals(Optional.of(BEGUN));
     boolean copied = state.isPresent() && !begun;
-    boolean mustRetire = retire && stores.gate().ask(store -> noted(store, RETIRED)).isEmpty();
+    boolean mustRetire =
+        retire && stores.gate().call(store -> MigrationNotes.read(store, RETIRED)).isEmpty();
     boolean exists;
     try {
       exists = source.exists();
@@ -196,9 +164,9 @@ public final class StoreCopy implements AutoCloseable {
       return;
     }
     String checksum = copied ? keep(state.get().toUtf8()) : copyNow(withMessages);
-    mark(checksum, place);
+    mark(checksum, storeDirectory);
     if (retire) {
-      retire(checksum, place, mustRetire);
+      retire(checksum, storeDirectory, mustRetire);
     }
   }
 
@@ -237,14 +205,14 @@ public final class StoreCopy implements AutoCloseable {
           source);
     }
     String checksum = source.checksum();
-    stores.gate().tell(store -> note(store, STATE, Bytes.utf8(checksum)));
+    stores.gate().run(store -> MigrationNotes.write(store, STATE, Bytes.utf8(checksum)));
     return checksum;
   }
 
   /** The copy is whole all the same. */
-  private void mark(String checksum, Path place) {
+  private void mark(String checksum, Path storeDirectory) {
     try {
-      source.mark(checksum, place);
+      source.mark(checksum, storeDirectory);
     } catch (IOException e) {
       LOG.warn("Cannot mark {} as copied: {}", source, e.toString());
     }
@@ -256,7 +224,7 @@ public final class StoreCopy implements AutoCloseable {
     try {
       source.lock();
       source.requirePlausible();
-      stores.gate().tell(store -> note(store, STATE, BEGUN));
+      stores.gate().run(store -> MigrationNotes.write(store, STATE, BEGUN));
       try (FormerStore open = source.open()) {
         copied = content.run(open, withMessages);
       }
@@ -282,21 +250,21 @@ public final class StoreCopy implements AutoCloseable {
   }
 
   /** Runs at every start, and so completes what a kill interrupted. The note comes last. */
-  private void retire(String checksum, Path place, boolean first) throws IOException {
+  private void retire(String checksum, Path storeDirectory, boolean first) throws IOException {
     try {
       if (!source.isRetired()) {
         source.lock();
         if (!source.isStill(checksum)) {
           throw new IOException("It was used after the copy.");
         }
-        source.retire(checksum, place);
+        source.retire(checksum, storeDirectory);
       }
-      StockDirectory.block(broker, place);
+      StockDirectory.block(broker, storeDirectory);
     } catch (Exception e) {
       throw cannotRetire(e instanceof FileSystemException ? e + "." : e.getMessage(), e);
     }
     if (first) {
-      stores.gate().tell(store -> note(store, RETIRED, Bytes.utf8(checksum)));
+      stores.gate().run(store -> MigrationNotes.write(store, RETIRED, Bytes.utf8(checksum)));
     }
     source.close();
     LOG.info(
@@ -337,7 +305,7 @@ public final class StoreCopy implements AutoCloseable {
           "%s was already copied to %s; a second copy would deliver its messages again. An active and a standby broker must share one directory. To copy it again, delete its mark %s: a file beside KahaDB's journals, or a row in a JDBC store's table of subscriptions. Otherwise remove copyFrom."
               .formatted(subject(), target.get(), FormerSource.COPIED));
     }
-    if (stores.gate().ask(StoreCopy::isUsed)) {
+    if (stores.gate().call(StoreCopy::isUsed)) {
       throw new IOException(
           "Cannot copy %s: the Levee store has already held messages, subscriptions or scheduled messages. Remove copyFrom, or delete the Levee store if nothing in it is needed."
               .formatted(source));

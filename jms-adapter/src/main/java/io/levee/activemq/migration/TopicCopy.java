@@ -1,8 +1,8 @@
 package io.levee.activemq.migration;
 
-import io.levee.activemq.codec.JmsMessages;
-import io.levee.activemq.codec.JmsSubscriptions;
 import io.levee.activemq.cursor.LaneScan;
+import io.levee.activemq.schema.codec.JmsMessages;
+import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.activemq.topic.TopicStoreAdapter;
 import io.levee.store.Bytes;
 import io.levee.store.MessageIdentity;
@@ -134,10 +134,11 @@ final class TopicCopy {
   }
 
   private void settle(Position position, Bytes subscription) throws IOException {
-    batch.add(SETTLE_BYTES, tx -> tx.settle(to.place(), subscription, position.sequence()));
+    batch.add(
+        SETTLE_BYTES, tx -> tx.settle(to.storeDestination(), subscription, position.sequence()));
   }
 
   private IOException disagreement(String what) {
-    return new IOException("Topic " + to.place().name() + " " + what);
+    return new IOException("Topic " + to.storeDestination().name() + " " + what);
   }
 }

@@ -2,9 +2,9 @@ package io.levee.activemq.registry;
 
 import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.quota.StoreQuotas;
+import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.activemq.transaction.TransactionStoreAdapter;
 import io.levee.activemq.xa.BranchAccess;
 import io.levee.activemq.xa.PreparedBranches;
@@ -76,8 +76,8 @@ public final class StoreHandle implements StoreAccess, BranchAccess {
   }
 
   @Override
-  public <T> T ask(Function<MessageStore, T> question) throws IOException {
-    return gate().ask(question);
+  public <T> T call(Function<MessageStore, T> operation) throws IOException {
+    return gate().call(operation);
   }
 
   public JmsMessages messages() throws IOException {

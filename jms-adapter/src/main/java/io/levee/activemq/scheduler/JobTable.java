@@ -1,6 +1,9 @@
 package io.levee.activemq.scheduler;
 
 import io.levee.activemq.access.StoreAccess;
+import io.levee.activemq.schema.DueJob;
+import io.levee.activemq.schema.JobKey;
+import io.levee.activemq.schema.StoredJob;
 import io.levee.store.Bytes;
 import io.levee.store.Collections;
 import io.levee.store.CommitDurability;
@@ -24,7 +27,7 @@ import java.util.Set;
  * Jobs are added by many threads at once; one that is there is changed by one thread at a time, so
  * that a job which is removed while it is fired does not come back.
  */
-final class JobTable {
+public final class JobTable {
 
   /** A job that is not stored yet. */
   record NewJob(
@@ -39,12 +42,12 @@ final class JobTable {
   private final Object numbering = new Object();
   private long lastNumber;
 
-  JobTable(StoreAccess store, String collection) {
+  public JobTable(StoreAccess store, String collection) {
     this.store = store;
     this.collection = collection;
   }
 
-  String collection() {
+  public String collection() {
     return collection;
   }
 
@@ -58,7 +61,7 @@ final class JobTable {
    *
    * @param sent which message of its producer it is
    */
-  void add(
+  public void add(
       StoredJob job, long dueAtMillis, Optional<MessageIdentity> sent, CommitDurability durability)
       throws IOException {
     JobKey key = newKey(dueAtMillis);
@@ -87,7 +90,7 @@ final class JobTable {
   }
 
   /** A key that no job has or had. */
-  JobKey newKey(long dueAtMillis) throws IOException {
+  public JobKey newKey(long dueAtMillis) throws IOException {
     synchronized (numbering) {
       if (lastNumber == 0) {
         lastNumber = numberAnew() << NUMBER_BITS;
@@ -99,10 +102,10 @@ final class JobTable {
 
   /** Numbers that were given before the last start are known by what stands above them. */
   private long numberAnew() throws IOException {
-    store.ask(open -> open.collections().declare(collection));
+    store.call(open -> open.collections().declare(collection));
     long times =
         store
-            .ask(open -> open.collections().get(collection, JobKey.NUMBERING))
+            .call(open -> open.collections().get(collection, JobKey.NUMBERING))
             .map(value -> value.asBuffer().getLong())
             .orElse(0L);
     Bytes next = Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(times + 1).array());
@@ -126,7 +129,7 @@ final class JobTable {
   }
 
   /** Jobs that are due from one time to another, both inclusive, in their order. */
-  Page<DueJob> due(ItemRequest request) throws IOException {
+  public Page<DueJob> due(ItemRequest request) throws IOException {
     Page<Item> page = browse(request);
     return new Page<>(
         page.items().stream()
@@ -141,7 +144,7 @@ final class JobTable {
   }
 
   private Page<Item> browse(ItemRequest request) throws IOException {
-    return store.ask(
+    return store.call(
         open -> {
           Collections collections = open.collections();
           return collections.find(collection).isEmpty()
@@ -151,7 +154,7 @@ final class JobTable {
   }
 
   /** The job of that id as it is now. */
-  synchronized Optional<StoredJob> find(String id) throws IOException {
+  public synchronized Optional<StoredJob> find(String id) throws IOException {
     for (JobKey key : keys(id)) {
       Optional<DueJob> found = get(key);
       if (found.isPresent()) {
@@ -164,7 +167,7 @@ final class JobTable {
   /** The job of that key, or empty when it is gone. */
   Optional<DueJob> get(JobKey key) throws IOException {
     return store
-        .ask(open -> open.collections().get(collection, key.job()))
+        .call(open -> open.collections().get(collection, key.job()))
         .map(value -> new DueJob(key, StoredJob.fromBytes(value)));
   }
 
@@ -234,9 +237,9 @@ final class JobTable {
   }
 
   /** Where the message of a job is already, when it was fired before and has to be fired again. */
-  List<Integer> storedIn(JobKey key) throws IOException {
+  public List<Integer> storedIn(JobKey key) throws IOException {
     return store
-        .ask(open -> open.collections().get(collection, key.stored()))
+        .call(open -> open.collections().get(collection, key.stored()))
         .map(FiredJob::read)
         .orElse(List.of());
   }
@@ -256,7 +259,7 @@ final class JobTable {
   }
 
   private void commit(Work work, CommitDurability durability) throws IOException {
-    store.ask(
+    store.call(
         (MessageStore open) -> {
           StoreTransaction transaction = open.begin();
           work.in(transaction);

@@ -1,5 +1,8 @@
 package io.levee.activemq.scheduler;
 
+import io.levee.activemq.schema.DueJob;
+import io.levee.activemq.schema.JobKey;
+import io.levee.activemq.schema.StoredJob;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.activemq.broker.scheduler.CronParser;
@@ -7,7 +10,7 @@ import org.apache.activemq.broker.scheduler.Job;
 import org.apache.activemq.broker.scheduler.JobSupport;
 
 /** When jobs are due, as ActiveMQ's own schedulers have it. */
-final class JobTimes {
+public final class JobTimes {
 
   /** Jobs are due at full half seconds, so that many are fired together. */
   private static final long ROUNDED_TO_MILLIS = 500;
@@ -24,7 +27,7 @@ final class JobTimes {
    *
    * @throws jakarta.jms.MessageFormatException when the cron entry is none
    */
-  static long first(StoredJob job) throws Exception {
+  public static long first(StoredJob job) throws Exception {
     long from =
         job.isCron()
             ? CronParser.getNextScheduledTime(job.cron(), job.startMillis())

@@ -1,7 +1,8 @@
 package io.levee.activemq.xa;
 
-import io.levee.activemq.codec.BrokerXid;
 import io.levee.activemq.limit.BrokerTransactions;
+import io.levee.activemq.schema.BranchParts;
+import io.levee.activemq.schema.codec.BrokerXid;
 import io.levee.dtx.BranchTurns;
 import io.levee.dtx.XaErrors;
 import io.levee.store.BranchId;
@@ -205,7 +206,7 @@ public final class XaOutcomes {
     long after = 0;
     while (page.more()) {
       long from = after;
-      page = branches.gate().ask(store -> store.dtx().list(from, PAGE));
+      page = branches.gate().call(store -> store.dtx().list(from, PAGE));
       for (BranchInfo branch : page.items()) {
         after = branch.number();
         if (branch.state() != State.PREPARED
@@ -225,7 +226,7 @@ public final class XaOutcomes {
     BranchId branch = named(id);
     return branches
         .gate()
-        .ask(store -> store.dtx().find(branch))
+        .call(store -> store.dtx().find(branch))
         .filter(known -> known.state() != State.PREPARED);
   }
 

@@ -11,8 +11,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.RecordingRecoveryListener;
 import io.levee.activemq.StartedAdapter;
-import io.levee.activemq.codec.BrokerXid;
 import io.levee.activemq.destination.DestinationStore;
+import io.levee.activemq.schema.codec.BrokerXid;
 import io.levee.store.BranchId;
 import io.levee.store.Position;
 import io.levee.store.StoreTransaction;
@@ -261,7 +261,7 @@ final class XaContractTest {
     Position taken = ((DestinationStore) queue).locate(id(1)).orElseThrow();
     handle(started.adapter())
         .gate()
-        .tell(
+        .run(
             store -> {
               StoreTransaction work = store.begin();
               work.acknowledge(taken);

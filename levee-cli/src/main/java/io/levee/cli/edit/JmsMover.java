@@ -1,9 +1,9 @@
 package io.levee.cli.edit;
 
-import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.codec.DetachedContent;
-import io.levee.activemq.codec.JmsMessages;
-import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.activemq.offline.OfflineStore;
+import io.levee.activemq.schema.BrokerDestinations;
+import io.levee.activemq.schema.codec.DetachedContent;
+import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.cli.edit.Action.Change;
 import io.levee.cli.edit.Action.Leave;
 import io.levee.cli.edit.Action.Step;
@@ -49,7 +49,7 @@ final class JmsMover {
   JmsMover(MessageStore store, LanePolicy lanes) {
     this.store = store;
     this.lanes = lanes;
-    this.codec = new JmsMessages(new StoreGate(store, failure -> {}));
+    this.codec = new OfflineStore(store).newMessageCodec();
   }
 
   Step plan(FoundMessage found, Destination destination) throws IOException {
@@ -95,7 +95,7 @@ final class JmsMover {
     } else if (name.isQueue()
         && target
             .info()
-            .filter(it -> !it.options().equals(QueueStoreAdapter.OPTIONS))
+            .filter(it -> !it.options().equals(BrokerDestinations.QUEUE_OPTIONS))
             .isPresent()) {
       problem = "was not created by the broker";
     }
@@ -124,7 +124,7 @@ final class JmsMover {
         Optional.of(
             tx -> {
               if (store.find(queue).isEmpty()) {
-                store.declare(queue, QueueStoreAdapter.OPTIONS);
+                store.declare(queue, BrokerDestinations.QUEUE_OPTIONS);
               }
               tx.consume(stored.position());
               if (!duplicate) {

@@ -1,7 +1,7 @@
 package io.levee.cli.message;
 
-import io.levee.activemq.scheduler.JobEntry;
-import io.levee.activemq.scheduler.OfflineJobs;
+import io.levee.activemq.schema.BrokerCollections;
+import io.levee.activemq.schema.JobEntry;
 import io.levee.store.CollectionInfo;
 import io.levee.store.MessageStore;
 import java.time.Instant;
@@ -25,7 +25,7 @@ final class JobSource implements MessageSource {
   JobSource(MessageStore store, CollectionInfo collection) {
     this.store = store;
     this.collection = collection;
-    this.scheduler = OfflineJobs.schedulerOf(collection.name()).orElseThrow();
+    this.scheduler = BrokerCollections.schedulerOf(collection.name()).orElseThrow();
   }
 
   @Override

@@ -4,9 +4,9 @@ import static io.levee.cli.BranchStore.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.codec.JmsMessages;
-import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.activemq.offline.OfflineStore;
+import io.levee.activemq.schema.BrokerDestinations;
+import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.cli.FileTree;
 import io.levee.cli.Levee;
 import io.levee.cli.Main;
@@ -84,8 +84,8 @@ final class InterruptedMoveTest {
 
   private void fill() throws IOException {
     try (MessageStore store = LevelDbMessageStore.open(directory, OPTIONS)) {
-      store.declare(ORDERS, QueueStoreAdapter.OPTIONS);
-      JmsMessages codec = new JmsMessages(new StoreGate(store, failure -> {}));
+      store.declare(ORDERS, BrokerDestinations.QUEUE_OPTIONS);
+      JmsMessages codec = new OfflineStore(store).newMessageCodec();
       StoreTransaction sends = store.begin();
       for (long sequence : all()) {
         ActiveMQMessage message = new ActiveMQMessage();

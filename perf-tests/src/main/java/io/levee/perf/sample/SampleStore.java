@@ -1,16 +1,17 @@
 package io.levee.perf.sample;
 
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.codec.JmsSubscriptions;
-import io.levee.activemq.codec.ScheduledPayload;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
+import io.levee.activemq.schema.codec.JmsSubscriptions;
+import io.levee.activemq.schema.codec.ScheduledPayload;
 import io.levee.activemq.topic.TopicStoreAdapter;
 import io.levee.activemq.xa.InDoubt;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.MessageStore;
@@ -79,7 +80,7 @@ public final class SampleStore {
    * @param written receives the number of messages written so far
    */
   public static void write(Path directory, Shape shape, LongConsumer written) throws Exception {
-    Path place = directory.resolve("store");
+    Path place = directory.resolve(BrokerLayout.STORE);
     if (Files.exists(place)) {
       throw new IOException(directory + " already holds a store. Choose a new directory.");
     }
@@ -125,7 +126,7 @@ public final class SampleStore {
             ActiveMQMessage.DLQ_DELIVERY_FAILURE_CAUSE_PROPERTY,
             "java.lang.Throwable: Delivery[7] exceeds redelivery policy limit");
       }
-      transaction.enqueue(route.target().place(), route.target().toStored(message));
+      transaction.enqueue(route.target().storeDestination(), route.target().toStored(message));
       if (commitIfFull()) {
         written.accept(number + 1);
       }
@@ -148,9 +149,9 @@ public final class SampleStore {
 
   private void acknowledgeOlderHalf(TopicStoreAdapter topic, String name) {
     Bytes subscription = JmsSubscriptions.name(CLIENT, name);
-    long last = store.find(topic.place()).orElseThrow().lastSequence();
+    long last = store.find(topic.storeDestination()).orElseThrow().lastSequence();
     for (long sequence = 1; sequence <= last / 2; sequence++) {
-      transaction.settle(topic.place(), subscription, sequence);
+      transaction.settle(topic.storeDestination(), subscription, sequence);
       commitIfFull();
     }
     commit();

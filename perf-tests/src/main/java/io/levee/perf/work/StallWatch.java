@@ -10,12 +10,12 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Notices when no operation ends for a while, and what the process does then. It looks every few
- * milliseconds, so a stall is told to within these.
+ * Detects periods in which no operation completes, and samples the busy threads. It polls every few
+ * milliseconds, which limits its precision.
  */
 final class StallWatch implements AutoCloseable {
 
-  /** A collection of garbage, or a machine that was taken away, holds up the watch as well. */
+  /** A garbage collection or a paused machine stops the watch too. */
   private static final String UNSEEN = "unknown: the stall ended before the threads were sampled";
 
   private static final long LOOK_MILLIS = 10;
@@ -44,17 +44,17 @@ final class StallWatch implements AutoCloseable {
   private void watch() {
     long seen = 0;
     long since = begin;
-    String doing = "";
+    String activity = "";
     while (!Thread.interrupted()) {
       long now = nanoTime.getAsLong();
       double millis = (now - since) / 1e6;
       if (progress.sum() != seen) {
-        tell(since, millis, doing);
+        recordStall(since, millis, activity);
         seen = progress.sum();
         since = now;
-        doing = "";
-      } else if (doing.isEmpty() && millis > STALL_MILLIS) {
-        doing = busyThreads();
+        activity = "";
+      } else if (activity.isEmpty() && millis > STALL_MILLIS) {
+        activity = busyThreads();
       }
       try {
         Thread.sleep(LOOK_MILLIS);
@@ -62,18 +62,19 @@ final class StallWatch implements AutoCloseable {
         break;
       }
     }
-    tell(since, (nanoTime.getAsLong() - since) / 1e6, doing);
+    recordStall(since, (nanoTime.getAsLong() - since) / 1e6, activity);
   }
 
-  private void tell(long since, double millis, String doing) {
+  private void recordStall(long since, double millis, String activity) {
     if (millis > STALL_MILLIS) {
       synchronized (stalls) {
-        stalls.add(new Stall((since - begin) / 1e9, millis, doing.isEmpty() ? UNSEEN : doing));
+        stalls.add(
+            new Stall((since - begin) / 1e9, millis, activity.isEmpty() ? UNSEEN : activity));
       }
     }
   }
 
-  /** Never empty: that all threads wait is worth telling, too. */
+  /** Never empty: it also reports that all threads are waiting. */
   private static String busyThreads() {
     String busy =
         Thread.getAllStackTraces().entrySet().stream()
@@ -85,7 +86,7 @@ final class StallWatch implements AutoCloseable {
     return busy.isEmpty() ? "all threads were waiting" : busy;
   }
 
-  /** One in native code passes for running, even while it waits for the disk; that is wanted. */
+  /** A thread in native code counts as busy, deliberately also while it waits for the disk. */
   private static boolean isBusy(Thread thread, StackTraceElement[] calls) {
     return thread.getState() == Thread.State.RUNNABLE
         && calls.length > 0
@@ -116,7 +117,7 @@ final class StallWatch implements AutoCloseable {
     return className.substring(className.lastIndexOf('.') + 1);
   }
 
-  /** What was noticed; the watch ends. */
+  /** Ends the watch and returns the stalls. */
   List<Stall> found() throws InterruptedException {
     close();
     thread.join();

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Everybody can do what the workloads ask of him, on a small scale; not how fast. */
+/** Checks on a small scale that every peer can run its workloads. Speed is not checked. */
 @Tag("slow")
 class WorkloadsTest {
 
@@ -115,7 +115,7 @@ class WorkloadsTest {
 
   @Test
   void whatAStoreDoesAfterItsTurnLowersTheSettledRateAlone() {
-    Turn turn = new Usage(0, 0, 0, 0).tell(Done.of(600, 2, 0), 1);
+    Turn turn = new Usage(0, 0, 0, 0).toTurn(Done.of(600, 2, 0), 1);
 
     assertThat(turn.figures())
         .containsEntry("per_second", 300.0)
@@ -165,10 +165,10 @@ class WorkloadsTest {
     work.ready();
     Usage before = Usage.now(ProcessHandle.current(), place);
     Done done = work.turn(SECONDS);
-    return Usage.now(ProcessHandle.current(), place).since(before).tell(done, 0);
+    return Usage.now(ProcessHandle.current(), place).since(before).toTurn(done, 0);
   }
 
-  /** For those who need options of the JVM. */
+  /** For peers that need JVM options. */
   private static void workElsewhere(Trial trial, String contestant, Path place, Setting setting)
       throws IOException {
     Path log = place.resolveSibling(place.getFileName() + ".log");

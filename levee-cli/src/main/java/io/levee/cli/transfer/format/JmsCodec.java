@@ -1,10 +1,9 @@
 package io.levee.cli.transfer.format;
 
-import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.codec.DetachedContent;
-import io.levee.activemq.codec.JmsMessages;
-import io.levee.activemq.queue.QueueStoreAdapter;
-import io.levee.activemq.topic.TopicStoreAdapter;
+import io.levee.activemq.offline.OfflineStore;
+import io.levee.activemq.schema.BrokerDestinations;
+import io.levee.activemq.schema.codec.DetachedContent;
+import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.cli.message.JmsDecoder;
 import io.levee.cli.message.JmsMessage;
 import io.levee.cli.message.RawBody;
@@ -35,16 +34,16 @@ public final class JmsCodec {
   private final DetachedContent detached;
   private final OpenWireFormat jobs = new OpenWireFormat(); // as in the broker's scheduler
 
-  public JmsCodec(StoreGate gate) {
-    messages = new JmsMessages(gate);
+  public JmsCodec(OfflineStore offline) {
+    messages = offline.newMessageCodec();
     detached = new DetachedContent(messages);
   }
 
   /** The options that the broker gives a destination; empty for a dead-letter channel. */
   public static Optional<DestinationOptions> brokerOptions(Destination destination) {
     return switch (destination.kind()) {
-      case QUEUE -> Optional.of(QueueStoreAdapter.OPTIONS);
-      case TOPIC -> Optional.of(TopicStoreAdapter.OPTIONS);
+      case QUEUE -> Optional.of(BrokerDestinations.QUEUE_OPTIONS);
+      case TOPIC -> Optional.of(BrokerDestinations.TOPIC_OPTIONS);
       case DEAD_LETTER_CHANNEL -> Optional.empty();
     };
   }

@@ -1,7 +1,7 @@
 package io.levee.cli.transfer.kahadb;
 
-import io.levee.activemq.codec.JmsSubscriptions;
-import io.levee.activemq.migration.CopySelector;
+import io.levee.activemq.offline.OfflineStore;
+import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.cli.console.Plural;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.scan.SubscriptionScan;
@@ -98,7 +98,7 @@ final class SubscriptionCopy {
 
   private static boolean selects(SubscriptionInfo subscription, Message message) {
     try {
-      return CopySelector.of(subscription).takes(message);
+      return OfflineStore.selects(subscription, message);
     } catch (JMSException cannotTell) {
       return true; // it only decides on a warning
     }

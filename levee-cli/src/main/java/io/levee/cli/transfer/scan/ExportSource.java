@@ -1,8 +1,9 @@
 package io.levee.cli.transfer.scan;
 
-import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.migration.StoreCopy;
-import io.levee.activemq.scheduler.OfflineJobs;
+import io.levee.activemq.offline.OfflineJobs;
+import io.levee.activemq.offline.OfflineStore;
+import io.levee.activemq.schema.BrokerCollections;
+import io.levee.activemq.schema.MigrationNotes;
 import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.message.JmsMessage;
@@ -35,7 +36,7 @@ public final class ExportSource implements AutoCloseable {
 
   private final Engine engine;
   private final LevelDbMessageStore store;
-  private final StoreGate gate;
+  private final OfflineStore offline;
   private final List<String> names;
   private final Totals totals;
 
@@ -43,7 +44,7 @@ public final class ExportSource implements AutoCloseable {
       Engine engine, LevelDbMessageStore store, List<String> names, Totals totals) {
     this.engine = engine;
     this.store = store;
-    this.gate = new StoreGate(store, failure -> {}); // the gate also throws each failure
+    this.offline = new OfflineStore(store);
     this.names = names;
     this.totals = totals;
   }
@@ -62,7 +63,7 @@ public final class ExportSource implements AutoCloseable {
         new ExportSource(
             engine, openOver(new OverlayEngine(engine), engine, inDoubt, totals), names, totals);
     try {
-      if (StoreCopy.isIncomplete(place.path(), source.store)) {
+      if (MigrationNotes.isIncomplete(place.path(), source.store)) {
         throw new IOException(
             place.path()
                 + " holds an incomplete migration. The old store still has every message.");
@@ -142,7 +143,7 @@ public final class ExportSource implements AutoCloseable {
   }
 
   public JmsCodec newCodec() {
-    return new JmsCodec(gate);
+    return new JmsCodec(offline);
   }
 
   public List<DestinationInfo> destinations() {
@@ -178,11 +179,12 @@ public final class ExportSource implements AutoCloseable {
   private void forEachJob(JobVisitor visitor, boolean warn) throws IOException {
     JmsCodec codec = newCodec();
     for (CollectionInfo collection : store.collections().list()) {
-      Optional<String> scheduler = OfflineJobs.schedulerOf(collection.name());
+      Optional<String> scheduler = BrokerCollections.schedulerOf(collection.name());
       if (scheduler.isEmpty()) {
         continue;
       }
-      new OfflineJobs(gate, scheduler.get())
+      offline
+          .openJobs(scheduler.get())
           .forEach(
               (job, sent) -> {
                 Optional<JmsMessage> message = codec.decodeJob(job.payload());
