@@ -2,7 +2,6 @@ package io.levee.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.testkit.Statement;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -27,7 +26,6 @@ final class DocumentTest extends ShellCase {
   }
 
   @Test
-  @Statement({1, 2, 7, 8, 9, 25, 30, 34, 39, 43, 44, 45, 46, 62, 74, 81, 98, 107})
   void theExamplesAnswerAsExpected() throws IOException {
     does("DROP DATABASE orders; DROP NAMESPACE shop;");
     StringWriter transcript = new StringWriter();

@@ -2,7 +2,6 @@ package io.levee.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.testkit.Statement;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,7 +19,6 @@ final class GroupStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({43, 44, 45, 55})
   void aGroupHandsOutOneMessageUntilItIsSettled() {
     does(GROUP + ";");
     assertThat(says("READ FROM mail FOR CONSUMER 'mailer' LIMIT 10;"))
@@ -31,7 +29,6 @@ final class GroupStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({46, 50, 51, 64, 65})
   void aMessageComesAgainAfterItsDelayOrItsDeadline() {
     does(GROUP + ";" + READ);
     assertThat(says("NACK mail FOR CONSUMER 'mailer' AT 1 DELAY 10s;"))
@@ -48,7 +45,6 @@ final class GroupStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({47, 48, 49, 56, 93, 95})
   void severalAreSettledAtOnceAndNothingTwice() {
     does(GROUP + " IN FLIGHT 10;" + READ);
     assertThat(says("ACK mail FOR CONSUMER 'mailer' AT 1, 3, 9;")).isEqualTo("{'acknowledged':2}");
@@ -62,7 +58,6 @@ final class GroupStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({115, 117})
   void whatAGroupHasDoneStaysForAllOthers() {
     does(GROUP + " IN FLIGHT 10;" + READ + "ACK mail FOR CONSUMER 'mailer' AT 1, 2, 3;");
     assertThat(reads("READ FROM mail;")).isEqualTo("1 2 3");
@@ -70,7 +65,6 @@ final class GroupStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({53, 54, 58})
   void declarationsThatMakeNoSenseAreRefused() {
     assertThat(says("DEFINE GROUP 'g' ON TOPIC mail;")).isEqualTo("WrongOption");
     assertThat(says(GROUP + " IN FLIGHT 10001;")).isEqualTo("WrongOption");
@@ -80,7 +74,6 @@ final class GroupStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({57, 59})
   void aMessageThatFailsTooOftenBecomesADeadLetter() {
     does("DEFINE TOPIC mail_dead;" + GROUP + " DELIVERIES 2 DEAD LETTER TO mail_dead;");
     for (int i = 0; i < 2; i++) {
@@ -96,7 +89,6 @@ final class GroupStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement(62)
   void aGroupStartsElsewhere() {
     does(GROUP + ";" + READ + "ALTER GROUP 'mailer' ON TOPIC mail START AT 2;");
     assertThat(says("ACK mail FOR CONSUMER 'mailer' AT 1;")).isEqualTo("{'acknowledged':0}");
@@ -108,7 +100,6 @@ final class GroupStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({63, 67, 71})
   void aDroppedGroupLeavesAReader() {
     does(GROUP + ";" + READ + "ACK mail FOR CONSUMER 'mailer' AT 1;");
     does("DROP GROUP 'mailer' ON TOPIC mail;");
@@ -120,7 +111,6 @@ final class GroupStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({66, 68, 69, 70})
   void theRefusalsOfGroupsHaveTheirNames() {
     does("READ FROM mail FOR CONSUMER 'mailer' LIMIT 2;" + GROUP + ";");
     assertThat(says("READ FROM mail FOR CONSUMER 'mailer' AFTER 0;")).isEqualTo("AfterOnGroup");
@@ -137,7 +127,6 @@ final class GroupStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement(73)
   void anEffectAndItsAcknowledgementCommitTogether() {
     does(GROUP + "; BEGIN;" + READ + "CREATE sent:'ada' = true;");
     assertThat(says("ACK mail FOR CONSUMER 'mailer' AT 1, 9;")).isEqualTo("{'acknowledged':1}");
@@ -148,7 +137,6 @@ final class GroupStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement(73)
   void whatACancelledTransactionWasHandedOutIsGivenBackAtOnce() {
     does(
         GROUP

@@ -2,7 +2,6 @@ package io.levee.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.testkit.Statement;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +31,6 @@ final class PublicAppendTest extends ShellCase {
   }
 
   @Test
-  @Statement({107, 108})
   void aStrangerAppends() {
     assertThat(asks(SIGN_UP))
         .isEqualTo("{'messages':[{'identity':'id-1','value':{'name':'ada'}}]}");
@@ -42,7 +40,6 @@ final class PublicAppendTest extends ShellCase {
   }
 
   @Test
-  @Statement({109, 110, 111})
   void aStrangerDoesNothingElse() {
     for (String statement :
         new String[] {
@@ -67,7 +64,6 @@ final class PublicAppendTest extends ShellCase {
   }
 
   @Test
-  @Statement({112, 113})
   void aQuietTopicTakesAllAtOnceAndThenOneAfterTheOther() {
     assertThat(asks("INSERT INTO signups 1, 2, 3, 4;")).isEqualTo("TopicRateExceeded");
     asks("INSERT INTO signups 1, 2, 3;");
@@ -82,7 +78,6 @@ final class PublicAppendTest extends ShellCase {
   }
 
   @Test
-  @Statement(114)
   void whoHasSignedInIsNotCountedAndARestartForgets() {
     asks("INSERT INTO signups 1, 2, 3;");
     for (int i = 0; i < 10; i++) {

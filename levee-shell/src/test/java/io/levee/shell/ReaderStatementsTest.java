@@ -2,7 +2,6 @@ package io.levee.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.testkit.Statement;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +17,6 @@ final class ReaderStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({30, 34})
   void thePlaceAndTheEffectCommitTogether() {
     does("BEGIN;");
     assertThat(reads(BILLING + " LIMIT 2;")).isEqualTo("1 2");
@@ -31,7 +29,6 @@ final class ReaderStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({31, 33})
   void cancelledTheNextReadIsGivenTheSame() {
     does("BEGIN; " + BILLING + " LIMIT 2; CREATE invoices = { total: 40 }; CANCEL;");
     assertThat(says("SELECT * FROM invoices;")).isEqualTo("{'records':[]}");
@@ -39,7 +36,6 @@ final class ReaderStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement(31)
   void anErrorGivesUpTheWholeTransaction() {
     does("BEGIN; " + BILLING + "; CREATE invoices = { total: 40 };");
     assertThat(says("DELETE events:'a';")).isEqualTo("TopicIsAppendOnly");
@@ -58,7 +54,6 @@ final class ReaderStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({3, 35, 37, 41})
   void eachNameReadsAtItsOwnPace() {
     assertThat(reads(BILLING + " LIMIT 2;")).isEqualTo("1 2");
     assertThat(reads("READ FROM events FOR CONSUMER 'audit';")).isEqualTo("1 2 3");
@@ -71,7 +66,6 @@ final class ReaderStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({23, 39, 40, 92})
   void aReaderIsSetBackAndForth() {
     does(BILLING + ";");
     assertThat(reads(BILLING + " AFTER 0 LIMIT 1;")).isEqualTo("1");
@@ -86,7 +80,6 @@ final class ReaderStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement(42)
   void aReaderIsForgotten() {
     does(BILLING + "; DROP CONSUMER 'billing' ON TOPIC events;");
     assertThat(says("DROP CONSUMER 'billing' ON TOPIC events;")).isEqualTo("NoSuchConsumer");

@@ -4,7 +4,6 @@ import static io.levee.testkit.contract.StoreContractCase.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.store.ItemRequest;
-import io.levee.testkit.Statement;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +26,6 @@ final class TopicConsumerTest extends ShellCase {
   }
 
   @Test
-  @Statement({94, 96})
   void eachMessageBecomesOneRecord() {
     for (int i = 0; i < 50; i++) {
       does("CREATE sales = { id: %d, amount: %d, note: 'x' };".formatted(i, i * 10));
@@ -51,7 +49,6 @@ final class TopicConsumerTest extends ShellCase {
   }
 
   @Test
-  @Statement(97)
   void aConsumerStopsAtAMessageThatItCannotWriteAndSaysWhy() {
     does(CONSUMER + "; CREATE sales = { id: 1 }; CREATE sales = { nothing: 2 };");
     eventually()
@@ -66,7 +63,6 @@ final class TopicConsumerTest extends ShellCase {
   }
 
   @Test
-  @Statement(97)
   void inQuarantineAMessageThatCannotBeWrittenBecomesADeadLetter() {
     does(CONSUMER + " ON FAILURE QUARANTINE;");
     does("CREATE sales = { id: 1 }; CREATE sales = { nothing: 2 }; CREATE sales = { id: 3 };");
@@ -94,7 +90,6 @@ final class TopicConsumerTest extends ShellCase {
   }
 
   @Test
-  @Statement(97)
   void declarationsThatMakeNoSenseAreRefused() {
     does("DEFINE GROUP 'plain' ON TOPIC sales ACK DEADLINE 1s;");
     String plain = CONSUMER.replace("'rows'", "'plain'");

@@ -2,7 +2,6 @@ package io.levee.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.testkit.Statement;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,7 +19,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement(1)
   void aNewTopicIsEmpty() {
     assertThat(says("READ FROM events;")).isEqualTo("{'messages':[]}");
     assertThat(says("INFO FOR DATABASE;"))
@@ -28,7 +26,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement(2)
   void messagesComeInTheirOrderWithoutAGap() {
     does(TWO + NAMED);
     assertThat(reads("READ FROM events;")).isEqualTo("1 2 3");
@@ -37,7 +34,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement(4)
   void aDroppedTopicIsGoneWithAllThatItHad() {
     does("DEFINE TOPIC audit DEDUPLICATE 5m ON id; CREATE audit = { id: 1 };");
     does("READ FROM audit FOR CONSUMER 'r'; DEFINE GROUP 'g' ON TOPIC audit ACK DEADLINE 1s;");
@@ -53,7 +49,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement(5)
   void aTopicIsDefinedOnce() {
     assertThat(says("DEFINE TOPIC events;")).isEqualTo("TopicExists");
     assertThat(says("DEFINE TOPIC IF NOT EXISTS events RETAIN 1d;")).isEqualTo("{'defined':false}");
@@ -62,7 +57,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({6, 71})
   void aCollectionIsNoTopic() {
     does("DEFINE COLLECTION plain;");
     assertThat(says("READ FROM plain;")).isEqualTo("NotATopic");
@@ -72,7 +66,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({7, 8})
   void bothWordsAppendAndAnswerWhatTheyAppended() {
     assertThat(says("INSERT INTO events (kind, n) VALUES ('paid', 1), ('shipped', 2.50);"))
         .isEqualTo(
@@ -87,7 +80,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({9, 10, 11, 12})
   void aMessageIsNeverChanged() {
     does(TWO + NAMED);
     assertThat(says("DELETE events:'evt-7f3a';")).isEqualTo("TopicIsAppendOnly");
@@ -103,7 +95,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({13, 14, 15})
   void anIdentityIsAppendedOnce() {
     does(NAMED);
     reopen();
@@ -114,7 +105,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement(16)
   void theIdentityOfAMessageThatWentIsFree() {
     does("DEFINE TOPIC short RETAIN MESSAGES 1; CREATE short:'a' = 1; CREATE short = 2;");
     does("CREATE short:'a' = 3;");
@@ -122,7 +112,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({21, 22})
   void messagesOfATransactionFollowEachOtherAndACancelledOneSpendsNoPosition() {
     does("BEGIN; CREATE events = 1; CANCEL; BEGIN; CREATE events = 2; CREATE events = 3;");
     assertThat(reads("READ FROM events;")).as("before the commit").isEmpty();
@@ -135,7 +124,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({17, 18})
   void ofTwoTransactionsTheFirstToCommitComesFirst() {
     Session other = new Session(shell, true);
     says(other, "USE NAMESPACE shop;");
@@ -152,7 +140,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement(76)
   void withoutALimitEverythingIsKept() {
     does(TWO);
     pass(Duration.ofDays(36_500));
@@ -161,7 +148,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({25, 26, 28})
   void aReadStartsBehindAPosition() {
     does(TWO + NAMED);
     assertThat(reads("READ FROM events AFTER 1 LIMIT 1;")).isEqualTo("2");
@@ -173,7 +159,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({27, 29})
   void withoutALimitAHundredAreRead() {
     for (int i = 0; i < 150; i++) {
       does("CREATE events = " + i + ";");
@@ -184,7 +169,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({24, 74, 75, 84, 85, 86})
   void aReaderIsToldOnceWhatItMissed() {
     does("DEFINE TOPIC audit RETAIN 7d MAX BYTES 4096;");
     does("CREATE audit = 1; CREATE audit = 2; CREATE audit = 3; CREATE audit = 4;");
@@ -199,7 +183,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({78, 81, 82, 83, 91})
   void aTopicKeepsItsBytes() {
     does("DEFINE TOPIC trail RETAIN 30d RETAIN BYTES 10;");
     does("CREATE trail = 'aa'; CREATE trail = 'bb'; CREATE trail = 'cc';");
@@ -214,7 +197,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement(77)
   void aTopicKeepsTheNewestMessageOfEachKey() {
     does("DEFINE TOPIC prices COMPACT ON sku AFTER 1h TOMBSTONES 7d;");
     does("CREATE prices = { sku: 'tea', p: 1 }; CREATE prices = { sku: 1, p: 2 };");
@@ -239,7 +221,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement(87)
   void aMessageHasALargestSize() {
     does("DEFINE TOPIC small MAX BYTES 5; CREATE small = 'abc';");
     assertThat(says("CREATE small = 'abcd';")).isEqualTo("TopicMessageTooLarge");
@@ -247,7 +228,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({89, 90})
   void anEmptyTopicHasNoFirstMessage() {
     assertThat(info("events", "first")).isEmpty();
     assertThat(info("events", "last")).isEqualTo("0");
@@ -257,7 +237,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({98, 99, 100, 102})
   void aRepetitionIsLeftOut() {
     does("DEFINE TOPIC payments DEDUPLICATE 5m ON id; CREATE payments = { id: 'p1', n: 1 };");
     assertThat(says("CREATE payments = { id: 'p1', n: 2 };")).isEqualTo("{'messages':[]}");
@@ -272,7 +251,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({101, 105})
   void aRepetitionIsRecognizedByTextOrAWholeNumber() {
     does("DEFINE TOPIC payments DEDUPLICATE 5m ON id;");
     assertThat(says("CREATE payments = { id: 1.5 };")).isEqualTo("DeduplicationKey");
@@ -283,7 +261,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({103, 104, 107})
   void declarationsThatMakeNoSenseAreRefused() {
     assertThat(says("DEFINE TOPIC t DEDUPLICATE 5m;")).isEqualTo("WrongOption");
     assertThat(says("DEFINE TOPIC t DEDUPLICATE 0s ON id;")).isEqualTo("WrongOption");
@@ -306,7 +283,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement({121, 124})
   void aMessageIsAppendedLaterOrTakenBack() {
     does("DEFINE TOPIC t; DEFINE COLLECTION c;");
     assertThat(says("CREATE t:'reminder' = 'pay' DELAY 10m;"))
@@ -324,7 +300,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement(128)
   void whatIsAppendedLaterMayBeARepetitionThen() {
     does("DEFINE TOPIC t DEDUPLICATE 5m ON id;");
     does("INSERT INTO t (id) VALUES (1), (1), (2) DELAY 1m; CREATE t = { id: 2 };");
@@ -333,7 +308,6 @@ final class TopicStatementsTest extends ShellCase {
   }
 
   @Test
-  @Statement(125)
   void aDelayedMessageIsPartOfItsTransaction() {
     does("DEFINE TOPIC t; CREATE t:'a' = 1 DELAY 1m;");
     does("BEGIN; DELETE t:'a'; CREATE t:'b' = 2 DELAY 1m; CANCEL;");
