@@ -569,6 +569,7 @@
               <include>io/levee/engine/*.java</include>
               <include>io/levee/leveldb/*.java</include>
               <include>io/levee/leveldb/cluster/*.java</include>
+              <include>io/levee/leveldb/archive/*.java</include>
               <include>io/levee/leveldb/engine/*.java</include>
               <include>io/levee/dtx/*.java</include>
               <include>io/levee/dtx/narayana/*.java</include>

@@ -5,6 +5,7 @@ module io.levee.leveldb {
   requires org.slf4j;
 
   exports io.levee.leveldb;
+  exports io.levee.leveldb.archive;
   exports io.levee.leveldb.cluster;
   exports io.levee.leveldb.engine;
 

@@ -292,6 +292,14 @@ public interface MessageStore extends AutoCloseable {
   }
 
   /**
+   * Returns how far the store's archive has got, or empty if it has none. A read-only store returns
+   * what its last commit recorded. Does not wait for the archive's disk.
+   */
+  default Optional<ArchiveStatus> archiveStatus() {
+    return Optional.empty();
+  }
+
+  /**
    * Returns the newest replication format that every member of the store's cluster understands, or
    * empty if the store is not replicated. It rises when a rolling upgrade ends, and is the oldest
    * format while a member's release is unknown. Does not block.

@@ -9,6 +9,7 @@ import io.levee.leveldb.engine.StartState;
 import io.levee.leveldb.read.DelayedJobs;
 import io.levee.leveldb.transaction.BufferedTransaction;
 import io.levee.leveldb.transaction.StreamingContentWriter;
+import io.levee.store.ArchiveStatus;
 import io.levee.store.Bytes;
 import io.levee.store.Collections;
 import io.levee.store.CommitDurability;
@@ -42,6 +43,7 @@ import io.levee.store.topic.Topics;
 import io.levee.store.worker.StreamedBodies;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -333,6 +335,29 @@ public final class LevelDbMessageStore implements MessageStore {
   @Override
   public Optional<Scrubber> scrubber() {
     return parts.engine.service(Scrubber.class);
+  }
+
+  @Override
+  public Optional<ArchiveStatus> archiveStatus() {
+    return parts.archiveStatus();
+  }
+
+  /**
+   * Waits until the archive can restore every commit that was confirmed before the call. {@link
+   * #close} does the same for up to 5 seconds.
+   *
+   * @return false if the time is up, or the store has closed or failed
+   * @throws IllegalStateException if the store writes no archive
+   */
+  public boolean awaitArchived(Duration timeout) throws InterruptedException {
+    gateway.requireMayWait();
+    return parts
+        .archiver
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "The store writes no archive. Open it for writing, with StoreOptions.withArchive."))
+        .await(timeout);
   }
 
   /**

@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.IndexType;
+import io.levee.leveldb.archive.write.TimelineKey;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.StoreCopier;
 import io.levee.leveldb.engine.backup.BackupManifest;
@@ -19,8 +20,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
-/** Writes a backup's entries as a new store, in the layout of the directory that was backed up. */
+/**
+ * Writes the entries of a backup or an archive as a new store, in the layout of the directory that
+ * was backed up.
+ */
 final class RestoreRun {
 
   private RestoreRun() {}
@@ -30,40 +36,64 @@ final class RestoreRun {
       throws IOException {
     try (BackupReader reader = BackupReader.open(backup)) {
       BackupManifest manifest = reader.manifest();
-      Path real = StoreCopier.requireEmpty(directory);
-      EngineOptions given = options.engineOptions();
-      // Any other index is the default wherever it runs.
-      boolean keepRocksDb =
-          given.index().isEmpty() && manifest.index().equals(IndexType.ROCKSDB.id());
-      List<String> warnings = new ArrayList<>();
-      try {
-        write(
-            reader, directory, keepRocksDb ? given.withIndex(IndexType.ROCKSDB) : given, progress);
-      } catch (EngineException e) {
-        if (!keepRocksDb || e.code() != Code.NATIVE_LIBRARY) {
-          throw e;
-        }
-        write(reader, directory, given, progress);
-        warnings.add("The restored store uses LevelDB instead of RocksDB: " + e.detail());
-      }
-      brokerIn(directory, manifest)
-          .filter(name -> !name.isEmpty())
-          .ifPresent(name -> note(name, real, warnings));
+      List<String> warnings =
+          write(
+              manifest,
+              entries ->
+                  reader.forEachPiece("Restoring", progress, piece -> piece.forEachEntry(entries)),
+              directory,
+              options);
       return BackupRun.info(manifest, manifest.bytes(), warnings);
     }
   }
 
-  private static void write(
-      BackupReader reader, Path directory, EngineOptions options, ProgressListener progress) {
-    Optional<String> broker = brokerIn(directory, reader.manifest());
+  /** Writes {@code entries}, as {@link StoreCopier#write} takes them, and returns warnings. */
+  static List<String> write(
+      BackupManifest manifest,
+      Consumer<BiConsumer<byte[], byte[]>> entries,
+      Path directory,
+      StoreOptions options)
+      throws IOException {
+    Path real = StoreCopier.requireEmpty(directory);
+    EngineOptions given = options.engineOptions();
+    // Any other index is the default wherever it runs.
+    boolean keepRocksDb =
+        given.index().isEmpty() && manifest.index().equals(IndexType.ROCKSDB.id());
+    List<String> warnings = new ArrayList<>();
+    try {
+      copy(manifest, entries, directory, keepRocksDb ? given.withIndex(IndexType.ROCKSDB) : given);
+    } catch (EngineException e) {
+      if (!keepRocksDb || e.code() != Code.NATIVE_LIBRARY) {
+        throw e;
+      }
+      copy(manifest, entries, directory, given);
+      warnings.add("The restored store uses LevelDB instead of RocksDB: " + e.detail());
+    }
+    brokerIn(directory, manifest)
+        .filter(name -> !name.isEmpty())
+        .ifPresent(name -> note(name, real, warnings));
+    return warnings;
+  }
+
+  private static void copy(
+      BackupManifest manifest,
+      Consumer<BiConsumer<byte[], byte[]>> entries,
+      Path directory,
+      EngineOptions options) {
+    Optional<String> broker = brokerIn(directory, manifest);
     try {
       StoreCopier.write(
           broker.isPresent() ? directory.resolve(BrokerLayout.STORE) : directory,
           options,
-          entries ->
-              reader.forEachPiece("Restoring", progress, piece -> piece.forEachEntry(entries)));
+          target ->
+              entries.accept(
+                  (key, value) -> {
+                    if (!TimelineKey.is(key)) {
+                      target.accept(key, value);
+                    }
+                  }));
     } catch (EngineException e) {
-      throw e.code() == Code.DISK_FULL ? tooLarge(reader.manifest(), directory, options, e) : e;
+      throw e.code() == Code.DISK_FULL ? tooLarge(manifest, directory, options, e) : e;
     }
   }
 

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.KeyRange;
+import io.levee.leveldb.archive.files.Layout;
 import io.levee.leveldb.commit.EngineErrors;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.OpenedEngine;
@@ -19,6 +20,7 @@ import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,8 +40,8 @@ public final class StoreBackup {
 
   private static final KeyRange ALL_KEYS = KeyRange.closedOpen(new byte[0], Keys.BEYOND_ALL.end());
 
-  private interface Work {
-    BackupInfo run(ProgressListener progress) throws IOException;
+  interface Work<T> {
+    T run(ProgressListener progress) throws IOException;
   }
 
   private StoreBackup() {}
@@ -71,6 +73,7 @@ public final class StoreBackup {
         "Cannot verify " + requireNonNull(backup, "backup"),
         progress,
         listener -> {
+          refuseArchive(backup);
           try (BackupReader reader = BackupReader.open(backup)) {
             reader.forEachPiece("Verifying", listener, piece -> {});
             return BackupRun.info(reader.manifest(), 0, List.of());
@@ -98,7 +101,17 @@ public final class StoreBackup {
     return translating(
         "Cannot restore " + requireNonNull(backup, "backup"),
         progress,
-        listener -> RestoreRun.run(backup, directory, options, listener));
+        listener -> {
+          refuseArchive(backup);
+          return RestoreRun.run(backup, directory, options, listener);
+        });
+  }
+
+  private static void refuseArchive(Path backup) throws IOException {
+    if (Files.isReadable(backup) && Layout.isArchive(backup)) {
+      throw new StoreException(
+          Code.DIRECTORY_UNUSABLE, backup + " is an archive, not a backup. Use StoreArchive.");
+    }
   }
 
   static BackupInfo create(
@@ -154,7 +167,7 @@ public final class StoreBackup {
     return Instant.ofEpochMilli(options.clock().millis());
   }
 
-  private static BackupInfo translating(String failure, ProgressListener progress, Work work) {
+  static <T> T translating(String failure, ProgressListener progress, Work<T> work) {
     requireNonNull(progress, "progress");
     try {
       return work.run(

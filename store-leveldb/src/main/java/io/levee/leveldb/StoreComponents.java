@@ -2,7 +2,10 @@ package io.levee.leveldb;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
+import io.levee.leveldb.archive.write.Archiver;
+import io.levee.leveldb.archive.write.TimelineKey;
 import io.levee.leveldb.change.Image;
+import io.levee.leveldb.commit.BatchStamps;
 import io.levee.leveldb.commit.Committer;
 import io.levee.leveldb.commit.EngineErrors;
 import io.levee.leveldb.commit.StoreGateway;
@@ -42,6 +45,7 @@ import io.levee.leveldb.topic.housekeeping.TopicCompactionChore;
 import io.levee.leveldb.transaction.ContentBatches;
 import io.levee.leveldb.visible.Visible;
 import io.levee.leveldb.xa.Branches;
+import io.levee.store.ArchiveStatus;
 import io.levee.store.Collections;
 import io.levee.store.DeadLetters;
 import io.levee.store.Delays;
@@ -49,6 +53,7 @@ import io.levee.store.DtxStore;
 import io.levee.store.StoreException;
 import io.levee.store.Subscriptions;
 import io.levee.store.worker.LeaseTiming;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,6 +90,7 @@ final class StoreComponents {
   final StoredTopics topics;
   final WorkQueues workQueues;
   final OnlineEdits edits;
+  final Optional<Archiver> archiver;
   private final Committer committer;
   private final boolean readOnly;
 
@@ -99,6 +105,14 @@ final class StoreComponents {
     engine = measures.engine();
     DeadSpace deadSpace = new DeadSpace();
     ExpiryWatermark watermark = new ExpiryWatermark();
+    archiver =
+        options
+            .archive()
+            .filter(archive -> !readOnly)
+            .map(
+                archive ->
+                    new Archiver(
+                        archive, unmeasured, image.head().commitNumber(), options.clock()));
     committer =
         new Committer(
             measures,
@@ -109,6 +123,7 @@ final class StoreComponents {
               watermark.note(key, deleted);
             },
             options.commitSettings(),
+            archiver.map(Archiver::stamps).orElse(BatchStamps.NONE),
             readOnly);
     gateway = new StoreGateway(committer, this::replicationFormat);
     destinations = new DestinationCatalog(gateway, engine, visible);
@@ -163,8 +178,18 @@ final class StoreComponents {
     return engine.service(ClusterFormat.class).stream().mapToInt(ClusterFormat::current).findAny();
   }
 
+  Optional<ArchiveStatus> archiveStatus() {
+    return readOnly
+        ? gateway.reading(
+            () ->
+                TimelineKey.storedStatus(
+                    engine, committer.commitNumber(), options.clock().millis()))
+        : archiver.map(Archiver::status);
+  }
+
   void start() {
     committer.start();
+    archiver.ifPresent(archive -> archive.start(committer, options.diskReserveBytes()));
     housekeeper.start();
   }
 
@@ -175,6 +200,7 @@ final class StoreComponents {
       visible.topics().wake();
       boolean failedBefore = committer.failure().isPresent();
       housekeeper.stop();
+      archiver.ifPresent(Archiver::stop);
       committer.stop();
       try {
         turnLogIntoTable();

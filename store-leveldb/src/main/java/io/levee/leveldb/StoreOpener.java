@@ -2,6 +2,7 @@ package io.levee.leveldb;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
+import io.levee.leveldb.archive.write.Archiver;
 import io.levee.leveldb.change.Image;
 import io.levee.leveldb.commit.Committer;
 import io.levee.leveldb.commit.EngineErrors;
@@ -63,6 +64,7 @@ final class StoreOpener {
     if (Files.exists(directory.resolve(BrokerLayout.NODE_FILE))) {
       throw belongsToNode(directory);
     }
+    options.archive().ifPresent(archive -> Archiver.requireOutside(directory, archive));
     AtomicReference<Optional<Image>> loaded = new AtomicReference<>(Optional.empty());
     Consumer<Engine> load =
         view -> {

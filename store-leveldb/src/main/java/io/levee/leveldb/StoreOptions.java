@@ -2,11 +2,14 @@ package io.levee.leveldb;
 
 import io.levee.engine.Engine;
 import io.levee.engine.IndexType;
+import io.levee.leveldb.archive.ArchiveOptions;
+import io.levee.leveldb.archive.write.TimelineKey;
 import io.levee.leveldb.commit.CommitSettings;
 import io.levee.leveldb.damage.RecordNames;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.ScrubOptions;
 import io.levee.leveldb.plan.draft.Limits;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Optional;
@@ -65,6 +68,8 @@ import java.util.function.Function;
  *     which verifies all checksums in the background; 0 for passes on request only. Up to 3,650
  *     days; default 7 days
  * @param scrubBytesPerSecond the scrubber's maximum read rate. 64 KiB to 1 TiB; default 4 MiB
+ * @param archive where the store keeps a base backup and every commit, so that {@link StoreArchive}
+ *     can restore any moment. Empty, the default, for no archive
  */
 public record StoreOptions(
     long writeBufferBytes,
@@ -88,7 +93,8 @@ public record StoreOptions(
     int logValueBytes,
     Optional<IndexType> index,
     long scrubIntervalMillis,
-    long scrubBytesPerSecond) {
+    long scrubBytesPerSecond,
+    Optional<ArchiveOptions> archive) {
 
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
@@ -125,6 +131,7 @@ public record StoreOptions(
   public StoreOptions {
     Objects.requireNonNull(clock, "clock");
     Objects.requireNonNull(index, "index");
+    Objects.requireNonNull(archive, "archive");
     within("writeBufferBytes", writeBufferBytes, 64 * KIB, 1 << 30);
     within("blockCacheBytes", blockCacheBytes, 64 * KIB, 64L << 30);
     within("maxOpenFiles", maxOpenFiles, 74, 50_000);
@@ -162,6 +169,56 @@ public record StoreOptions(
       throw new IllegalArgumentException(
           "inlineBytes " + inlineBytes + " exceeds maxBodyBytes " + maxBodyBytes);
     }
+  }
+
+  /** Creates options without an {@link #archive}. */
+  public StoreOptions(
+      long writeBufferBytes,
+      long blockCacheBytes,
+      int maxOpenFiles,
+      int inlineBytes,
+      int chunkBytes,
+      int maxHeaderBytes,
+      long maxBodyBytes,
+      int maxNameBytes,
+      int maxRetainedBytes,
+      int maxValueBytes,
+      long maxTransactionBytes,
+      int maxProducers,
+      long diskReserveBytes,
+      long housekeepingIntervalMillis,
+      int flushCommits,
+      long flushIntervalMillis,
+      boolean skipDamagedMessages,
+      InstantSource clock,
+      int logValueBytes,
+      Optional<IndexType> index,
+      long scrubIntervalMillis,
+      long scrubBytesPerSecond) {
+    this(
+        writeBufferBytes,
+        blockCacheBytes,
+        maxOpenFiles,
+        inlineBytes,
+        chunkBytes,
+        maxHeaderBytes,
+        maxBodyBytes,
+        maxNameBytes,
+        maxRetainedBytes,
+        maxValueBytes,
+        maxTransactionBytes,
+        maxProducers,
+        diskReserveBytes,
+        housekeepingIntervalMillis,
+        flushCommits,
+        flushIntervalMillis,
+        skipDamagedMessages,
+        clock,
+        logValueBytes,
+        index,
+        scrubIntervalMillis,
+        scrubBytesPerSecond,
+        Optional.empty());
   }
 
   /** Creates options with the default {@link #logValueBytes}, {@link #index} and scrub settings. */
@@ -335,6 +392,7 @@ public record StoreOptions(
         .withScrub(
             new ScrubOptions(
                 scrubIntervalMillis, scrubBytesPerSecond, clock, StoreOptions::keyDescriber))
+        .withLogRetention(archive.map(kept -> new TimelineKey.Retention(kept.maxBacklogBytes())))
         .withToleratesDamage(skipDamagedMessages);
   }
 
@@ -469,6 +527,23 @@ public record StoreOptions(
     return with(changed -> changed.scrubBytesPerSecond = scrubBytesPerSecond);
   }
 
+  /**
+   * Returns a copy that writes an {@link #archive} with the default options to {@code directory}.
+   */
+  public StoreOptions withArchive(Path directory) {
+    return withArchive(ArchiveOptions.of(directory));
+  }
+
+  /** Returns a copy with the given {@link #archive}. */
+  public StoreOptions withArchive(ArchiveOptions archive) {
+    return with(changed -> changed.archive = Optional.of(archive));
+  }
+
+  /** Returns a copy without an {@link #archive}. */
+  public StoreOptions withoutArchive() {
+    return with(changed -> changed.archive = Optional.empty());
+  }
+
   /** Checked when all of it is together, so that no setting is named twice for each other one. */
   private StoreOptions with(Consumer<Settings> change) {
     Settings changed = new Settings(this);
@@ -500,6 +575,7 @@ public record StoreOptions(
     private Optional<IndexType> index;
     private long scrubIntervalMillis;
     private long scrubBytesPerSecond;
+    private Optional<ArchiveOptions> archive;
 
     Settings(StoreOptions from) {
       writeBufferBytes = from.writeBufferBytes;
@@ -524,6 +600,7 @@ public record StoreOptions(
       index = from.index;
       scrubIntervalMillis = from.scrubIntervalMillis;
       scrubBytesPerSecond = from.scrubBytesPerSecond;
+      archive = from.archive;
     }
 
     StoreOptions toOptions() {
@@ -549,7 +626,8 @@ public record StoreOptions(
           logValueBytes,
           index,
           scrubIntervalMillis,
-          scrubBytesPerSecond);
+          scrubBytesPerSecond,
+          archive);
     }
   }
 }

@@ -76,6 +76,8 @@ class LayeringTest {
         .definedBy("io.levee.leveldb")
         .layer("tools")
         .definedBy("io.levee.leveldb.tools..")
+        .layer("archive")
+        .definedBy("io.levee.leveldb.archive..")
         .layer("jobs")
         .definedBy(JOBS)
         .layer("plan")
@@ -95,18 +97,20 @@ class LayeringTest {
         .mayOnlyBeAccessedByLayers("cluster")
         .whereLayer("tools")
         .mayOnlyBeAccessedByLayers("root")
+        .whereLayer("archive")
+        .mayOnlyBeAccessedByLayers("root")
         .whereLayer("jobs")
-        .mayOnlyBeAccessedByLayers("root", "tools")
+        .mayOnlyBeAccessedByLayers("root", "tools", "archive")
         .whereLayer("plan")
         .mayOnlyBeAccessedByLayers("root", "tools", "jobs")
         .whereLayer("change")
         .mayOnlyBeAccessedByLayers("root", "tools", "jobs", "plan")
         .whereLayer("key")
-        .mayOnlyBeAccessedByLayers("root", "tools", "jobs", "plan", "change")
+        .mayOnlyBeAccessedByLayers("root", "tools", "archive", "jobs", "plan", "change")
         .whereLayer("engine")
-        .mayOnlyBeAccessedByLayers("root")
+        .mayOnlyBeAccessedByLayers("root", "archive")
         .whereLayer("measure")
-        .mayOnlyBeAccessedByLayers("root", "jobs")
+        .mayOnlyBeAccessedByLayers("root", "archive", "jobs")
         .because("a decision must not know how it is carried out, nor a format why it is written")
         .check(STORE);
   }
@@ -130,6 +134,20 @@ class LayeringTest {
     assertUsedOnlyBy("tools.check.topic", "tools.check");
     assertUsedOnlyBy("tools.repair.topic", "tools.repair");
     assertUsedOnlyBy("topic.housekeeping", "StoreComponents");
+  }
+
+  @Test
+  void anArchiveIsReadWithoutItsWriterAndOnlyTheWriterReadsTheLog() {
+    assertUsedOnlyBy(
+        "archive.files", "archive.read", "archive.write", "StoreArchive", "StoreBackup");
+    assertUsedOnlyBy("archive.read", "StoreArchive");
+    assertUsedOnlyBy("engine.log", "engine", "engine.salvage", "archive.write");
+    noClasses()
+        .that()
+        .resideInAnyPackage("io.levee.leveldb.archive.files", "io.levee.leveldb.archive.read")
+        .should()
+        .dependOnClassesThat(resideInAnyPackage("io.levee.leveldb.archive.write"))
+        .check(STORE);
   }
 
   /** These classes are public only because two packages share them. */
@@ -296,6 +314,8 @@ class LayeringTest {
     noClasses()
         .that()
         .resideOutsideOfPackages("io.levee.leveldb.key", "io.levee.leveldb.engine..")
+        .and() // only passes bytes to a file
+        .doNotHaveFullyQualifiedName("io.levee.leveldb.archive.write.ArchiveDisk$NewFile")
         .should()
         .dependOnClassesThat(type(ByteBuffer.class))
         .because("a format is drawn, and changed, in one place")

@@ -35,11 +35,14 @@ final class BatchWriter {
   private final Image image;
   private final PendingView pending;
   private final FlushPolicy flushing;
+  private final BatchStamps stamps;
   private final Batch batch = new Batch();
   private boolean buffered = true; // the previous owner may have left unsynced writes
   private final AtomicLong writes = new AtomicLong();
 
-  BatchWriter(Engine engine, Image image, PendingView pending, FlushPolicy flushing) {
+  BatchWriter(
+      Engine engine, Image image, PendingView pending, FlushPolicy flushing, BatchStamps stamps) {
+    this.stamps = stamps;
     this.engine = engine;
     this.image = image;
     this.pending = pending;
@@ -91,6 +94,7 @@ final class BatchWriter {
     TopicTrimmer.run(image, pending);
     Image.Touched touched = image.writeTouched(pending);
     WrittenKeys keys = new WrittenKeys();
+    stamps.stamp(batch, image.head().commitNumber());
     pending.drainTo(batch, keys::add);
     long begin = System.nanoTime();
     PendingWrite write = writeBatch(sync, pipelined);
@@ -142,12 +146,17 @@ final class BatchWriter {
   }
 
   private PendingWrite syncBuffered(boolean pipelined) {
-    if (!buffered) {
+    stamps.restamp(batch);
+    if (!buffered && batch.isEmpty()) {
       return CONFIRMED;
     }
-    PendingWrite write = writeBatch(true, pipelined);
-    flushing.wrote(0, true, System.nanoTime());
-    return write;
+    try {
+      PendingWrite write = writeBatch(true, pipelined);
+      flushing.wrote(0, true, System.nanoTime());
+      return write;
+    } finally {
+      batch.clear();
+    }
   }
 
   private PendingWrite writeBatch(boolean sync, boolean pipelined) {

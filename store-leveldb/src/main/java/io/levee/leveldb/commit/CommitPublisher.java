@@ -22,6 +22,7 @@ final class CommitPublisher {
   private final PendingView.KeyObserver observer;
   private final Measures measures;
   private volatile long commitNumber;
+  private volatile long syncedCommitNumber;
 
   CommitPublisher(
       Visible visible, Image image, PendingView.KeyObserver observer, Measures measures) {
@@ -30,6 +31,7 @@ final class CommitPublisher {
     this.observer = observer;
     this.measures = measures;
     this.commitNumber = image.head().commitNumber();
+    this.syncedCommitNumber = commitNumber; // an opening syncs what it replays
   }
 
   /** The number of the last confirmed batch. Thread-safe. */
@@ -37,9 +39,16 @@ final class CommitPublisher {
     return commitNumber;
   }
 
+  long syncedCommitNumber() {
+    return syncedCommitNumber;
+  }
+
   void publish(CommitGroup.Written group) {
     List<PlannedCommit> planned = group.planned();
     WrittenKeys writtenKeys = group.keys();
+    if (group.durable()) {
+      syncedCommitNumber = group.commitNumber();
+    }
     commitNumber = group.commitNumber();
     if (!writtenKeys.isEmpty()) {
       outlines.batchVisible();

@@ -73,6 +73,7 @@ public final class Committer implements Runnable {
       Visible visible,
       PendingView.KeyObserver observer,
       CommitSettings settings,
+      BatchStamps stamps,
       boolean readOnly) {
     Engine engine = measures.engine();
     Optional<WritePipeline> writes = engine.pipeline();
@@ -85,7 +86,7 @@ public final class Committer implements Runnable {
     this.dueMessages = new DueMessages(planned, image);
     this.flushing = new FlushPolicy(settings.flushCommits(), settings.flushIntervalMillis());
     this.planner = new CommitPlanner(planned, image, pending, settings, readOnly);
-    this.writer = new BatchWriter(engine, image, pending, flushing);
+    this.writer = new BatchWriter(engine, image, pending, flushing, stamps);
     this.pipeline = new GroupPipeline(writes.isPresent(), syncPolicy(engine));
     this.failStop = new FailStop(queue, visible);
     this.publisher = new CommitPublisher(visible, image, observer, measures);
@@ -184,6 +185,11 @@ public final class Committer implements Runnable {
 
   public long commitNumber() {
     return publisher.commitNumber();
+  }
+
+  /** The newest confirmed commit that survives a power cut. */
+  public long syncedCommitNumber() {
+    return publisher.syncedCommitNumber();
   }
 
   public long writes() {

@@ -59,7 +59,8 @@ final class DiskUsage {
   /**
    * Measures {@code directory}.
    *
-   * @param preallocatedLogBytes the bytes of the log that are preallocated and not yet written
+   * @param preallocatedLogBytes the bytes of the log that are preallocated and not yet written, or
+   *     kept only for an archive, which must not block producers
    * @param writtenToLog a running total of the bytes written to logs; only differences are used
    */
   DiskUsage(

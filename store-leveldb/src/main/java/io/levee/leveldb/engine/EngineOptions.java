@@ -39,6 +39,7 @@ import java.util.function.Consumer;
  *     or else RocksDB is preferred on a network mount, macOS and Windows, and LevelDB elsewhere. If
  *     that library does not load, the other one is used. An existing store keeps its index
  * @param scrub how often and how fast the files are verified in the background
+ * @param logRetention set by {@code StoreOptions.engineOptions()} if the store has an archive
  */
 public record EngineOptions(
     long writeBufferBytes,
@@ -53,7 +54,8 @@ public record EngineOptions(
     boolean toleratesDamage,
     Optional<Path> nativeDirectory,
     Optional<IndexType> index,
-    ScrubOptions scrub) {
+    ScrubOptions scrub,
+    Optional<LogRetention> logRetention) {
 
   private static final long MIB = 1 << 20;
 
@@ -76,6 +78,39 @@ public record EngineOptions(
     Objects.requireNonNull(nativeDirectory, "nativeDirectory");
     Objects.requireNonNull(index, "index");
     Objects.requireNonNull(scrub, "scrub");
+    Objects.requireNonNull(logRetention, "logRetention");
+  }
+
+  /** Creates options without a {@link #logRetention}. */
+  public EngineOptions(
+      long writeBufferBytes,
+      long blockCacheBytes,
+      int maxOpenFiles,
+      int blockBytes,
+      boolean snappy,
+      long floorBytes,
+      long ballastBytes,
+      KeyRange filedKeys,
+      int filedBytes,
+      boolean toleratesDamage,
+      Optional<Path> nativeDirectory,
+      Optional<IndexType> index,
+      ScrubOptions scrub) {
+    this(
+        writeBufferBytes,
+        blockCacheBytes,
+        maxOpenFiles,
+        blockBytes,
+        snappy,
+        floorBytes,
+        ballastBytes,
+        filedKeys,
+        filedBytes,
+        toleratesDamage,
+        nativeDirectory,
+        index,
+        scrub,
+        Optional.empty());
   }
 
   /** Creates options with the default {@link #scrub}. */
@@ -213,6 +248,11 @@ public record EngineOptions(
     return with(changed -> changed.scrub = settings);
   }
 
+  /** Returns a copy with the given {@link #logRetention}. */
+  public EngineOptions withLogRetention(Optional<LogRetention> retention) {
+    return with(changed -> changed.logRetention = retention);
+  }
+
   long segmentBytes() {
     return Math.min(64 * MIB, writeBufferBytes / 2);
   }
@@ -261,6 +301,7 @@ public record EngineOptions(
     private Optional<Path> nativeDirectory;
     private Optional<IndexType> index;
     private ScrubOptions scrub;
+    private Optional<LogRetention> logRetention;
 
     Settings(EngineOptions from) {
       writeBufferBytes = from.writeBufferBytes;
@@ -276,6 +317,7 @@ public record EngineOptions(
       nativeDirectory = from.nativeDirectory;
       index = from.index;
       scrub = from.scrub;
+      logRetention = from.logRetention;
     }
 
     EngineOptions toOptions() {
@@ -292,7 +334,8 @@ public record EngineOptions(
           toleratesDamage,
           nativeDirectory,
           index,
-          scrub);
+          scrub,
+          logRetention);
     }
   }
 

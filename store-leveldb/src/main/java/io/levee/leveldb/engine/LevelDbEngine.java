@@ -24,6 +24,7 @@ import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.leveldb.engine.index.Index;
 import io.levee.leveldb.engine.index.IndexFiles;
 import io.levee.leveldb.engine.log.CommitLog;
+import io.levee.leveldb.engine.log.LogHistory;
 import io.levee.leveldb.engine.log.SegmentFiles;
 import io.levee.leveldb.engine.migration.Format1Values;
 import io.levee.store.Scrubber;
@@ -65,6 +66,7 @@ public final class LevelDbEngine implements RawEngine {
   private final SnapshotServer backups;
   private final EditEndpoint edits;
   private final DiskUsage usage;
+  private final Optional<RetainedSegments> retained;
   private final BackgroundScrubber scrubber;
   private final boolean created;
   private final StartState startState;
@@ -94,10 +96,15 @@ public final class LevelDbEngine implements RawEngine {
     watched = new WatchedIndex(index, directory, stallTime);
     reads = new MergedReads(location, views, index, segments);
     appender = new LogAppender(location, commitLog, views, state);
+    retained =
+        options
+            .logRetention()
+            .map(
+                rule -> new RetainedSegments(rule, location, reads, appender, scheduler::nanoTime));
     usage =
         new DiskUsage(
             location.files(),
-            commitLog::unusedBytes,
+            () -> commitLog.unusedBytes() + retained.map(RetainedSegments::bytes).orElse(0L),
             commitLog::appendedBytes,
             scheduler::nanoTime);
     long indexBufferBytes = options.indexSettings(directory).writeBufferBytes();
@@ -118,7 +125,15 @@ public final class LevelDbEngine implements RawEngine {
                 options.segmentBytes(),
                 state.fileLengths()),
             new SpaceReclaimer(
-                location, options, checkpoint, views, segments, commitLog.pool(), space, usage),
+                location,
+                options,
+                checkpoint,
+                views,
+                segments,
+                commitLog.pool(),
+                space,
+                usage,
+                retained),
             scheduler);
     snapshot =
         new LocalSnapshot(
@@ -339,10 +354,23 @@ public final class LevelDbEngine implements RawEngine {
     if (type == EditEndpoint.class) {
       return Optional.of(type.cast(edits));
     }
+    if (type == LogHistory.class) {
+      return retained.map(this::history).map(type::cast);
+    }
     if (type == Maintenance.class) {
       return Optional.of(type.cast(maintenance));
     }
     return type == Scrubber.class ? Optional.of(type.cast(scrubber)) : Optional.empty();
+  }
+
+  private LogHistory history(RetainedSegments kept) {
+    return new LogHistory(
+        location.directory(),
+        location.fencedPath(),
+        checkpoint.storeId(),
+        appender::position,
+        kept::bytes,
+        kept::newestDropped);
   }
 
   @Override

@@ -59,6 +59,11 @@ final class MergedReads {
     }
   }
 
+  /** The value as of the last checkpoint. The caller must keep checkpoints out meanwhile. */
+  Optional<byte[]> getIndexed(byte[] key) {
+    return Optional.ofNullable(index.get(key)).map(stored -> value(key, stored, null));
+  }
+
   boolean scan(KeyRange range, ScanVisitor visitor) {
     while (true) {
       try (View view = views.enter();

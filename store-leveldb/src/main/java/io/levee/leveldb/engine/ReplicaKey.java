@@ -20,7 +20,8 @@ public final class ReplicaKey {
     return KEY.clone();
   }
 
-  static boolean is(byte[] key) {
+  /** Returns whether {@code key} is this key. */
+  public static boolean is(byte[] key) {
     return key.length == KEY.length && Arrays.equals(key, KEY);
   }
 }

@@ -6,6 +6,7 @@ import io.levee.leveldb.engine.log.SegmentFiles;
 import io.levee.leveldb.engine.log.SegmentPool;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /** Frees dead segments and manages spares. Used under {@link Checkpointer#exclusively}. */
 final class SpaceReclaimer {
@@ -18,6 +19,7 @@ final class SpaceReclaimer {
   private final SegmentPool pool;
   private final DiskSpace space;
   private final DiskUsage usage;
+  private final Optional<RetainedSegments> retained;
 
   SpaceReclaimer(
       StoreLocation location,
@@ -27,7 +29,9 @@ final class SpaceReclaimer {
       SegmentFiles files,
       SegmentPool pool,
       DiskSpace space,
-      DiskUsage usage) {
+      DiskUsage usage,
+      Optional<RetainedSegments> retained) {
+    this.retained = retained;
     this.location = location;
     this.options = options;
     this.checkpoint = checkpoint;
@@ -46,9 +50,12 @@ final class SpaceReclaimer {
         && newest.liveBytes() < newest.length() / (urgent ? 2 : 4);
   }
 
-  /** Frees the dead segments that no reader holds. On a low disk, none stays as a spare. */
+  /**
+   * Frees the dead segments that no reader or archive needs. On a low disk, none stays as a spare.
+   */
   void freeDeadSegments() {
-    List<Long> dead = views.takeUnreferenced();
+    List<Long> died = views.takeUnreferenced();
+    List<Long> dead = retained.map(kept -> kept.exchange(died, isDiskLow())).orElse(died);
     try {
       for (long segment : dead) {
         files.forget(segment);
@@ -57,7 +64,7 @@ final class SpaceReclaimer {
     } catch (IOException e) {
       throw location.failure(Code.FAILED, "a dead segment cannot be removed: ", e);
     }
-    if (!dead.isEmpty()) {
+    if (!died.isEmpty() || !dead.isEmpty()) {
       usage.forget();
     }
     if (pool.holdsUnused() && isDiskLow()) {

@@ -27,7 +27,8 @@ public final class StoreCopier {
    * Creates a store in {@code directory}, which must be missing or empty, and outside other stores.
    * After a failure the directory is as it was, and after a crash it does not open.
    *
-   * @param entries reports all keys and values to the visitor that it is given
+   * @param entries reports all keys and values to the visitor that it is given. A null value
+   *     deletes its key
    */
   public static void write(
       Path directory, EngineOptions options, Consumer<BiConsumer<byte[], byte[]>> entries) {
@@ -74,7 +75,11 @@ public final class StoreCopier {
       Batch batch = new Batch();
       entries.accept(
           (key, value) -> {
-            batch.put(key, value);
+            if (value == null) {
+              batch.delete(key);
+            } else {
+              batch.put(key, value);
+            }
             if (batch.sizeBytes() >= BATCH_BYTES) {
               engine.write(batch, Durability.BUFFERED);
               batch.clear();

@@ -82,6 +82,15 @@ public final class KeyText {
     return StandardCharsets.UTF_8.decode(in).toString();
   }
 
+  private static Record storeRecord(byte[] key, byte[] stored) {
+    if (key(key).endsWith(FormatRecord.NAME)) {
+      return FormatRecord.fromBytes(key, stored);
+    }
+    return key(key).endsWith(TimelineRecord.NAME)
+        ? TimelineRecord.fromBytes(key, stored)
+        : HeadRecord.fromBytes(key, stored);
+  }
+
   /** Formats a value as its fields. Returns an empty string for a fence or another empty value. */
   public static String value(byte[] key, byte[] stored) {
     KeyFamily family = KeyFamily.of(key).orElseThrow(() -> Seal.corrupt(key, "unknown family"));
@@ -89,10 +98,7 @@ public final class KeyText {
       return "";
     }
     return switch (family) {
-      case STORE ->
-          key(key).endsWith(FormatRecord.NAME)
-              ? FormatRecord.fromBytes(key, stored).toString()
-              : HeadRecord.fromBytes(key, stored).toString();
+      case STORE -> storeRecord(key, stored).toString();
       case DESTINATION -> DestinationRecord.fromBytes(key, stored).toString();
       case COUNTERS -> CountersRecord.fromBytes(key, stored).toString();
       case ENTRY -> EntryRecord.fromBytes(key, stored).toString();

@@ -49,7 +49,7 @@ public record BackupManifest(
     return pieces.stream().mapToLong(PieceId::length).sum();
   }
 
-  byte[] encode() {
+  public byte[] encode() {
     StringBuilder text = new StringBuilder(VERSION);
     text.append("store ").append(storeId).append("\ncommit ").append(commitNumber);
     text.append("\ncreated ").append(createdAt).append("\nindex ").append(index).append('\n');
@@ -65,7 +65,7 @@ public record BackupManifest(
     return CHECKSUM + ContentAddressedPiece.sha256(body.getBytes(ISO_8859_1)) + "\n";
   }
 
-  static BackupManifest decode(byte[] bytes, Path file) {
+  public static BackupManifest decode(byte[] bytes, Path file) {
     String text = new String(bytes, ISO_8859_1);
     String body = text.substring(0, Math.max(0, text.lastIndexOf(CHECKSUM)));
     if (!text.equals(body + checksumLine(body)) || !body.startsWith(MAGIC)) {

@@ -27,7 +27,7 @@ public final class ContentAddressedPiece {
   private final String name;
   private final byte[] bytes;
 
-  ContentAddressedPiece(String name, byte[] bytes) {
+  public ContentAddressedPiece(String name, byte[] bytes) {
     this.name = name;
     this.bytes = bytes;
   }
@@ -54,7 +54,7 @@ public final class ContentAddressedPiece {
     return name;
   }
 
-  byte[] bytes() {
+  public byte[] bytes() {
     return bytes;
   }
 
@@ -62,7 +62,7 @@ public final class ContentAddressedPiece {
     return new PieceId(name, bytes.length);
   }
 
-  boolean isIntact() {
+  public boolean isIntact() {
     return name.endsWith(checksum(bytes));
   }
 

@@ -1,7 +1,10 @@
 package io.levee.leveldb.engine.log;
 
+import io.levee.engine.Batch;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
@@ -115,6 +118,51 @@ final class RecordReader {
       }
     }
     return true;
+  }
+
+  /** As {@link #visit}, but also reads the values that stay in the log. */
+  boolean visitWithValues(Header header, Batch.Visitor visitor) throws IOException {
+    try {
+      return visit(
+          header,
+          new OperationVisitor() {
+            @Override
+            public void put(byte[] key, byte[] value) {
+              visitor.put(key, value);
+            }
+
+            @Override
+            public void putLogged(byte[] key, ValuePointer pointer) {
+              try {
+                visitor.put(key, readBytes(pointer.length())); // the reader stands at the value
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+            }
+
+            @Override
+            public void delete(byte[] key) {
+              visitor.delete(key);
+            }
+          });
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  /**
+   * The unverified value of the first operation of a record within the limit, if it puts {@code
+   * key}.
+   */
+  Optional<byte[]> leadingValue(Header header, byte[] key) throws IOException {
+    long end = header.end() - RecordFormat.CHECKSUM_BYTES;
+    at = header.offset() + RecordFormat.HEADER_BYTES;
+    boolean puts =
+        RecordFormat.trailerBytes(window.get(load(at++, 1))) >= 0
+            && readLength(end) == key.length
+            && Arrays.equals(readBytes(key.length), key);
+    int length = puts ? readLength(end) : -1;
+    return length < 0 ? Optional.empty() : Optional.of(readBytes(length));
   }
 
   private boolean isIntact(Header header) throws IOException {

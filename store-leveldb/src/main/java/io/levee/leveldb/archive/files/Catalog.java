@@ -1,0 +1,100 @@
+package io.levee.leveldb.archive.files;
+
+import io.levee.leveldb.key.TimelineRecord.Run;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Lists an archive and joins its runs into timelines. Writers share no lock: each run has its own
+ * directory, and a run that does not continue where another one ended starts its own timeline.
+ */
+public final class Catalog {
+
+  /**
+   * Of the runs that begin with the same commit, one without commits precedes its successor. Of two
+   * rivals, the one without a base of its own continues the timeline, because it needs it.
+   */
+  private static final Comparator<RunFiles> ORDER =
+      Comparator.<RunFiles>comparingLong(files -> files.run.firstCommit())
+          .thenComparing(files -> files.lastCommit >= files.run.firstCommit())
+          .thenComparing(files -> !files.bases.isEmpty())
+          .thenComparingLong(
+              files ->
+                  files.spans.isEmpty()
+                      ? Long.MAX_VALUE
+                      : files.spans.get(0).newest().timeMillis());
+
+  private Catalog() {}
+
+  /**
+   * Returns the timelines of all stores, ordered by the time of their last commit.
+   *
+   * @param unusable files that are known to be damaged
+   */
+  public static List<Timeline> read(Path archive, Set<Path> unusable) throws IOException {
+    List<Timeline> timelines = new ArrayList<>();
+    for (Path store : Layout.stores(archive)) {
+      timelines.addAll(join(store, runsOf(store, unusable)));
+    }
+    timelines.removeIf(Timeline::isEmpty);
+    timelines.sort(Comparator.comparingLong(Timeline::lastTimeMillis));
+    return timelines;
+  }
+
+  /** Returns one store's timelines. One of them has {@code own}, even if that has no file yet. */
+  public static List<Timeline> readStore(Path store, Run own, Set<Path> unusable)
+      throws IOException {
+    List<RunFiles> runs = runsOf(store, unusable);
+    if (runs.stream().noneMatch(files -> files.run.equals(own))) {
+      runs.add(new RunFiles(own, Layout.ofRun(store, own), unusable));
+    }
+    return join(store, runs);
+  }
+
+  private static List<RunFiles> runsOf(Path store, Set<Path> unusable) throws IOException {
+    List<RunFiles> runs = new ArrayList<>();
+    for (Path directory : Layout.list(store)) {
+      Optional<Run> run = Layout.parseRun(directory);
+      if (run.isPresent()) {
+        runs.add(new RunFiles(run.get(), directory, unusable));
+      }
+    }
+    return runs;
+  }
+
+  private static List<Timeline> join(Path store, List<RunFiles> runs) {
+    runs.sort(ORDER);
+    List<List<RunFiles>> lines = new ArrayList<>();
+    for (RunFiles next : runs) {
+      lines.stream()
+          .filter(line -> continues(last(line), next.run))
+          .max(Comparator.comparingLong(line -> last(line).lastCommit))
+          .ifPresentOrElse(line -> line.add(next), () -> lines.add(new ArrayList<>(List.of(next))));
+    }
+    List<Timeline> timelines = new ArrayList<>();
+    for (List<RunFiles> line : lines) {
+      Run first = line.get(0).run;
+      String shared = ArchiveFile.hex(first.timeline());
+      boolean isFork = timelines.stream().anyMatch(earlier -> earlier.id().equals(shared));
+      timelines.add(new Timeline(store, isFork ? ArchiveFile.hex(first.id()) : shared, line));
+    }
+    return timelines;
+  }
+
+  /** Nothing is replayed across a hole, so no link has to match there. */
+  private static boolean continues(RunFiles previous, Run next) {
+    long before = next.firstCommit() - 1;
+    return previous.run.timeline() == next.timeline()
+        && (previous.lastCommit < before
+            || (previous.lastCommit == before && previous.lastLink == next.previousLink()));
+  }
+
+  private static RunFiles last(List<RunFiles> line) {
+    return line.get(line.size() - 1);
+  }
+}

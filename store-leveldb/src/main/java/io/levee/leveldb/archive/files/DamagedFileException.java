@@ -1,0 +1,34 @@
+package io.levee.leveldb.archive.files;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+/** A file of an archive is missing or damaged. The message is a sentence that names it. */
+public final class DamagedFileException extends IOException {
+
+  private static final long serialVersionUID = 1L;
+
+  private final transient Path unusable;
+
+  DamagedFileException(Path unusable, Path file, String what, Throwable cause) {
+    super(file + " " + what + ".", cause);
+    this.unusable = unusable;
+  }
+
+  /** Returns {@code cause} itself if the file may be intact. */
+  static IOException unreadable(Path unusable, Path file, IOException cause) {
+    if (cause instanceof AccessDeniedException || cause instanceof DamagedFileException) {
+      return cause;
+    }
+    String what =
+        cause instanceof NoSuchFileException ? "is missing" : "cannot be read (" + cause + ")";
+    return new DamagedFileException(unusable, file, what, cause);
+  }
+
+  /** The commit file, or the manifest of the base, that cannot be used. */
+  public Path unusable() {
+    return unusable;
+  }
+}

@@ -1,0 +1,98 @@
+package io.levee.leveldb.archive.files;
+
+import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.key.TimelineRecord.Run;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The directories of an archive.
+ *
+ * <pre>
+ *   STORE-ID/                              one store, and its temporary files
+ *     TIMELINE-FIRST-PREVIOUS_LINK-RUN/    one run: its bases' manifests and its gaps
+ *       base-FIRST/                        the pieces of a base
+ *       2026-01-31T12/                     the commit files of an hour, in UTC
+ * </pre>
+ */
+public final class Layout {
+
+  /** Ends the name of a file that is still being written. */
+  public static final String TEMPORARY = ".tmp";
+
+  static final String PIECES = "base-";
+
+  private static final Pattern STORE = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+  private static final Pattern RUN =
+      Pattern.compile("([0-9a-f]{8})-(\\d{12,18})-([0-9a-f]{8})-([0-9a-f]{8})");
+  private static final DateTimeFormatter HOUR =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  private Layout() {}
+
+  /** Whether {@code directory} has the directory of a run. */
+  public static boolean isArchive(Path directory) throws IOException {
+    for (Path store : stores(directory)) {
+      if (list(store).stream().anyMatch(run -> parseRun(run).isPresent())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  static List<Path> stores(Path archive) throws IOException {
+    return list(archive).stream()
+        .filter(store -> STORE.matcher(store.getFileName().toString()).matches())
+        .toList();
+  }
+
+  public static Path ofRun(Path store, Run run) {
+    return store.resolve(
+        String.join(
+            "-",
+            ArchiveFile.hex(run.timeline()),
+            ArchiveFile.number(run.firstCommit()),
+            ArchiveFile.hex(run.previousLink()),
+            ArchiveFile.hex(run.id())));
+  }
+
+  static Optional<Run> parseRun(Path directory) {
+    Matcher name = RUN.matcher(directory.getFileName().toString());
+    return name.matches()
+        ? Optional.of(
+            new Run(
+                HexFormat.fromHexDigits(name.group(1)),
+                Long.parseLong(name.group(2)),
+                HexFormat.fromHexDigits(name.group(3)),
+                HexFormat.fromHexDigits(name.group(4))))
+        : Optional.empty();
+  }
+
+  public static Path ofHour(Path run, long timeMillis) {
+    return run.resolve(HOUR.format(Instant.ofEpochMilli(timeMillis)));
+  }
+
+  public static Path ofPieces(Path run, long firstCommit) {
+    return run.resolve(PIECES + ArchiveFile.number(firstCommit));
+  }
+
+  /** The sorted entries of a directory; none if it is a file, or retention has just deleted it. */
+  public static List<Path> list(Path directory) throws IOException {
+    try {
+      return Files.isRegularFile(directory) ? List.of() : DurableFiles.list(directory);
+    } catch (NoSuchFileException gone) {
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,117 @@
+package io.levee.leveldb.archive.files;
+
+import io.levee.leveldb.archive.files.ArchiveFile.Kind;
+import io.levee.leveldb.key.TimelineRecord.Run;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** The listing of one run's directory. */
+final class RunFiles {
+
+  final Run run;
+  final Path directory;
+  final List<Span> spans = new ArrayList<>();
+  final List<ArchiveFile> bases = new ArrayList<>();
+  final List<ArchiveFile> gaps = new ArrayList<>();
+  final List<ArchiveFile> damaged = new ArrayList<>();
+  final List<Path> pieceDirectories = new ArrayList<>();
+
+  // Of all files, also the damaged ones.
+  long lastCommit;
+  int lastLink;
+  long firstTimeMillis = Long.MAX_VALUE;
+  long lastTimeMillis = Long.MIN_VALUE;
+
+  /** Files in {@code unusable} are listed as {@link #damaged}. */
+  RunFiles(Run run, Path directory, Set<Path> unusable) throws IOException {
+    this.run = run;
+    this.directory = directory;
+    lastCommit = run.firstCommit() - 1;
+    lastLink = run.previousLink();
+    for (ArchiveFile file : list(directory)) {
+      if (file.kind() != Kind.COMMITS && admit(file, unusable)) {
+        (file.kind() == Kind.BASE ? bases : gaps).add(file);
+      }
+    }
+    for (Path entry : Layout.list(directory)) {
+      if (entry.getFileName().toString().startsWith(Layout.PIECES)) {
+        pieceDirectories.add(entry);
+      } else {
+        addHour(listGrowing(entry), unusable);
+      }
+    }
+  }
+
+  boolean isEmpty() {
+    return firstTimeMillis == Long.MAX_VALUE;
+  }
+
+  private boolean admit(ArchiveFile file, Set<Path> unusable) {
+    firstTimeMillis = Math.min(firstTimeMillis, file.timeMillis());
+    if (file.last() >= lastCommit) {
+      lastCommit = file.last();
+      lastLink = file.link();
+      lastTimeMillis = file.timeMillis();
+    }
+    lastTimeMillis = lastTimeMillis == Long.MIN_VALUE ? file.timeMillis() : lastTimeMillis;
+    if (unusable.contains(file.path())) {
+      damaged.add(file);
+      return false;
+    }
+    return true;
+  }
+
+  private void addHour(List<ArchiveFile> files, Set<Path> unusable) {
+    Span span = null;
+    for (ArchiveFile file : files) {
+      if (file.kind() != Kind.COMMITS || !admit(file, unusable)) {
+        continue;
+      }
+      if (span != null && continues(span, file)) {
+        span = span.with(file);
+        spans.set(spans.size() - 1, span);
+      } else {
+        span = new Span(file.first(), file, file.bytes());
+        spans.add(span);
+      }
+    }
+  }
+
+  /** A span ends where a base begins, so that retention deletes whole spans. */
+  private boolean continues(Span span, ArchiveFile file) {
+    return file.first() <= span.last() + 1
+        && bases.stream()
+            .noneMatch(base -> span.last() <= base.first() && base.first() < file.last());
+  }
+
+  /** A listing can miss a file that appears meanwhile, and yet show the one after it. */
+  private static List<ArchiveFile> listGrowing(Path directory) throws IOException {
+    List<ArchiveFile> files = list(directory);
+    for (int i = 1; i < files.size(); i++) {
+      if (files.get(i).first() > files.get(i - 1).last() + 1) {
+        long newest = files.get(files.size() - 1).first();
+        return list(directory).stream().filter(file -> file.first() <= newest).toList();
+      }
+    }
+    return files;
+  }
+
+  /** The archive's files in {@code directory}, in commit order. */
+  static List<ArchiveFile> list(Path directory) throws IOException {
+    List<ArchiveFile> files = new ArrayList<>();
+    for (Path path : Layout.list(directory)) {
+      try {
+        ArchiveFile.parse(path, Files.size(path)).ifPresent(files::add);
+      } catch (NoSuchFileException deletedMeanwhile) {
+        continue;
+      }
+    }
+    files.sort(ArchiveFile.ORDER);
+    return files;
+  }
+}

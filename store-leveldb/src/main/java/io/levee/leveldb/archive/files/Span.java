@@ -1,0 +1,35 @@
+package io.levee.leveldb.archive.files;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Commit files of one directory that follow each other without a hole. A week of a busy store has
+ * too many files to keep each in memory.
+ *
+ * @param first the first commit
+ * @param newest the file with the last commit
+ */
+public record Span(long first, ArchiveFile newest, long bytes) {
+
+  public long last() {
+    return newest.last();
+  }
+
+  public Path directory() {
+    return newest.path().getParent();
+  }
+
+  Span with(ArchiveFile next) {
+    return new Span(first, next.last() > last() ? next : newest, bytes + next.bytes());
+  }
+
+  /** Lists the files again, in commit order. They can overlap after a takeover. */
+  public List<ArchiveFile> files() throws IOException {
+    return RunFiles.list(directory()).stream()
+        .filter(file -> file.kind() == ArchiveFile.Kind.COMMITS)
+        .filter(file -> file.first() >= first && file.last() <= last())
+        .toList();
+  }
+}

@@ -1,0 +1,99 @@
+package io.levee.leveldb.archive.read;
+
+import io.levee.engine.EngineException;
+import io.levee.leveldb.archive.RestorePoint;
+import io.levee.leveldb.archive.files.Timeline;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Finds the timeline that a restore point means, and never guesses between two. */
+public final class TimelineChoice {
+
+  private TimelineChoice() {}
+
+  /** Throws {@code DIRECTORY} unless exactly one of {@code all} fits. */
+  public static Timeline of(Path archive, List<Timeline> all, RestorePoint point) {
+    requireAny(archive, all);
+    List<Timeline> fitting;
+    if (point.timeline().isPresent()) {
+      fitting = all.stream().filter(line -> line.id().equals(point.timeline().get())).toList();
+    } else if (all.size() == 1) {
+      fitting = all;
+    } else if (point.commit().isPresent()) {
+      long commit = point.commit().getAsLong();
+      fitting =
+          all.stream()
+              .filter(line -> line.firstCommit() <= commit && commit <= line.lastCommit())
+              .toList();
+    } else {
+      fitting = writtenAt(all, millisOf(point));
+    }
+    if (fitting.size() == 1) {
+      return fitting.get(0);
+    }
+    throw new EngineException(
+        EngineException.Code.DIRECTORY,
+        fitting.isEmpty()
+            ? "No timeline in %s matches. It has %s.".formatted(archive, describe(all))
+            : "Several timelines in %s match: %s. Name one of them."
+                .formatted(archive, describe(fitting)));
+  }
+
+  static void requireAny(Path archive, List<Timeline> all) {
+    if (all.isEmpty()) {
+      throw new EngineException(
+          EngineException.Code.DIRECTORY,
+          "There is no Levee archive in %s, or it has no complete file yet. Check the path."
+              .formatted(archive));
+    }
+  }
+
+  /** The point's time, or the end of time. */
+  static long millisOf(RestorePoint point) {
+    Instant latest = Instant.ofEpochMilli(Long.MAX_VALUE);
+    return point
+        .time()
+        .filter(latest::isAfter)
+        .map(time -> time.isBefore(Instant.EPOCH) ? -1 : time.toEpochMilli())
+        .orElse(Long.MAX_VALUE);
+  }
+
+  /**
+   * The timeline that began last before {@code millis}, and its rivals: those that were written
+   * beside it. Without a time, every other store is a rival, because a broker that has lost its
+   * disk starts an empty one.
+   */
+  private static List<Timeline> writtenAt(List<Timeline> all, long millis) {
+    List<Timeline> begun = all.stream().filter(line -> line.firstTimeMillis() <= millis).toList();
+    return begun.stream()
+        .max(Comparator.comparingLong(Timeline::firstTimeMillis))
+        .map(
+            newest ->
+                begun.stream()
+                    .filter(
+                        line ->
+                            line.lastTimeMillis() >= newest.firstTimeMillis()
+                                || line.equals(newest)
+                                || (millis == Long.MAX_VALUE
+                                    && !line.storeId().equals(newest.storeId())))
+                    .toList())
+        .orElse(List.of());
+  }
+
+  private static String describe(List<Timeline> timelines) {
+    return timelines.stream()
+        .map(
+            line ->
+                "%s (store %s, commits %d to %d, until %s)"
+                    .formatted(
+                        line.id(),
+                        line.storeId(),
+                        line.firstCommit(),
+                        line.lastCommit(),
+                        Instant.ofEpochMilli(line.lastTimeMillis())))
+        .collect(Collectors.joining(" and "));
+  }
+}

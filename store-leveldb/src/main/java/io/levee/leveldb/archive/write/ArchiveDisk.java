@@ -1,0 +1,134 @@
+package io.levee.leveldb.archive.write;
+
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.levee.leveldb.archive.files.ArchiveFile;
+import io.levee.leveldb.archive.files.Layout;
+import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.engine.directory.PositionalFile;
+import io.levee.leveldb.engine.directory.TargetChecks;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
+
+/**
+ * Writes an archive's files. Each is synced under a temporary name and then renamed, so a file with
+ * its final name is complete. Any call can hang for as long as the archive's disk does.
+ */
+final class ArchiveDisk {
+
+  private final ArchivedStore store;
+  private final Path directory;
+  private final long marginBytes;
+
+  ArchiveDisk(ArchivedStore store, UUID storeId, long reserveBytes) {
+    this.store = store;
+    this.directory = store.archive.resolve(storeId.toString());
+    this.marginBytes = 2 * reserveBytes;
+  }
+
+  /** The store's directory in the archive. */
+  Path directory() {
+    return directory;
+  }
+
+  /** The directory of the store's current run. */
+  Path ownRun() {
+    return Layout.ofRun(directory, store.stamper.run());
+  }
+
+  /** Begins a file. One file per {@code purpose} can be open at a time. */
+  NewFile create(String purpose) throws IOException {
+    createDirectories(directory);
+    requireRoom();
+    String writer = ArchiveFile.hex(store.stamper.run().id());
+    return new NewFile(directory.resolve(writer + "-" + purpose + Layout.TEMPORARY));
+  }
+
+  void write(String purpose, Path target, byte[] bytes) throws IOException {
+    try (NewFile file = create(purpose)) {
+      file.write(bytes);
+      file.install(target);
+    }
+  }
+
+  /** If both disks are low they may be one, and the archive must not take the store's reserve. */
+  private void requireRoom() throws IOException {
+    if (store.engine.usableDiskBytes() < marginBytes) {
+      long usable = Files.getFileStore(directory).getUsableSpace();
+      if (usable < marginBytes && Files.getFileStore(directory).getTotalSpace() > 0) {
+        throw new IOException(
+            "only %d bytes are free, and %d are left to the store in case it shares that disk"
+                .formatted(usable, marginBytes));
+      }
+    }
+  }
+
+  private static void createDirectories(Path path) throws IOException {
+    if (!Files.isDirectory(path)) {
+      TargetChecks.requireOutsideStores(path);
+      createDirectories(path.getParent());
+      Files.createDirectories(path);
+      DurableFiles.syncIfPossible(path.getParent());
+    }
+  }
+
+  /** Synchronized with the rename, which may be about to use the directory. */
+  synchronized void deleteIfEmpty(Path path) throws IOException {
+    if (Layout.list(path).isEmpty()) {
+      Files.deleteIfExists(path);
+    }
+  }
+
+  private synchronized void rename(Path file, Path target) throws IOException {
+    createDirectories(target.getParent());
+    Files.move(file, target, ATOMIC_MOVE);
+  }
+
+  /** Closing it deletes the file, unless it was installed. */
+  final class NewFile extends OutputStream {
+    private final Path path;
+    private final PositionalFile file;
+    private long size;
+
+    private NewFile(Path path) throws IOException {
+      this.path = path;
+      Files.deleteIfExists(path);
+      file = PositionalFile.open(path, CREATE_NEW, WRITE);
+    }
+
+    @Override
+    public void write(int value) throws IOException {
+      write(new byte[] {(byte) value});
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      file.write(ByteBuffer.wrap(bytes, offset, length), size);
+      size += length;
+    }
+
+    /** Durably gives the file its name, and returns its size. */
+    long install(Path target) throws IOException {
+      file.sync();
+      file.close();
+      rename(path, target);
+      DurableFiles.sync(target.getParent());
+      return size;
+    }
+
+    @Override
+    public void close() throws IOException {
+      try {
+        file.close();
+      } finally {
+        Files.deleteIfExists(path);
+      }
+    }
+  }
+}

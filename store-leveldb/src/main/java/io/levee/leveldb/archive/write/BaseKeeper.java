@@ -1,0 +1,187 @@
+package io.levee.leveldb.archive.write;
+
+import static io.levee.leveldb.archive.write.ArchivedStore.log;
+
+import io.levee.leveldb.archive.ArchiveOptions;
+import io.levee.leveldb.archive.files.ArchiveFile;
+import io.levee.leveldb.archive.files.Base;
+import io.levee.leveldb.archive.files.Catalog;
+import io.levee.leveldb.archive.files.DamagedFileException;
+import io.levee.leveldb.archive.files.Span;
+import io.levee.leveldb.archive.files.Timeline;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Checks from a listing of the archive that the newest commit can be restored, writes a base when
+ * one is needed, and applies the retention. So it also repairs an archive that was emptied or
+ * replaced.
+ */
+final class BaseKeeper {
+
+  /** Bounds the replay of a small store's restore. */
+  private static final long MIN_BYTES_PER_BASE = 1L << 30;
+
+  /** How many bases cover the retention time, or the size limit. */
+  private static final int BASES = 4;
+
+  private static final long CHECK_NANOS = 60_000_000_000L;
+
+  /** Listing a large archive takes long, so it gets only this share of the time. */
+  private static final int PAUSE_PER_LISTING = 50;
+
+  private final ArchivedStore store;
+  private final ArchiveDisk disk;
+  private final ArchiveProgress progress;
+  private final ArchiveOptions options;
+  private final UUID storeId;
+  private final BooleanSupplier overrun;
+  private final Set<Path> unusable = new HashSet<>();
+  private final Pruner pruner;
+  private BaseWriter unfinished; // null if there is none
+  private long nextCheckNanos = System.nanoTime();
+  private long bytesAtCheck;
+  private long skipsAtCheck;
+  private boolean caughtUpAtCheck;
+
+  BaseKeeper(
+      ArchivedStore store,
+      ArchiveDisk disk,
+      ArchiveOptions options,
+      UUID storeId,
+      BooleanSupplier overrun) {
+    this.store = store;
+    this.disk = disk;
+    this.progress = store.progress;
+    this.options = options;
+    this.storeId = storeId;
+    this.overrun = overrun;
+    pruner = new Pruner(store, disk, options, unusable);
+  }
+
+  /** Does what is due. */
+  void step() throws IOException {
+    while (finishBase() || isCheckDue()) {
+      store.requireRunning();
+      try {
+        check();
+      } catch (DamagedFileException e) {
+        if (!unusable.add(e.unusable())) {
+          throw e;
+        }
+        log.warn("The archive in {} is damaged: {}", store.archive, e.getMessage());
+      }
+    }
+  }
+
+  /** Returns whether a base has been completed or given up. */
+  private boolean finishBase() throws IOException {
+    if (unfinished == null || !(unfinished.isConsistent() || unfinished.isVoid())) {
+      return false;
+    }
+    if (unfinished.isConsistent()) {
+      unfinished.writeManifest(storeId);
+      // The new base may have the name of a damaged one.
+      unusable.removeIf(file -> disk.ownRun().equals(file.getParent()));
+    }
+    unfinished = null;
+    nextCheckNanos = System.nanoTime();
+    return true;
+  }
+
+  private boolean isCheckDue() {
+    long limit = options.maxBytes() > 0 ? options.maxBytes() : Long.MAX_VALUE;
+    return System.nanoTime() - nextCheckNanos >= 0
+        || progress.bytes() - bytesAtCheck >= Math.min(MIN_BYTES_PER_BASE, limit / BASES) / 2
+        || (bytesAtCheck == 0 && progress.bytes() > 0) // the first commit may make this run a fork
+        || progress.skips() != skipsAtCheck
+        || (isCaughtUp() && !caughtUpAtCheck)
+        || (isCaughtUp() && unfinished == null && !progress.isChecked());
+  }
+
+  /** Until then a listing says nothing about the commits that this run builds on. */
+  private boolean isCaughtUp() {
+    return progress.archivedCommit() >= store.stamper.start().number() && !overrun.getAsBoolean();
+  }
+
+  private void check() throws IOException {
+    long began = System.nanoTime();
+    long bytes = progress.bytes();
+    long skips = progress.skips();
+    boolean caughtUp = isCaughtUp();
+    long archived = progress.archivedCommit();
+    List<Timeline> timelines = Catalog.readStore(disk.directory(), store.stamper.run(), unusable);
+    long pause = PAUSE_PER_LISTING * (System.nanoTime() - began);
+    Timeline own =
+        timelines.stream()
+            .filter(line -> line.contains(store.stamper.run()))
+            .findAny()
+            .orElseThrow();
+    Optional<ArchiveFile> base = newestBase(own, archived);
+    if (caughtUp) {
+      report(base.isPresent(), own, archived, skips);
+    }
+    pruner.prune(
+        timelines, own, base, Optional.ofNullable(unfinished).map(BaseWriter::piecesDirectory));
+    if (caughtUp && unfinished == null && (base.isEmpty() || isOld(base.get(), own))) {
+      BaseWriter writer = new BaseWriter(store, disk);
+      writer.writePieces();
+      unfinished = writer;
+    }
+    long interval =
+        Math.min(CHECK_NANOS / 1_000_000, options.retentionMillis() / BASES) * 1_000_000;
+    nextCheckNanos = System.nanoTime() + Math.max(interval, pause);
+    bytesAtCheck = bytes;
+    skipsAtCheck = skips;
+    caughtUpAtCheck = caughtUp;
+  }
+
+  private static Optional<ArchiveFile> newestBase(Timeline own, long archived) throws IOException {
+    Optional<ArchiveFile> base =
+        own.ranges().stream()
+            .filter(range -> range.last().last() >= archived)
+            .flatMap(range -> range.bases().stream())
+            .reduce((older, newer) -> newer);
+    if (base.isPresent()) {
+      Base.open(base.get()).requirePieces();
+    }
+    return base;
+  }
+
+  private void report(boolean restorable, Timeline own, long archived, long skips) {
+    if (!restorable) {
+      store.reportGap(
+          "commit %d cannot be restored from it: the store was changed without it or copied, or files are missing"
+              .formatted(archived));
+    } else if (!overrun.getAsBoolean() && progress.restorable(skips)) {
+      log.info(
+          "The archive in {} has a base backup on timeline {}, and can restore commit {}.",
+          store.archive,
+          own.id(),
+          archived);
+    }
+  }
+
+  /** Whether a new base would shorten a restore enough, or let the retention delete something. */
+  private boolean isOld(ArchiveFile base, Timeline own) {
+    if (own.lastCommit() == base.last()) {
+      return false;
+    }
+    long since =
+        own.spans().stream()
+            .filter(span -> span.last() > base.first())
+            .mapToLong(Span::bytes)
+            .sum();
+    long size = store.engine.approximateSizeBytes(BaseWriter.ALL_KEYS);
+    return since >= Math.max(MIN_BYTES_PER_BASE, BASES * size)
+        || (options.maxBytes() > 0 && since >= Math.max(options.maxBytes() / BASES, 2 * size))
+        || own.lastTimeMillis() - base.timeMillis() >= options.retentionMillis() / BASES
+        || store.clock.millis() - own.lastTimeMillis() >= options.retentionMillis();
+  }
+}

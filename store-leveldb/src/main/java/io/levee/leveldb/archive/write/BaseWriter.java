@@ -1,0 +1,115 @@
+package io.levee.leveldb.archive.write;
+
+import io.levee.engine.KeyRange;
+import io.levee.leveldb.archive.files.ArchiveFile;
+import io.levee.leveldb.archive.files.Layout;
+import io.levee.leveldb.engine.backup.BackupManifest;
+import io.levee.leveldb.engine.backup.ContentAddressedPiece;
+import io.levee.leveldb.engine.backup.PieceCutter;
+import io.levee.leveldb.engine.backup.PieceId;
+import io.levee.leveldb.engine.backup.SourceDirectory;
+import io.levee.leveldb.engine.directory.BrokerLayout;
+import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.Seal;
+import io.levee.leveldb.key.TimelineRecord.Commit;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * Writes one base backup. It reads the store a page at a time and holds no snapshot in between, so
+ * a slow archive keeps neither disk space nor a close waiting. Replaying the commits that were made
+ * meanwhile makes the pages consistent, because a commit sets keys regardless of their old values.
+ */
+final class BaseWriter {
+
+  static final KeyRange ALL_KEYS = KeyRange.closedOpen(new byte[0], Keys.BEYOND_ALL.end());
+
+  private static final int PAGE_BYTES = 1 << 20;
+  private static final String PURPOSE = "base";
+
+  private final ArchivedStore store;
+  private final ArchiveDisk disk;
+  private final long skips;
+  private final long first;
+  private final List<PieceId> pieces = new ArrayList<>();
+  private final List<ContentAddressedPiece> unwritten = new ArrayList<>();
+  private final PieceCutter cutter = new PieceCutter(unwritten::add);
+  private byte[] nextKey = new byte[0];
+  private Commit last;
+
+  BaseWriter(ArchivedStore store, ArchiveDisk disk) {
+    this.store = store;
+    this.disk = disk;
+    skips = store.progress.skips();
+    first = store.confirmedCommit();
+  }
+
+  Path piecesDirectory() {
+    return Layout.ofPieces(disk.ownRun(), first);
+  }
+
+  /** Whether the archive has got a gap since the base began. */
+  boolean isVoid() {
+    return store.progress.skips() != skips;
+  }
+
+  /** Writes the pieces. Stops early if the base has become void. */
+  void writePieces() throws IOException {
+    for (boolean ended = false; !ended && !isVoid(); ) {
+      store.requireRunning();
+      ended = readPage();
+      if (ended) {
+        cutter.cut();
+      }
+      for (ContentAddressedPiece piece : unwritten) {
+        disk.write(PURPOSE, piecesDirectory().resolve(piece.id().name()), piece.bytes());
+        pieces.add(piece.id());
+      }
+      unwritten.clear();
+    }
+    last = store.stamper.latest();
+    store.sync(); // so that the next opening continues from the commit that names the base
+  }
+
+  private boolean readPage() {
+    long[] bytes = {0};
+    return store.engine.scan(
+        KeyRange.closedOpen(nextKey, ALL_KEYS.end()),
+        (key, value) -> {
+          if (!TimelineKey.is(key)) {
+            if (!Seal.isIntact(key, value)) {
+              throw Seal.corrupt(key, "it does not match its checksum");
+            }
+            cutter.add(key, value);
+          }
+          nextKey = Arrays.copyOf(key, key.length + 1);
+          bytes[0] += key.length + value.length;
+          return bytes[0] < PAGE_BYTES;
+        });
+  }
+
+  /** Whether the archive has the commits that were made while the pieces were read. */
+  boolean isConsistent() {
+    return store.progress.archivedCommit() >= last.number() && !isVoid();
+  }
+
+  /** Makes the pieces a base. */
+  void writeManifest(UUID storeId) throws IOException {
+    Path directory = store.history.directory();
+    BackupManifest manifest =
+        new BackupManifest(
+            storeId,
+            last.number(),
+            Instant.ofEpochMilli(last.timeMillis()),
+            SourceDirectory.of(directory).index().id(),
+            BrokerLayout.brokerOf(directory),
+            pieces);
+    String name = ArchiveFile.name(ArchiveFile.Kind.BASE, first, last);
+    disk.write(PURPOSE, disk.ownRun().resolve(name), manifest.encode());
+  }
+}

@@ -1,0 +1,56 @@
+package io.levee.leveldb.archive.write;
+
+import io.levee.engine.Engine;
+import io.levee.leveldb.engine.LogRetention;
+import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.Seal;
+import io.levee.leveldb.key.TimelineRecord;
+import io.levee.store.ArchiveStatus;
+import java.util.Arrays;
+import java.util.Optional;
+
+/** Reads the {@link TimelineRecord}. A damaged one counts as missing, which costs a new base. */
+public final class TimelineKey {
+
+  static final byte[] BYTES = Keys.store(TimelineRecord.NAME);
+
+  private TimelineKey() {}
+
+  /** Whether a restore must leave this key out, so that the store starts a new timeline. */
+  public static boolean is(byte[] key) {
+    return Arrays.equals(key, BYTES);
+  }
+
+  static Optional<TimelineRecord> decode(byte[] value) {
+    return Seal.isIntact(BYTES, value)
+        ? Optional.of(TimelineRecord.fromBytes(BYTES, value))
+        : Optional.empty();
+  }
+
+  static Optional<TimelineRecord> read(Engine engine) {
+    return engine.get(BYTES).flatMap(TimelineKey::decode);
+  }
+
+  /** The status as of the last batch, or empty if that was written without an archive. */
+  public static Optional<ArchiveStatus> storedStatus(
+      Engine engine, long commitNumber, long nowMillis) {
+    return read(engine)
+        .filter(stored -> stored.commit().number() == commitNumber)
+        .map(stored -> ArchiveProgress.status(stored.progress(), commitNumber, nowMillis, 0, ""));
+  }
+
+  /** Makes an engine keep up to {@code maxBytes} of dead segments until they are archived. */
+  public record Retention(long maxBytes) implements LogRetention {
+
+    @Override
+    public byte[] key() {
+      return BYTES.clone();
+    }
+
+    @Override
+    public Optional<Commits> read(byte[] value) {
+      return decode(value)
+          .map(stored -> new Commits(stored.commit().number(), stored.progress().archivedCommit()));
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package io.levee.leveldb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.levee.leveldb.archive.RestorePoint;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** What an archive deletes, and what it never does. An opening checks the archive at once. */
+final class ArchiveRetentionTest extends ArchiveCase {
+
+  /** Reopens the store, and closes it once it has written a base of its last commit. */
+  private void writeBase() throws Exception {
+    long last = store.status().commitNumber();
+    store.close();
+    start(live);
+    await().until(() -> hasBase(last));
+  }
+
+  private boolean hasBase(long commit) {
+    try {
+      return archiveFiles(".base").stream()
+          .anyMatch(file -> file.getFileName().toString().startsWith("%012d".formatted(commit)));
+    } catch (IOException | UncheckedIOException deletedMeanwhile) {
+      return false;
+    }
+  }
+
+  private long firstRestorable() {
+    return report().timelines().get(0).restorable().get(0).firstCommit();
+  }
+
+  @Test
+  void everyMomentOfTheRetentionStaysAndOlderOnesGo() throws Exception {
+    start(live);
+    long[] commits = new long[4];
+    for (int i = 0; i < commits.length; i++) {
+      clock.advance(Duration.ofDays(3));
+      commits[i] = send(1);
+      writeBase();
+    }
+    Instant oldest = clock.instant().minus(Duration.ofDays(7));
+
+    await().until(() -> firstRestorable() == commits[0]);
+    store.close();
+    assertThat(assertReplays(RestorePoint.at(oldest))).isEqualTo(commits[0]);
+    assertThat(archiveFiles(".commits")).hasSize(3);
+    assertThat(onlyTimeline().restorable()).hasSize(1);
+  }
+
+  @Test
+  void anIdleStoreKeepsItsLastStateAndForgetsWhatWasConsumed() throws Exception {
+    start(live);
+    send(3);
+    long last = consume(2);
+    clock.advance(Duration.ofDays(400));
+    writeBase();
+
+    await().ignoreExceptions().until(() -> archiveFiles(".commits").isEmpty());
+    store.close();
+    assertThat(archiveFiles(".base")).hasSize(1);
+    assertReplays(last);
+  }
+
+  @Test
+  void anIdleStoreWritesNothingEvenWhenItRestarts() throws Exception {
+    start(live);
+    send(1);
+    store.close();
+    Map<Path, String> before = files(archive);
+    for (int day = 0; day < 3; day++) {
+      clock.advance(Duration.ofDays(2));
+      start(live).close();
+    }
+
+    assertThat(files(archive)).isEqualTo(before);
+  }
+
+  @Test
+  void theSizeLimitDeletesTheOldestCommits() throws Exception {
+    archiveOptions = archiveOptions.withMaxBytes(2 * MIB);
+    start(live);
+    long first = store.status().commitNumber();
+    for (int i = 0; i < 5; i++) {
+      churn(MIB);
+      archived();
+    }
+
+    await().ignoreExceptions().until(() -> report().bytes() <= 2 * MIB);
+    store.close();
+    assertThat(onlyTimeline().restorable().get(0).firstCommit()).isGreaterThan(first);
+    assertReplays(RestorePoint.NEWEST);
+  }
+
+  @Test
+  void aStoreThatExceedsTheSizeLimitCanStillBeRestored() throws Exception {
+    archiveOptions = archiveOptions.withMaxBytes(MIB);
+    start(live);
+    long last = send(600);
+    store.close();
+    start(live).close();
+
+    assertReplays(last);
+  }
+
+  @Test
+  void nothingIsDeletedForTheSakeOfADamagedBase() throws Exception {
+    start(live);
+    clock.advance(Duration.ofDays(2));
+    long last = send(3);
+    writeBase();
+    store.close();
+    Path manifest = archiveFiles(".base").get(1);
+    flipMiddleByte(largestIn(manifest.resolveSibling("base-%012d".formatted(last)), ""));
+    clock.advance(Duration.ofDays(30));
+    start(live);
+
+    await().until(() -> !Files.exists(manifest));
+    store.close();
+    assertReplays(last);
+    assertThat(report().faults()).isEmpty();
+  }
+
+  @Test
+  void anAbandonedTimelineExpiresWhole() throws Exception {
+    start(live);
+    send(1);
+    store.close();
+    restore(RestorePoint.NEWEST);
+    clock.advance(Duration.ofDays(6));
+    start(restored).close();
+    assertThat(report().timelines()).hasSize(2);
+    clock.advance(Duration.ofDays(2));
+    start(restored);
+
+    await().ignoreExceptions().until(() -> list(list(archive).get(0)).size() == 1);
+    assertReplays(RestorePoint.NEWEST);
+  }
+}
