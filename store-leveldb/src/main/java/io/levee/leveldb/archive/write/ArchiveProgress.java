@@ -9,7 +9,8 @@ final class ArchiveProgress {
   private volatile Progress current;
   private long bytes;
   private long skips;
-  private long skipsAtCheck = -1;
+  private long doubts;
+  private long doubtsAtCheck = -1;
 
   ArchiveProgress(Progress stored) {
     current = stored;
@@ -46,12 +47,22 @@ final class ArchiveProgress {
   /** Like {@link #archived}, for commits that were left out. */
   synchronized void skipped(long commit, long timeMillis) {
     skips++;
+    doubt();
     archived(commit, timeMillis, 0);
   }
 
-  /** Counts the calls of {@link #skipped}. A base or a check is void if one came in between. */
+  /** Counts the calls of {@link #skipped}. A base is void if one came in between. */
   synchronized long skips() {
     return skips;
+  }
+
+  /** Asks for a new check of the archive, and voids one that is running. */
+  synchronized void doubt() {
+    doubts++;
+  }
+
+  synchronized long doubts() {
+    return doubts;
   }
 
   /** The bytes of the commit files that this opening has written. */
@@ -68,12 +79,12 @@ final class ArchiveProgress {
   }
 
   /** Notes that the archive was found restorable. Returns whether it was not before. */
-  synchronized boolean restorable(long skipsBefore) {
-    if (skipsBefore != skips) {
+  synchronized boolean restorable(long doubtsBefore) {
+    if (doubtsBefore != doubts) {
       return false;
     }
     boolean isNew = !current.restorable();
-    skipsAtCheck = skips;
+    doubtsAtCheck = doubts;
     current =
         new Progress(current.archivedCommit(), current.archivedAtMillis(), current.gaps(), true);
     notifyAll();
@@ -82,7 +93,7 @@ final class ArchiveProgress {
 
   /** Whether this opening has found the archive restorable, and nothing has been lost since. */
   synchronized boolean isChecked() {
-    return current.restorable() && skipsAtCheck == skips;
+    return current.restorable() && doubtsAtCheck == doubts;
   }
 
   /** Waits once, for at most {@code millis}, and returns whether {@code commit} is safe. */

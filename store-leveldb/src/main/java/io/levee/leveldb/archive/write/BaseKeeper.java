@@ -47,7 +47,7 @@ final class BaseKeeper {
   private BaseWriter unfinished; // null if there is none
   private long nextCheckNanos = System.nanoTime();
   private long bytesAtCheck;
-  private long skipsAtCheck;
+  private long doubtsAtCheck;
   private boolean caughtUpAtCheck;
 
   BaseKeeper(
@@ -99,8 +99,7 @@ final class BaseKeeper {
     long limit = options.maxBytes() > 0 ? options.maxBytes() : Long.MAX_VALUE;
     return System.nanoTime() - nextCheckNanos >= 0
         || progress.bytes() - bytesAtCheck >= Math.min(MIN_BYTES_PER_BASE, limit / BASES) / 2
-        || (bytesAtCheck == 0 && progress.bytes() > 0) // the first commit may make this run a fork
-        || progress.skips() != skipsAtCheck
+        || progress.doubts() != doubtsAtCheck
         || (isCaughtUp() && !caughtUpAtCheck)
         || (isCaughtUp() && unfinished == null && !progress.isChecked());
   }
@@ -113,7 +112,7 @@ final class BaseKeeper {
   private void check() throws IOException {
     long began = System.nanoTime();
     long bytes = progress.bytes();
-    long skips = progress.skips();
+    long doubts = progress.doubts();
     boolean caughtUp = isCaughtUp();
     long archived = progress.archivedCommit();
     List<Timeline> timelines = Catalog.readStore(disk.directory(), store.stamper.run(), unusable);
@@ -125,7 +124,7 @@ final class BaseKeeper {
             .orElseThrow();
     Optional<ArchiveFile> base = newestBase(own, archived);
     if (caughtUp) {
-      report(base.isPresent(), own, archived, skips);
+      report(base.isPresent(), own, archived, doubts);
     }
     pruner.prune(
         timelines, own, base, Optional.ofNullable(unfinished).map(BaseWriter::piecesDirectory));
@@ -138,7 +137,7 @@ final class BaseKeeper {
         Math.min(CHECK_NANOS / 1_000_000, options.retentionMillis() / BASES) * 1_000_000;
     nextCheckNanos = System.nanoTime() + Math.max(interval, pause);
     bytesAtCheck = bytes;
-    skipsAtCheck = skips;
+    doubtsAtCheck = doubts;
     caughtUpAtCheck = caughtUp;
   }
 
@@ -154,12 +153,12 @@ final class BaseKeeper {
     return base;
   }
 
-  private void report(boolean restorable, Timeline own, long archived, long skips) {
+  private void report(boolean restorable, Timeline own, long archived, long doubts) {
     if (!restorable) {
       store.reportGap(
           "commit %d cannot be restored from it: the store was changed without it or copied, or files are missing"
               .formatted(archived));
-    } else if (!overrun.getAsBoolean() && progress.restorable(skips)) {
+    } else if (!overrun.getAsBoolean() && progress.restorable(doubts)) {
       log.info(
           "The archive in {} has a base backup on timeline {}, and can restore commit {}.",
           store.archive,

@@ -165,6 +165,9 @@ final class CommitShipper {
       long bytes =
           file.install(hour.resolve(ArchiveFile.name(Kind.COMMITS, first.commit().number(), last)));
       cursor = end;
+      if (first.commit().number() == store.stamper.run().firstCommit()) {
+        progress.doubt(); // a copy of the store may have continued the timeline already
+      }
       progress.archived(last.number(), last.timeMillis(), bytes);
     }
   }
