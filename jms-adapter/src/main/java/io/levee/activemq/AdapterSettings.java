@@ -10,6 +10,7 @@ import io.levee.activemq.xa.InDoubt;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.engine.ScrubOptions;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +22,7 @@ import org.apache.activemq.util.DefaultIOExceptionHandler;
  * The bean properties of {@link LeveePersistenceAdapter}. Each is validated when it is set, and
  * takes effect at the next start.
  */
-abstract class AdapterSettings extends ReplicationSettings {
+abstract class AdapterSettings extends ArchiveSettings {
 
   private static final long MIN_TRANSACTION_BYTES = 8 << 20;
   private static final long MAX_TRANSACTION_BYTES = 512 << 20;
@@ -46,8 +47,14 @@ abstract class AdapterSettings extends ReplicationSettings {
   private int monitorMaxDestinations = 500;
   private volatile List<QuotaRule> quotaRules = List.of();
 
+  /** The options without the archive, which depends on the adapter's directory. */
   final StoreOptions options() {
     return options;
+  }
+
+  /** The options of the store of an adapter whose absolute directory is {@code home}. */
+  final StoreOptions options(Path home) {
+    return archive(home).map(options::withArchive).orElse(options);
   }
 
   @Override

@@ -31,8 +31,6 @@ abstract class KahaDbAttributes extends LockableServiceSupport {
       "Levee stops at damage. Use 'levee repair', or skipDamagedMessages to keep running.";
   private static final String ONE_DIRECTORY =
       "Use directory: Levee keeps the index together with the log.";
-  private static final String ARCHIVE =
-      "Levee deletes consumed messages and keeps no archive. Use 'levee backup', or TopicLogPlugin to retain topic messages.";
   private static final String TOPICS =
       "Levee stores a topic message before dispatch. Use concurrentStoreAndDispatchQueues for queues.";
   private static final String AUDIT =
@@ -66,14 +64,6 @@ abstract class KahaDbAttributes extends LockableServiceSupport {
   /** Sets the {@code lockAcquireSleepInterval} of the current locker, in milliseconds. */
   public void setDatabaseLockedWaitDelay(int millis) throws IOException {
     getLocker().setLockAcquireSleepInterval(millis);
-  }
-
-  /** Refuses {@code true}: an operator who relies on the archive would find it empty. */
-  public void setArchiveDataLogs(boolean archive) {
-    if (archive) {
-      throw refusal("archiveDataLogs", ARCHIVE);
-    }
-    ignore("archiveDataLogs", ARCHIVE);
   }
 
   /** Always refuses: the factory may encrypt or relocate KahaDB's files. */
@@ -247,11 +237,6 @@ abstract class KahaDbAttributes extends LockableServiceSupport {
   /** Ignores this KahaDB attribute with a warning: the index is always in {@code directory}. */
   public void setIndexDirectory(String unused) {
     ignore("indexDirectory", ONE_DIRECTORY);
-  }
-
-  /** Ignores this KahaDB attribute with a warning: Levee keeps no archive. */
-  public void setDirectoryArchive(String unused) {
-    ignore("directoryArchive", ARCHIVE);
   }
 
   /** Ignores this KahaDB attribute with a warning: Levee stores a topic message before dispatch. */

@@ -170,6 +170,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   @Override
   public void init() throws IOException {
     PrivateMembers.requireAll();
+    checkArchive(home());
     StoreOpening.requireNotABackup(storeDirectory());
     if (copyFrom().isEmpty()) {
       StoreOpening.requireNotKahaDb(storeDirectory());
@@ -201,9 +202,9 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   }
 
   private void prepareDirectory() throws IOException {
-    ReplicationRules.checkSingle(storeDirectory().getParent());
+    ReplicationRules.checkSingle(home());
     StoreOpening.requireNotAStore(storeDirectory());
-    StoreOpening.requireWritable(getDirectory().toPath().toAbsolutePath());
+    StoreOpening.requireWritable(home());
     if (isUseLock()) {
       getLocker().configure(this);
     }
@@ -211,8 +212,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
 
   private void startNode() throws IOException {
     NodeSettings settings =
-        new NodeSettings(
-            storeDirectory().getParent().normalize(), replication().options(), options());
+        new NodeSettings(home().normalize(), replication().options(), options(home()));
     Locker locker = getLocker();
     boolean customLocker = !locker.equals(defaultLocker) && !(locker instanceof LeaderLocker);
     ReplicationRules.checkReplicated(startSettings(), customLocker, lifecycle.deletesAtStart());
@@ -288,7 +288,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   private StartSettings startSettings() {
     return new StartSettings(
         storeDirectory(),
-        options(),
+        options(home()),
         isUseLock(),
         brokerName,
         otherBroker(),
@@ -301,7 +301,11 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   }
 
   private Path storeDirectory() {
-    return getDirectory().toPath().toAbsolutePath().resolve(BrokerLayout.STORE);
+    return home().resolve(BrokerLayout.STORE);
+  }
+
+  private Path home() {
+    return getDirectory().toPath().toAbsolutePath();
   }
 
   private void registerMBean() throws Exception {
@@ -446,7 +450,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   @Override
   public void checkpoint(boolean cleanup) throws IOException {
     if (cleanup && !replication().isSet()) {
-      lifecycle.reopenIfAllowed(storeDirectory());
+      lifecycle.reopenIfAllowed(storeDirectory(), options(home()));
     }
     handle.opened().flush();
   }

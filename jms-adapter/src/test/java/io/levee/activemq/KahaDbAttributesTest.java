@@ -34,9 +34,10 @@ final class KahaDbAttributesTest {
       Set.of(
           "purgeRecoveredXATransactionStrategy",
           "maxFailoverProducersToTrack",
+          "archiveDataLogs",
+          "directoryArchive",
           "databaseLockedWaitDelay");
-  private static final Set<String> REFUSED =
-      Set.of("archiveDataLogs", "dataFileFactory", "transactionIdTransformer");
+  private static final Set<String> REFUSED = Set.of("dataFileFactory", "transactionIdTransformer");
 
   private final LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
   private final BeanWrapper bean = PropertyAccessorFactory.forBeanPropertyAccess(adapter);
@@ -79,13 +80,6 @@ final class KahaDbAttributesTest {
     assertThatThrownBy(() -> bean.setPropertyValue(attribute, "true"))
         .rootCause()
         .hasMessageContainingAll("does not support the KahaDB attribute " + attribute, "Use ");
-  }
-
-  @Test
-  void anArchiveThatIsTurnedOffIsOnlyAWarning() {
-    Logged log = Logged.fromNowOn();
-    bean.setPropertyValue("archiveDataLogs", "false");
-    assertThat(log.has("Ignoring the KahaDB attribute archiveDataLogs")).isTrue();
   }
 
   @ParameterizedTest

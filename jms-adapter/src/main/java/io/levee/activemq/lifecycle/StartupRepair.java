@@ -58,7 +58,8 @@ final class StartupRepair {
           "Repairing the store in {}, because skipDamagedMessages is set. It cannot be opened: {}",
           storeDirectory,
           damage.getMessage());
-      RepairReport report = repair.writeCopy(options, new JmsNameResolver(), this::logProgress);
+      RepairReport report =
+          repair.writeCopy(options.withoutArchive(), new JmsNameResolver(), this::logProgress);
       // Logged first: a start that only finishes the swap no longer has the report.
       report.lines().forEach(line -> LOG.warn("Repair: {}", line));
       installed(repair.install());

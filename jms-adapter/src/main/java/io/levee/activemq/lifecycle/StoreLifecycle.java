@@ -7,6 +7,7 @@ import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.xa.PreparedBranches;
+import io.levee.leveldb.StoreOptions;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
 import java.io.IOException;
@@ -136,16 +137,16 @@ public final class StoreLifecycle {
   }
 
   /** Reopens the store in {@code storeDirectory} if it has failed and the broker has allowed it. */
-  public void reopenIfAllowed(Path storeDirectory) throws IOException {
+  public void reopenIfAllowed(Path storeDirectory, StoreOptions options) throws IOException {
     if (reopeningAllowed) {
-      handle.gate().resume(() -> reopen(storeDirectory));
+      handle.gate().resume(() -> reopen(storeDirectory, options));
       reopeningAllowed = false;
     }
   }
 
-  private MessageStore reopen(Path storeDirectory) throws IOException {
+  private MessageStore reopen(Path storeDirectory, StoreOptions options) throws IOException {
     PreparedBranches prepared = handle.prepared();
-    MessageStore store = new StoreOpening(storeDirectory, handle.options()).openAgain();
+    MessageStore store = new StoreOpening(storeDirectory, options).openAgain();
     try {
       prepared.recoverParts(store);
       return store;

@@ -118,6 +118,8 @@ public final class BrokerCommand implements Callable<Integer> {
       description = "Stop when standard input closes, so the broker exits with its parent.")
   private boolean stopWithStdin;
 
+  @Mixin private ArchiveArguments archive;
+
   @Mixin private NodeOptions node;
 
   @Mixin private Output output;
@@ -207,6 +209,7 @@ public final class BrokerCommand implements Callable<Integer> {
         diskReserveBytes,
         Optional.ofNullable(index),
         jmx,
+        archive.options(),
         node.replica());
   }
 

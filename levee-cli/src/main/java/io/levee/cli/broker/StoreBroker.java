@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.engine.IndexType;
+import io.levee.leveldb.archive.ArchiveOptions;
 import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaOptions;
@@ -34,6 +35,7 @@ final class StoreBroker implements RunnableBroker {
    * @param diskReserveBytes disk that the store leaves free
    * @param index of a new store; empty for the platform's default
    * @param jmx whether it registers management beans
+   * @param archive empty for no archive
    * @param replica empty for a single store
    */
   record Settings(
@@ -45,6 +47,7 @@ final class StoreBroker implements RunnableBroker {
       long diskReserveBytes,
       Optional<IndexType> index,
       boolean jmx,
+      Optional<ArchiveOptions> archive,
       Optional<ReplicaOptions> replica) {}
 
   private static final int HEAP_PERCENT = 60;
@@ -87,12 +90,20 @@ final class StoreBroker implements RunnableBroker {
     adapter.setDirectory(settings.directory().toFile());
     adapter.setDiskReserve(String.valueOf(settings.diskReserveBytes()));
     settings.index().map(IndexType::id).ifPresent(adapter::setIndex);
+    settings.archive().ifPresent(archive -> archive(adapter, archive));
     if (settings.replica().isPresent()) {
       replicate(adapter, settings.replica().get());
     } else {
       adapter.setLocker(new AnnouncingLocker(settings.directory(), whenLocked));
     }
     return adapter;
+  }
+
+  private static void archive(LeveePersistenceAdapter adapter, ArchiveOptions archive) {
+    adapter.setArchiveDirectory(archive.directory().toString());
+    adapter.setArchiveRetentionMillis(archive.retentionMillis());
+    adapter.setArchiveLimit(String.valueOf(archive.maxBytes()));
+    adapter.setArchiveBacklog(String.valueOf(archive.maxBacklogBytes()));
   }
 
   private static void replicate(LeveePersistenceAdapter adapter, ReplicaOptions replica) {

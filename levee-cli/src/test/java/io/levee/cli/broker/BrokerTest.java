@@ -44,7 +44,16 @@ final class BrokerTest {
     StoreBroker broker =
         new StoreBroker(
             new Settings(
-                directory, "127.0.0.1", 0, 0, 0, 0, Optional.empty(), false, Optional.empty()),
+                directory,
+                "127.0.0.1",
+                0,
+                0,
+                0,
+                0,
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                Optional.empty()),
             null);
     inProcess = broker;
     broker.start();

@@ -25,6 +25,7 @@ final class StoreLimitTest {
         0,
         Optional.empty(),
         false,
+        Optional.empty(),
         Optional.empty());
   }
 

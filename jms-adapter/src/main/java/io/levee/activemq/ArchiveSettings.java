@@ -1,0 +1,147 @@
+package io.levee.activemq;
+
+import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.config.ByteSize;
+import io.levee.leveldb.archive.ArchiveOptions;
+import java.io.IOException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The archive properties of the {@link LeveePersistenceAdapter}, and KahaDB's names for them. They
+ * are checked together when it starts. Nothing here touches the archive's disk, which may hang.
+ */
+abstract class ArchiveSettings extends ReplicationSettings {
+
+  /** Where KahaDB archives by default, in its own directory. */
+  private static final String KAHADB_DEFAULT = "data-archive";
+
+  private Optional<Path> archiveDirectory = Optional.empty();
+  private Optional<Path> directoryArchive = Optional.empty();
+  private Optional<Boolean> archiveDataLogs = Optional.empty();
+
+  /** Its directory is replaced at the start. */
+  private ArchiveOptions limits = ArchiveOptions.of(Path.of(KAHADB_DEFAULT));
+
+  /**
+   * Turns on the archive: a base backup and every commit, from which {@code levee restore} rebuilds
+   * the store as of any moment. Empty, the default, leaves it off. Both brokers of a standby pair,
+   * and all nodes of a cluster, must reach the same directory. While it is on, messages that are
+   * consumed at once are written too.
+   */
+  public void setArchiveDirectory(String directory) {
+    archiveDirectory = path("archiveDirectory", directory);
+  }
+
+  /** How far back the archive can restore, from one second to 100 years. Default: 7 days. */
+  public void setArchiveRetentionMillis(long millis) {
+    change("archiveRetentionMillis", options -> options.withRetentionMillis(millis));
+  }
+
+  /**
+   * The size beyond which the archive's oldest history is deleted early, at least {@code 1mb}. The
+   * last state that can be restored always stays. Default: 0, for no limit.
+   */
+  public void setArchiveLimit(String size) {
+    long bytes = ByteSize.parse("archiveLimit", size);
+    change("archiveLimit", options -> options.withMaxBytes(bytes));
+  }
+
+  /**
+   * The extra disk space that the store may use for commits that are not yet archived, at least
+   * {@code 1mb}. Beyond it the archive gets a gap. Default: {@code 1gb}.
+   */
+  public void setArchiveBacklog(String size) {
+    long bytes = ByteSize.parse("archiveBacklog", size);
+    change("archiveBacklog", options -> options.withMaxBacklogBytes(bytes));
+  }
+
+  /**
+   * KahaDB's way to turn on the archive: in {@code directoryArchive}, or else in {@code
+   * data-archive} in the adapter's directory. A cluster has no such default. {@code
+   * archiveDirectory} needs no switch.
+   */
+  public void setArchiveDataLogs(boolean archive) {
+    archiveDataLogs = Optional.of(archive);
+  }
+
+  /** Where {@code archiveDataLogs} archives. As in KahaDB, it turns nothing on by itself. */
+  public void setDirectoryArchive(String directory) {
+    directoryArchive = path("directoryArchive", directory);
+  }
+
+  private static Optional<Path> path(String property, String text) {
+    try {
+      return Optional.ofNullable(text)
+          .filter(given -> !given.isBlank())
+          .map(given -> Path.of(given).toAbsolutePath());
+    } catch (InvalidPathException e) {
+      throw new IllegalArgumentException(property + " is not a path: " + e.getReason(), e);
+    }
+  }
+
+  private void change(String property, UnaryOperator<ArchiveOptions> change) {
+    try {
+      limits = change.apply(limits);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(property + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** The archive of an adapter whose absolute directory is {@code home}; empty if it is off. */
+  final Optional<ArchiveOptions> archive(Path home) {
+    return archiveDirectory
+        .or(
+            () ->
+                archiveDataLogs
+                    .filter(on -> on)
+                    .map(on -> directoryArchive.orElse(home.resolve(KAHADB_DEFAULT))))
+        .map(
+            directory ->
+                new ArchiveOptions(
+                    directory,
+                    limits.retentionMillis(),
+                    limits.maxBytes(),
+                    limits.maxBacklogBytes()));
+  }
+
+  /** Refuses properties that contradict each other, and warns of those without an effect. */
+  final void checkArchive(Path home) throws IOException {
+    Optional<Path> chosen = archive(home).map(options -> options.directory().normalize());
+    if (chosen.isEmpty()) {
+      if (directoryArchive.isPresent() && archiveDataLogs.isEmpty()) {
+        warn("directoryArchive has no effect without archiveDataLogs=true. No archive is written.");
+      }
+      return;
+    }
+    if (directoryArchive.isPresent() && !directoryArchive.map(Path::normalize).equals(chosen)) {
+      if (archiveDataLogs.orElse(false)) {
+        throw new IOException(
+            "archiveDirectory is %s, but directoryArchive is %s. Remove one of them."
+                .formatted(chosen.get(), directoryArchive.get()));
+      }
+      warn("Ignoring directoryArchive, because archiveDirectory is set.");
+    }
+    if (!archiveDataLogs.orElse(true)) {
+      warn("Ignoring archiveDataLogs=false, because archiveDirectory is set.");
+    }
+    if (replication().isSet() && archiveDirectory.isEmpty() && directoryArchive.isEmpty()) {
+      throw new IOException(
+          "archiveDataLogs needs directoryArchive in a cluster: a node's own directory would get"
+              + " only the commits that it made as the leader. Set directoryArchive to a directory"
+              + " that all nodes share.");
+    }
+    if (chosen.get().equals(home.normalize())) {
+      throw new IOException(
+          "The archive cannot be in %s itself, where the tools expect a broker's store. Choose another directory, best on another disk."
+              .formatted(home));
+    }
+  }
+
+  private static void warn(String message) {
+    LoggerFactory.getLogger(AdapterLog.NAME).warn(message);
+  }
+}

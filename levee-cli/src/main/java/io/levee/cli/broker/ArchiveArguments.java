@@ -1,0 +1,107 @@
+package io.levee.cli.broker;
+
+import io.levee.cli.console.Printable;
+import io.levee.cli.option.SizeConverter;
+import io.levee.leveldb.archive.ArchiveOptions;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+/** A picocli mixin with the options that make the broker write an archive. */
+final class ArchiveArguments {
+
+  @Option(
+      names = "--archive",
+      paramLabel = "DIR",
+      description =
+          "Archive every commit to this directory, for 'levee restore --until'."
+              + " A standby and all nodes need the same one.")
+  private Path directory;
+
+  @Option(
+      names = "--archive-retention",
+      paramLabel = "AGE",
+      converter = Age.class,
+      description = "How far back the archive can restore, such as 90s, 30m or 12h (default: 7d).")
+  private Long retentionMillis;
+
+  @Option(
+      names = "--archive-limit",
+      paramLabel = "SIZE",
+      converter = SizeConverter.class,
+      description = "Size beyond which the archive's oldest history is deleted (default: none).")
+  private Long limitBytes;
+
+  @Option(
+      names = "--archive-backlog",
+      paramLabel = "SIZE",
+      converter = SizeConverter.class,
+      description =
+          "Extra disk space for commits that are not yet archived. Beyond it, the archive gets a"
+              + " gap (default: 1gb).")
+  private Long backlogBytes;
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec;
+
+  /** Returns the archive's settings, or empty for no archive. */
+  Optional<ArchiveOptions> options() {
+    if (directory != null && directory.toString().isBlank()) {
+      throw new ParameterException(spec.commandLine(), "--archive needs a directory");
+    }
+    Optional<ArchiveOptions> options =
+        Optional.ofNullable(directory).map(Path::toAbsolutePath).map(ArchiveOptions::of);
+    options =
+        with(options, "--archive-retention", retentionMillis, ArchiveOptions::withRetentionMillis);
+    options = with(options, "--archive-limit", limitBytes, ArchiveOptions::withMaxBytes);
+    return with(options, "--archive-backlog", backlogBytes, ArchiveOptions::withMaxBacklogBytes);
+  }
+
+  private Optional<ArchiveOptions> with(
+      Optional<ArchiveOptions> options,
+      String name,
+      Long value,
+      BiFunction<ArchiveOptions, Long, ArchiveOptions> change) {
+    if (value == null) {
+      return options;
+    }
+    if (options.isEmpty()) {
+      throw new ParameterException(spec.commandLine(), name + " needs --archive");
+    }
+    try {
+      return Optional.of(change.apply(options.get(), value));
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(
+          spec.commandLine(), name + ": " + Printable.of(e.getMessage()), e);
+    }
+  }
+
+  /** Reads a whole number with a unit as milliseconds. */
+  static final class Age implements ITypeConverter<Long> {
+    private static final Pattern FORM = Pattern.compile("(\\d{1,18})([smhd])");
+    private static final Map<String, TimeUnit> UNITS =
+        Map.of(
+            "s", TimeUnit.SECONDS, "m", TimeUnit.MINUTES, "h", TimeUnit.HOURS, "d", TimeUnit.DAYS);
+
+    @Override
+    public Long convert(String text) {
+      Matcher age = FORM.matcher(text.toLowerCase(Locale.ROOT));
+      if (!age.matches()) {
+        throw new TypeConversionException(
+            "'" + text + "' is not an age such as 90s, 30m, 12h or 7d");
+      }
+      return UNITS.get(age.group(2)).toMillis(Long.parseLong(age.group(1)));
+    }
+  }
+}
