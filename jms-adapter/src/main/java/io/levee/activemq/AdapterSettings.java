@@ -301,8 +301,9 @@ abstract class AdapterSettings extends ArchiveSettings {
 
   /**
    * Sets whether a queue dispatches a message while it is being stored. The default is true, as
-   * with KahaDB. A message that is acknowledged before its write is not written, and the producer
-   * gets its reply once the message is stored or consumed. Always off with replication.
+   * with KahaDB. A message that is acknowledged before its write is written only with an archive.
+   * The producer gets its reply once the message is stored or consumed. Always off with
+   * replication.
    */
   public void setConcurrentStoreAndDispatchQueues(boolean concurrent) {
     storeAndDispatch = concurrent;

@@ -64,15 +64,21 @@ public final class AckPath {
   }
 
   /**
-   * Withdraws the send of a message that was consumed before it was stored.
+   * Withdraws the send of a message that was consumed before it was stored. With an archive the
+   * message is written all the same. Its removal needs its position, and so is in a later batch.
    *
    * @return false if it is too late for that, and the client waits for the removal
    */
   private boolean removeUnstored(PendingSend send, boolean clientWaits) throws IOException {
-    store.delayedWrites().delay().consumed(send.ageNanos());
-    boolean withdrawn =
-        send.withdraw(
-            store.gate().call(MessageStore::begin), DestinationStore.durability(clientWaits));
+    boolean withdrawn = false;
+    if (store.session().archived()) {
+      send.endDelay(); // and as no consumption is recorded, later sends are not delayed
+    } else {
+      store.delayedWrites().delay().consumed(send.ageNanos());
+      withdrawn =
+          send.withdraw(
+              store.gate().call(MessageStore::begin), DestinationStore.durability(clientWaits));
+    }
     if (withdrawn && clientWaits) {
       send.awaitDone();
     } else if (!withdrawn && !clientWaits) {

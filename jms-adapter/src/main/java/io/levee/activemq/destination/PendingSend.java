@@ -25,7 +25,8 @@ import org.apache.activemq.store.ListenableFuture;
  *
  * <p>With concurrent store and dispatch it first waits in {@link DelayedWrites}, and is the entry
  * locator of the message's id until the message has a position. If the message is consumed in time,
- * only its identity is written, so that a restarted broker still recognizes a resend.
+ * only its identity is written, so that a restarted broker still recognizes a resend. A store with
+ * an archive always gets the message.
  */
 public final class PendingSend implements ListenableFuture<Object> {
 

@@ -25,6 +25,7 @@ import io.levee.activemq.xa.PreparedBranches;
  * @param earlyBodyBytes the largest body that qualifies for concurrent store and dispatch; negative
  *     if that is off
  * @param replicated whether every commit is a round trip to other nodes
+ * @param archived whether the store has an archive, which needs every message in the log
  */
 public record StoreSession(
     StoreGate gate,
@@ -37,7 +38,8 @@ public record StoreSession(
     DiskSpaceCheck room,
     TransactionLimits limits,
     long earlyBodyBytes,
-    boolean replicated) {
+    boolean replicated,
+    boolean archived) {
 
   public static StoreSession over(
       StoreGate gate,
@@ -60,6 +62,7 @@ public record StoreSession(
         new DiskSpaceCheck(gate),
         limits,
         earlyBodyBytes,
-        replicated);
+        replicated,
+        gate.unguarded().archiveStatus().isPresent());
   }
 }
