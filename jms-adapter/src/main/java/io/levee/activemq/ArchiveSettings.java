@@ -3,6 +3,7 @@ package io.levee.activemq;
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.config.ByteSize;
 import io.levee.leveldb.archive.ArchiveOptions;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -134,10 +135,11 @@ abstract class ArchiveSettings extends ReplicationSettings {
               + " only the commits that it made as the leader. Set directoryArchive to a directory"
               + " that all nodes share.");
     }
-    if (chosen.get().equals(home.normalize())) {
+    if (chosen.get().equals(home.normalize())
+        || chosen.get().startsWith(home.normalize().resolve(BrokerLayout.STORE))) {
       throw new IOException(
-          "The archive cannot be in %s itself, where the tools expect a broker's store. Choose another directory, best on another disk."
-              .formatted(home));
+          "The archive cannot be in %s, which holds the store's own files. Choose another directory, best on another disk."
+              .formatted(chosen.get()));
     }
   }
 

@@ -48,6 +48,11 @@ public enum OtherBroker {
     note(name, directory.resolve(BrokerLayout.NAME_FILE));
   }
 
+  /** Whether {@code directory} has no broker's name yet. */
+  static boolean isUnnamed(Path directory) throws IOException {
+    return lastIn(directory).isEmpty();
+  }
+
   private static String lastIn(Path directory) throws IOException {
     Path file = directory.resolve(BrokerLayout.NAME_FILE);
     if (!Files.exists(file)) {

@@ -1,6 +1,7 @@
 package io.levee.activemq.lifecycle;
 
 import io.levee.activemq.scheduler.StoredJobSchedulers;
+import io.levee.activemq.schema.MigrationNotes;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.StoreDirectory;
@@ -21,6 +22,9 @@ import org.slf4j.LoggerFactory;
  * Deletes all messages before a broker starts. Scheduled ones stay, as they do with ActiveMQ's own
  * stores; where there are none all files go, and so does a store that is damaged. One that does not
  * open for another reason stays, and the broker does not start.
+ *
+ * <p>A store with an archive is emptied by commits. A new store would begin a second history at
+ * each start, and retention never deletes that of another store.
  */
 final class StartClean {
 
@@ -30,9 +34,11 @@ final class StartClean {
   private StartClean() {}
 
   /** Deletes what is in {@code storeDirectory}; {@code opening} opens the store that is there. */
-  static void run(Path storeDirectory, Callable<MessageStore> opening) throws Exception {
+  static void run(Path storeDirectory, boolean archived, Callable<MessageStore> opening)
+      throws Exception {
     boolean emptied =
-        StoreDirectory.hasIndex(storeDirectory) && emptiedAroundJobs(storeDirectory, opening);
+        StoreDirectory.hasIndex(storeDirectory)
+            && emptiedInPlace(storeDirectory, archived, opening);
     if (!emptied) {
       delete(storeDirectory);
     }
@@ -57,11 +63,12 @@ final class StartClean {
     }
   }
 
-  private static boolean emptiedAroundJobs(Path storeDirectory, Callable<MessageStore> opening)
-      throws Exception {
+  private static boolean emptiedInPlace(
+      Path storeDirectory, boolean archived, Callable<MessageStore> opening) throws Exception {
     try (MessageStore store = opening.call()) {
       List<CollectionInfo> collections = store.collections().list();
-      if (collections.stream().noneMatch(StoredJobSchedulers::holdsJobs)) {
+      boolean keepsHistory = archived && !MigrationNotes.isIncomplete(store);
+      if (!keepsHistory && collections.stream().noneMatch(StoredJobSchedulers::holdsJobs)) {
         return false;
       }
       endBranches(store);

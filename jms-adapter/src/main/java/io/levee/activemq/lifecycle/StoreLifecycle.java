@@ -66,14 +66,13 @@ public final class StoreLifecycle {
     }
     Files.createDirectories(storeDirectory.getParent());
     if (!brokerName.isEmpty()) {
-      settings
-          .otherBroker()
-          .admit(brokerName, storeDirectory.getParent()); // before anything is deleted
+      admit(settings); // before anything is deleted
     }
     boolean wiped = wipeAtStart;
     rewritten = wiped;
     if (wiped) {
-      StartClean.run(storeDirectory, () -> openStore(settings));
+      StartClean.run(
+          storeDirectory, settings.options().archive().isPresent(), () -> openStore(settings));
       wipeAtStart = false;
     }
     Files.createDirectories(storeDirectory);
@@ -86,6 +85,19 @@ public final class StoreLifecycle {
     }
     if (!brokerName.isEmpty()) {
       OtherBroker.noteOpened(brokerName, storeDirectory.getParent());
+    }
+  }
+
+  /**
+   * An archive's first base backup reads the broker's name as soon as the store opens, so the name
+   * is noted before. Without the lock, another name may be that of a running broker, and stays.
+   */
+  private static void admit(StartSettings settings) throws IOException {
+    Path directory = settings.storeDirectory().getParent();
+    settings.otherBroker().admit(settings.brokerName(), directory);
+    if (settings.options().archive().isPresent()
+        && (settings.waitForLock() || OtherBroker.isUnnamed(directory))) {
+      OtherBroker.noteOpened(settings.brokerName(), directory);
     }
   }
 
