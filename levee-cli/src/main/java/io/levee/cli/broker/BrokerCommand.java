@@ -18,6 +18,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -49,6 +53,7 @@ import picocli.CommandLine.Spec;
 public final class BrokerCommand implements Callable<Integer> {
 
   private static final int MAX_PORT = 65_535;
+  private static final long ARCHIVE_WAIT_SECONDS = 5;
 
   @Option(
       names = "--directory",
@@ -135,7 +140,28 @@ public final class BrokerCommand implements Callable<Integer> {
     requireSensible(settings);
     StorePlace.in(directory, output::warn).requireNoBackup();
     try (Ownership ownership = Ownership.of(directory)) {
+      if (settings.archive().isPresent()) {
+        include(ownership, settings.archive().get().directory());
+      }
       return run(settings, ownership);
+    }
+  }
+
+  /**
+   * The store's owner must be able to continue the archive, but a hung one must not block the
+   * start.
+   */
+  private void include(Ownership ownership, Path archived) throws InterruptedException {
+    FutureTask<Ownership> look = new FutureTask<>(() -> ownership.include(archived));
+    Thread thread = new Thread(look, "levee-archive-owner");
+    thread.setDaemon(true);
+    thread.start();
+    try {
+      look.get(ARCHIVE_WAIT_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      output.warn(
+          "Cannot read %s (%s). Check the owner of its files after the broker has stopped."
+              .formatted(archived, e.getCause() == null ? "no answer" : e.getCause()));
     }
   }
 

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.archive.ArchiveOptions;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaOptions;
@@ -162,7 +163,10 @@ final class StoreBroker implements RunnableBroker {
     if (settings.storeLimitBytes() != 0) {
       return settings.storeLimitBytes();
     }
-    try (Stream<Path> files = Files.walk(settings.directory())) {
+    // Only the store: an archive beside it does not count, and its disk may hang.
+    Path store = settings.directory().resolve(BrokerLayout.STORE);
+    try (Stream<Path> files =
+        Files.isDirectory(store) ? Files.walk(store.toRealPath()) : Stream.empty()) {
       // Not Files.size: another broker may have the store yet, and deletes files meanwhile.
       long stored = files.map(Path::toFile).filter(File::isFile).mapToLong(File::length).sum();
       return Math.min(ACTIVEMQ_STORE_LIMIT_BYTES, stored + usableBytes);

@@ -9,11 +9,15 @@ import io.levee.cli.Main;
 import io.levee.cli.broker.StoreBroker.Settings;
 import io.levee.cli.console.Exit;
 import io.levee.testkit.ForkedJvm;
+import io.levee.testkit.process.Platform;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -114,6 +118,29 @@ final class BrokerTest {
         Levee.run("receive", "--url", url, "--queue", "q", "--count", 4, "--idle", 5);
     assertThat(result.lastLine()).startsWith("received 3 in ");
     assertThat(result.status()).isEqualTo(Exit.BAD);
+  }
+
+  @Test
+  void anArchiveBelongsToTheStoresOwnerAndHindersNoTool(@TempDir Path other) throws IOException {
+    Path archive = other.resolve("archive");
+    if (Platform.isRoot()) {
+      Files.setAttribute(directory, "unix:uid", 12_345);
+    }
+    try (ForkedJvm broker = start("--archive", archive.toString())) {
+      assertDone(Levee.run("send", "--url", url(broker), "--queue", "q", "--count", 3), "sent 3");
+      terminate(broker);
+    }
+    try (Stream<Path> files = Files.walk(archive)) {
+      UserPrincipal owner = Files.getOwner(directory);
+      assertThat(files).allSatisfy(file -> assertThat(Files.getOwner(file)).isEqualTo(owner));
+    }
+
+    Files.move(archive, directory.resolve("data-archive"));
+    assertThat(stats().get("messageCount").asLong()).isEqualTo(3);
+    assertThat(Levee.run("check", directory).status()).isEqualTo(Exit.DONE);
+    assertThat(Levee.run("backup", directory, other.resolve("b")).status()).isEqualTo(Exit.DONE);
+    assertThat(Levee.run("repair", directory, "--to", other.resolve("r")).status())
+        .isEqualTo(Exit.DONE);
   }
 
   @Test

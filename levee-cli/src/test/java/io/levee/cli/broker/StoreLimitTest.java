@@ -38,6 +38,13 @@ final class StoreLimitTest {
   }
 
   @Test
+  void anArchiveBesideTheStoreDoesNotRaiseTheLimit() throws IOException {
+    Path archive = Files.createDirectories(directory.resolve("archive"));
+    Files.write(archive.resolve("file"), new byte[3_000]);
+    assertThat(StoreBroker.storeLimitBytes(settings(0), 1_000)).isEqualTo(1_000);
+  }
+
+  @Test
   void aLimitThatWasAskedForIsTheLimit() throws IOException {
     assertThat(StoreBroker.storeLimitBytes(settings(77), 1_000)).isEqualTo(77);
   }
