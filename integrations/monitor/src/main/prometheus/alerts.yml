@@ -19,6 +19,11 @@ groups:
       # A broker that ran beside its replacement for a few minutes does not count.
       - record: levee:brokers:expected
         expr: max_over_time(min_over_time(levee:brokers:count[15m])[1d:5m])
+      # Follows a store to the broker that takes it over.
+      - record: levee:archive:gaps
+        expr: >-
+          max by (job, namespace, cluster, broker_name, cluster_id) (
+            (levee_archive_gaps >= 0) * ignoring (broker_name, cluster_id) group_left (broker_name, cluster_id) levee_broker_info)
       # Covers brokers that have answered within a day. Add up{job="..."} == 0 with your own job names.
       - alert: LeveeUnreachable
         expr: up == 0 and on (job, instance) last_over_time(levee_live[1d])
@@ -139,6 +144,37 @@ groups:
         annotations:
           summary: No scrub has been completed for two weeks.
           description: Raise scrubRate, or look for scrub errors in the log.
+      - alert: LeveeArchiveBehind
+        expr: levee_archive_lag_seconds > 60
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Commits have waited over a minute for the archive.
+          description: Check the archive's disk. Beyond archiveBacklog, the archive gets a gap.
+      - alert: LeveeArchiveFailing
+        expr: levee_archive_failing == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The broker cannot write to its archive.
+          description: Fix the cause that the log or the JMX attribute ArchiveError names. No restart is needed.
+      # Lasts an hour. The second line finds a gap that came with a takeover or a start.
+      - alert: LeveeArchiveGap
+        expr: >-
+          levee_archive_gaps > min_over_time(levee_archive_gaps[1h])
+          or on (job, namespace, cluster) levee:archive:gaps > max_over_time(levee:archive:gaps[1d] offset 1h)
+        labels: {severity: warning}
+        annotations:
+          summary: The archive has lost commits.
+          description: The log says why, and levee backup --verify lists the times that can be restored.
+      # Raise the wait if a base backup of your store takes longer.
+      - alert: LeveeArchiveNotRestorable
+        expr: levee_archive_restorable == 0
+        for: 30m
+        labels: {severity: critical}
+        annotations:
+          summary: New commits cannot be restored, because the archive lacks a complete base backup.
+          description: Check the archive's disk and its speed, or raise archiveBacklog.
       - alert: LeveeBranchesInDoubt
         expr: levee_branches_in_doubt > 0
         for: 15m

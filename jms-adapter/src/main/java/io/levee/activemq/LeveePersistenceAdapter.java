@@ -22,7 +22,9 @@ import io.levee.activemq.replication.ReplicationRules;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.schema.codec.ScheduledPayload;
 import io.levee.activemq.temporary.TemporaryLists;
+import io.levee.leveldb.archive.ArchiveOptions;
 import io.levee.leveldb.engine.directory.BrokerLayout;
+import io.levee.store.ArchiveStatus;
 import io.levee.store.Destination;
 import io.levee.store.FlowControlReason;
 import io.levee.store.StoreMetrics;
@@ -472,6 +474,20 @@ public final class LeveePersistenceAdapter extends AdapterSettings
    */
   public Optional<StoreMetrics> metrics() {
     return handle.metrics();
+  }
+
+  /** Returns the archive that the properties ask for, or empty if they leave it off. */
+  public Optional<ArchiveOptions> archiveOptions() {
+    return archive(home());
+  }
+
+  /**
+   * Returns how far the archive has got, without touching its disk. Empty without an archive, on a
+   * standby and while the adapter is stopped. {@code io.levee.micrometer.ArchiveMeters} publishes
+   * it.
+   */
+  public Optional<ArchiveStatus> archiveStatus() {
+    return handle.current().flatMap(open -> open.gate().unguarded().archiveStatus());
   }
 
   /**

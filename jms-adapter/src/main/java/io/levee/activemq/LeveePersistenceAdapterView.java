@@ -5,6 +5,7 @@ import io.levee.activemq.jmx.BranchControl;
 import io.levee.activemq.jmx.QuotaTable;
 import io.levee.activemq.jmx.StoreFigures;
 import io.levee.activemq.registry.StoreHandle;
+import io.levee.store.ArchiveStatus;
 import io.levee.store.FlowControlReason;
 import io.levee.store.MessageStore;
 import io.levee.store.ScrubStatus;
@@ -18,7 +19,7 @@ import javax.management.openmbean.TabularData;
 
 /** The management view of the adapter. */
 final class LeveePersistenceAdapterView extends StoreFigures
-    implements LeveePersistenceAdapterViewMBean, ScrubView {
+    implements LeveePersistenceAdapterViewMBean, ScrubView, ArchiveView {
 
   private final LeveePersistenceAdapter adapter;
   private final BranchControl branches;
@@ -73,6 +74,16 @@ final class LeveePersistenceAdapterView extends StoreFigures
   @Override
   public CompositeData backup(String directory) throws Exception {
     return BackupControl.backup(handle, directory);
+  }
+
+  @Override
+  public String getArchiveDirectory() {
+    return adapter.archiveOptions().map(archive -> archive.directory().toString()).orElse("");
+  }
+
+  @Override
+  public Optional<ArchiveStatus> archiveStatus() {
+    return adapter.archiveStatus();
   }
 
   @Override

@@ -7,11 +7,12 @@ import javax.management.openmbean.TabularData;
 import org.apache.activemq.broker.jmx.MBeanInfo;
 
 /**
- * The JMX view of a running broker's store: metrics, scrubbing, backups and in-doubt XA branches. A
- * branch is named as in {@link #listBranches}: {@code format:globalId:qualifier}, the last two in
- * hexadecimal.
+ * The JMX view of a running broker's store: metrics, scrubbing, backups, the archive and in-doubt
+ * XA branches. A branch is named as in {@link #listBranches}: {@code format:globalId:qualifier},
+ * the last two in hexadecimal.
  */
-public interface LeveePersistenceAdapterViewMBean extends StoreFiguresMBean, ScrubAttributes {
+public interface LeveePersistenceAdapterViewMBean
+    extends StoreFiguresMBean, ScrubAttributes, ArchiveAttributes {
 
   /**
    * Returns why producers are blocked or refused, as the labels of {@link

@@ -1,5 +1,6 @@
 package io.levee.micrometer;
 
+import io.levee.store.ArchiveStatus;
 import io.levee.store.MessageStore;
 import io.levee.store.Stall.Cause;
 import io.levee.store.StoreException;
@@ -25,11 +26,15 @@ import java.util.function.Supplier;
 public final class StoreMeters implements MeterBinder {
 
   private final Supplier<Optional<StoreMetrics>> source;
+  private final Supplier<Optional<ArchiveStatus>> archive;
   private final Tags tags;
 
-  /** Creates the meters of {@code store}, without additional tags. */
+  /**
+   * Creates the meters of {@code store}, without additional tags. They include the {@link
+   * ArchiveMeters} if it has an archive.
+   */
   public StoreMeters(MessageStore store) {
-    this(() -> metricsOf(store), Tags.empty());
+    this(() -> metricsOf(store), () -> archiveOf(store), Tags.empty());
   }
 
   /**
@@ -39,7 +44,15 @@ public final class StoreMeters implements MeterBinder {
    * @param tags distinguish this store from others in the same registry
    */
   public StoreMeters(Supplier<Optional<StoreMetrics>> source, Iterable<Tag> tags) {
+    this(source, Optional::empty, tags);
+  }
+
+  private StoreMeters(
+      Supplier<Optional<StoreMetrics>> source,
+      Supplier<Optional<ArchiveStatus>> archive,
+      Iterable<Tag> tags) {
     this.source = source;
+    this.archive = archive;
     this.tags = Tags.of(tags);
   }
 
@@ -49,6 +62,11 @@ public final class StoreMeters implements MeterBinder {
     } catch (StoreException e) {
       return Optional.empty(); // it was closed
     }
+  }
+
+  /** A closed store still returns its last status. */
+  private static Optional<ArchiveStatus> archiveOf(MessageStore store) {
+    return metricsOf(store).flatMap(open -> store.archiveStatus());
   }
 
   /**
@@ -63,6 +81,9 @@ public final class StoreMeters implements MeterBinder {
     bindDisk(levee);
     ScrubMeters.bind(
         new Binding<>(registry, () -> source.get().map(StoreMetrics::scrub), tags), "scrub.");
+    if (archive.get().isPresent()) {
+      new ArchiveMeters(archive, tags).bindTo(registry);
+    }
   }
 
   private static void bindWork(Binding<StoreMetrics> levee) {

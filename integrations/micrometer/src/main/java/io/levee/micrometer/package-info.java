@@ -1,8 +1,8 @@
 /**
  * Micrometer meters for a store, {@link io.levee.micrometer.StoreMeters}, and for a node of a
  * replicated store, {@link io.levee.micrometer.ReplicaMeters}. A broker also has {@link
- * io.levee.micrometer.FlowControlMeters} and {@link io.levee.micrometer.QuotaMeters}. This example
- * binds an open {@code store} to a registry:
+ * io.levee.micrometer.FlowControlMeters}, {@link io.levee.micrometer.QuotaMeters} and {@link
+ * io.levee.micrometer.ArchiveMeters}. This example binds an open {@code store} to a registry:
  *
  * <pre>{@code
  * import io.levee.micrometer.StoreMeters;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
+import io.levee.store.ArchiveStatus;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.Message;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -24,6 +26,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -93,6 +96,34 @@ class StoreMetersTest {
   }
 
   @Test
+  void anArchiveIsSeenOnlyIfThereIsOne() throws Exception {
+    new StoreMeters(store).bindTo(registry);
+    assertThat(registry.find("levee.archive.lag").meters()).isEmpty();
+
+    StoreOptions options = StoreOptions.DEFAULT.withArchive(directory.resolve("archive"));
+    try (var archived = LevelDbMessageStore.open(directory.resolve("archived"), options)) {
+      new StoreMeters(archived).bindTo(registry);
+      assertThat(archived.awaitArchived(Duration.ofMinutes(2))).isTrue();
+
+      assertThat(gauge("levee.archive.restorable")).isOne();
+      assertThat(gauge("levee.archive.failing")).isZero();
+    }
+    assertThat(gauge("levee.archive.restorable")).isNaN();
+  }
+
+  @Test
+  void eachArchiveMeterHasItsValue() {
+    ArchiveStatus status = new ArchiveStatus(1, 2, 3_500, 4, 5, false, "No space left on device");
+    new ArchiveMeters(() -> Optional.of(status), Tags.empty()).bindTo(registry);
+
+    assertThat(registry.get("levee.archive.lag").timeGauge().value(TimeUnit.SECONDS))
+        .isEqualTo(3.5);
+    assertThat(Stream.of("lag.commits", "backlog", "gaps", "restorable", "failing"))
+        .map(name -> gauge("levee.archive." + name))
+        .containsExactly(2.0, 4.0, 5.0, 0.0, 1.0);
+  }
+
+  @Test
   void everyMeterHasAValueAndADescription() {
     new StoreMeters(store).bindTo(registry);
 
@@ -110,6 +141,7 @@ class StoreMetersTest {
   @Test
   void everyMeterIsDocumented() throws IOException {
     new StoreMeters(store).bindTo(registry);
+    new ArchiveMeters(Optional::empty, Tags.empty()).bindTo(registry);
     new FlowControlMeters(Optional::empty, Tags.empty()).bindTo(registry);
     new QuotaMeters(Map.of("queue://orders", 1L), Map::of, Tags.empty()).bindTo(registry);
 

@@ -5,10 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.levee.activemq.monitor.MonitoredBroker;
 import io.levee.activemq.monitor.MonitoredBroker.Disk;
 import io.levee.activemq.monitor.MonitoredBroker.Phase;
+import io.levee.micrometer.ArchiveMeters;
 import io.levee.micrometer.FlowControlMeters;
 import io.levee.micrometer.QuotaMeters;
 import io.levee.micrometer.ReplicaMeters;
 import io.levee.micrometer.StoreMeters;
+import io.levee.store.ArchiveStatus;
+import io.levee.store.MessageStore;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Tags;
@@ -36,6 +39,7 @@ final class MetricsPage {
   private Health health;
   private Backlogs backlogs;
   private boolean replicated;
+  private boolean archived;
   private Map<String, Long> quotaLimits = Map.of();
   private Map<String, Long> quotaUsage = Map.of();
   private Response page;
@@ -98,6 +102,11 @@ final class MetricsPage {
     }
   }
 
+  /** Reads only memory, so it needs no sampler. */
+  private Optional<ArchiveStatus> archiveStatus() {
+    return broker.flatMap(MonitoredBroker::store).flatMap(MessageStore::archiveStatus);
+  }
+
   Response render(Health currentHealth, Backlogs currentBacklogs) {
     if (page != null && System.nanoTime() - renderedNanos < REUSE_TIME.toNanos()) {
       return page;
@@ -109,6 +118,10 @@ final class MetricsPage {
     if (!replicated && health.node().status().isPresent()) {
       new ReplicaMeters(() -> health.node().status(), Tags.empty()).bindTo(registry);
       replicated = true;
+    }
+    if (!archived && archiveStatus().isPresent()) {
+      new ArchiveMeters(this::archiveStatus, Tags.empty()).bindTo(registry);
+      archived = true;
     }
     page = new Response("200 OK", CONTENT_TYPE, registry.scrape().getBytes(UTF_8));
     renderedNanos = System.nanoTime();

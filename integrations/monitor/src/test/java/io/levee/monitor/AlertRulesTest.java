@@ -186,6 +186,56 @@ final class AlertRulesTest {
   }
 
   @Test
+  void archiveThatIsBehindFailsOrHasNoBaseIsSeen() throws Exception {
+    new Target("a/healthy", STAYS)
+        .has("levee_archive_lag_seconds", 2)
+        .has("levee_archive_failing", 0)
+        .has("levee_archive_gaps", 3)
+        .has("levee_archive_restorable", 1);
+    new Target("a/behind", STAYS).has("levee_archive_lag_seconds", 61);
+    new Target("a/failing", STAYS).has("levee_archive_failing", 1);
+    new Target("a/broken", STAYS).has("levee_archive_restorable", 0);
+    new Target("a/first-base", "_x30 0x10").has("levee_archive_restorable", 0);
+
+    assertFiring(
+        "alertname='LeveeArchiveBehind',namespace='a',instance='behind'",
+        "alertname='LeveeArchiveFailing',namespace='a',instance='failing'",
+        "alertname='LeveeArchiveNotRestorable',namespace='a',instance='broken'");
+  }
+
+  @Test
+  void newGapIsSeenOnceAlsoAcrossATakeoverAndAnOldOneIsNot() throws Exception {
+    run(
+        """
+        rule_files: ['%s']
+        evaluation_interval: 5m
+        tests:
+          - interval: 5m
+            input_series:
+              - {series: 'levee_archive_gaps{job="running",instance="1"}', values: 0x20 1x30}
+              - {series: 'levee_archive_gaps{job="takeover",instance="1"}', values: 2x20 stale}
+              - {series: 'levee_archive_gaps{job="takeover",instance="2"}', values: _x21 3x30}
+              - {series: 'levee_archive_gaps{job="old",instance="1"}', values: 2x20 NaN NaN NaN NaN}
+              - {series: 'levee_archive_gaps{job="old",instance="2"}', values: _x21 2x30}
+              - {series: 'levee_broker_info{job="running",instance="1",broker_name="mq"}', values: 1x50}
+              - {series: 'levee_broker_info{job="takeover",instance="1",broker_name="mq"}', values: 1x20 stale}
+              - {series: 'levee_broker_info{job="takeover",instance="2",broker_name="mq"}', values: 1x50}
+              - {series: 'levee_broker_info{job="old",instance="1",broker_name="mq"}', values: 1x50}
+              - {series: 'levee_broker_info{job="old",instance="2",broker_name="mq"}', values: 1x50}
+            promql_expr_test:
+              - expr: count by (job) (ALERTS{alertname="LeveeArchiveGap",alertstate="firing"})
+                eval_time: 2h
+                exp_samples:
+                  - {labels: '{job="running"}', value: 1}
+                  - {labels: '{job="takeover"}', value: 1}
+              - expr: ALERTS{alertname="LeveeArchiveGap"}
+                eval_time: 3h
+                exp_samples: []
+        """
+            .formatted(Prometheus.RULES.toAbsolutePath()));
+  }
+
+  @Test
   void overdueScrubIsSeenOnAPodThatIsYoungerThanItsStore() throws Exception {
     run(
         """

@@ -215,6 +215,7 @@ final class PrometheusTest {
                 LeveePersistenceAdapter adapter = adapter(directory.resolve(id), endpoint);
                 adapter.setNodeId(id);
                 adapter.setPeers(peers);
+                adapter.setArchiveDirectory(directory.resolve("archive").toString());
                 adapter.setElectionTimeoutMillis(3000);
                 StoreQuota quota = new StoreQuota();
                 quota.setQueue(">");

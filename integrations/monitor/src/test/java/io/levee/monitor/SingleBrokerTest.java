@@ -64,11 +64,32 @@ final class SingleBrokerTest {
         .anyMatch(line -> line.matches("levee_local_disk_free_bytes [1-9].*"))
         .noneMatch(line -> line.startsWith("levee_replica") || line.startsWith("levee_backlog"));
     await().until(http::probes, List.of(200, 200, 200)::equals);
+    assertThat(http.metrics()).noneMatch(line -> line.startsWith("levee_archive"));
     assertThat(http.get("/").status()).isEqualTo(404);
 
     first.stop();
     assertThat(Http.isFree(http.port())).isTrue();
     await().until(standby::probes, List.of(200, 200, 200)::equals);
+  }
+
+  @Test
+  @Tag("slow")
+  void failingArchiveShowsInTheMetricsAndFailsNoProbe() throws Exception {
+    Path archive = Files.createFile(directory.resolve("archive"));
+    LeveePersistenceAdapter adapter = adapter(directory, http);
+    adapter.setArchiveDirectory(archive.toString());
+    BrokerService broker = broker(adapter);
+    broker.start();
+    send(broker, "orders", "1");
+
+    assertThat(await().until(http::metrics, lines -> lines.contains("levee_archive_failing 1.0")))
+        .contains("levee_archive_restorable 0.0", "levee_archive_gaps 0.0")
+        .anyMatch(line -> line.matches("levee_archive_lag_commits [1-9].*"));
+    await().until(http::probes, List.of(200, 200, 200)::equals);
+
+    Files.delete(archive);
+    List<String> healthy = List.of("levee_archive_failing 0.0", "levee_archive_restorable 1.0");
+    await().until(http::metrics, lines -> lines.containsAll(healthy));
   }
 
   @Test
