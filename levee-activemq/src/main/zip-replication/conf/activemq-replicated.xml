@@ -81,6 +81,10 @@
              such as 9161, which listens on loopback, or host:port. Put it after the colon, or in the environment
              variable LEVEE_MONITOR_ADDRESS. -->
         <property name="monitorAddress" value="${LEVEE_MONITOR_ADDRESS:}"/>
+
+        <!-- An archive of every commit, in a directory that all nodes share: see levee/docs/archive.md. Off unless
+             you put that directory after the colon, or in the environment variable LEVEE_ARCHIVE_DIRECTORY. -->
+        <property name="archiveDirectory" value="${LEVEE_ARCHIVE_DIRECTORY:}"/>
       </bean>
     </persistenceAdapter>
 

@@ -65,6 +65,14 @@
         <property name="monitorAddress" value="${LEVEE_MONITOR_ADDRESS:}"/>
         <!-- <property name="monitorMaxDestinations" value="500"/> -->
 
+        <!-- An archive of every commit, from which any moment can be restored: see levee/docs/archive.md. Off unless
+             you put a directory after the colon, or in the environment variable LEVEE_ARCHIVE_DIRECTORY. It keeps a
+             week, without a size limit. While it is behind, the store keeps up to the backlog for it. -->
+        <property name="archiveDirectory" value="${LEVEE_ARCHIVE_DIRECTORY:}"/>
+        <!-- <property name="archiveRetentionMillis" value="604800000"/> -->
+        <!-- <property name="archiveLimit" value="0"/> -->
+        <!-- <property name="archiveBacklog" value="1gb"/> -->
+
         <!-- The amount of commit log between two checkpoints, and LevelDB's read cache outside the heap.
              A larger buffer makes fewer files, but needs more heap and a longer recovery after a crash. -->
         <!-- <property name="writeBufferSize" value="32mb"/> -->
@@ -96,7 +104,7 @@
         <!-- <property name="otherBroker" value="adopt"/> -->
 
         <!-- Dispatch a queue message while it is being stored, and skip the write if it is acknowledged first.
-             The producer gets its reply once the message is stored or consumed. -->
+             The producer gets its reply once the message is stored or consumed. With an archive, no write is skipped. -->
         <!-- <property name="concurrentStoreAndDispatchQueues" value="true"/> -->
 
         <!-- Report the backlog of each durable subscription to code in the broker. -->

@@ -26,6 +26,16 @@ storage:
   size: 20Gi
   className: ""
 
+# An archive of every commit: see levee/docs/archive.md.
+archive:
+  # Turns it on: an existing ReadWriteMany claim, which all pods mount at /opt/levee-archive.
+  claimName: ""
+  retentionMillis: 604800000
+  # The size beyond which the oldest history is deleted early, such as 80gb. Keep it below the claim's size.
+  limit: ""
+  # What each pod's own volume keeps while the archive is behind.
+  backlog: 1gb
+
 # Lets a pod whose volume was replaced copy the store from the others.
 # Turn it off for local volumes, where an unmounted disk also looks empty.
 rejoinEmpty: true

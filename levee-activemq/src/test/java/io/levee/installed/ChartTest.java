@@ -83,7 +83,31 @@ final class ChartTest {
 
   @Test
   void theValuesOfAnOlderReleaseMeanThreePods() throws Exception {
-    assertThat(Manifest.render(home, "--set replicas=null")).isEqualTo(Manifest.render(home, ""));
+    assertThat(Manifest.render(home, "--set replicas=null,archive=null"))
+        .isEqualTo(Manifest.render(home, ""));
+  }
+
+  @Test
+  void anArchivesClaimIsMountedForTheBrokerAndForMaintenance() throws Exception {
+    Manifest release = Manifest.render(home, "--set archive.claimName=shared,archive.limit=80gb");
+    Manifest mount = container(release).at("volumeMounts").named("levee-archive");
+    Map<String, String> variables =
+        Map.of(
+            "LEVEE_ARCHIVE_DIRECTORY", mount.text("mountPath"),
+            "LEVEE_ARCHIVE_RETENTION_MILLIS", "604800000",
+            "LEVEE_ARCHIVE_LIMIT", "80gb",
+            "LEVEE_ARCHIVE_BACKLOG", "1gb");
+
+    variables.forEach(
+        (name, value) -> {
+          assertThat(container(release).at("env").named(name).text("value")).isEqualTo(value);
+          assertThat(release.object("ConfigMap", "mq-config").text("data", "activemq.xml"))
+              .contains("${" + name + ":");
+        });
+    assertThat(pod(release).at("spec", "initContainers").named("maintenance").list("volumeMounts"))
+        .contains(mount);
+    Manifest volume = pod(release).at("spec", "volumes").named("levee-archive");
+    assertThat(volume.text("persistentVolumeClaim", "claimName")).isEqualTo("shared");
   }
 
   @Test

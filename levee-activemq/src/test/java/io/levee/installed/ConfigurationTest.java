@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.xpath.XPathConstants;
 import javax.xml.xpath.XPathFactory;
@@ -142,11 +143,12 @@ final class ConfigurationTest {
     while (!declaring.getSimpleName().equals("KahaDbAttributes")) {
       declaring = declaring.getSuperclass();
     }
-    return Arrays.stream(declaring.getDeclaredMethods())
-        .filter(method -> method.getName().startsWith("set"))
-        .filter(method -> !Modifier.isAbstract(method.getModifiers()))
-        .map(method -> Introspector.decapitalize(method.getName().substring(3)))
-        .toList();
+    Stream<String> declared =
+        Arrays.stream(declaring.getDeclaredMethods())
+            .filter(method -> method.getName().startsWith("set"))
+            .filter(method -> !Modifier.isAbstract(method.getModifiers()))
+            .map(method -> Introspector.decapitalize(method.getName().substring(3)));
+    return Stream.concat(declared, Stream.of("archiveDataLogs", "directoryArchive")).toList();
   }
 
   /** What is commented out shows the default, and so does the table in configure.md. */

@@ -83,6 +83,7 @@ final class ImageTest {
         Map.of(
             "data/kahadb/lock", "",
             "old/levee/levee.lock", "",
+            "archive/a/b/000000000001-000000000002-1767225600000-0000abcd.commits", "",
             "conf/levee-node.p12", "",
             "my certs/ca.P12", "",
             "secret/password", "secret",

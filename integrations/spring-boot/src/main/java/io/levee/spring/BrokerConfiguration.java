@@ -20,7 +20,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 /** The store and the broker. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnMissingBean({BrokerService.class, BrokerSupervisor.class})
-@EnableConfigurationProperties(BrokerProperties.class)
+@EnableConfigurationProperties({BrokerProperties.class, ArchiveProperties.class})
 final class BrokerConfiguration {
 
   private static final int HEAP_PERCENT = 25;
@@ -29,7 +29,8 @@ final class BrokerConfiguration {
   @Bean(destroyMethod = "")
   @ConditionalOnMissingBean
   @ConfigurationProperties("levee")
-  LeveePersistenceAdapter leveePersistenceAdapter(ConfigurableEnvironment environment) {
+  LeveePersistenceAdapter leveePersistenceAdapter(
+      ConfigurableEnvironment environment, ArchiveProperties archive) {
     String directory = environment.getProperty("levee.directory");
     if (directory == null || directory.isBlank()) {
       // Spring Boot would otherwise start a broker that keeps messages only in memory.
@@ -43,6 +44,7 @@ final class BrokerConfiguration {
     }
     LeveePersistenceAdapter store = new LeveePersistenceAdapter();
     store.setOtherBroker("refuse"); // levee.other-broker is bound afterwards
+    archive.applyTo(store);
     return store;
   }
 

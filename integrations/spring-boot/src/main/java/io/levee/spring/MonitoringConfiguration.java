@@ -2,11 +2,13 @@ package io.levee.spring;
 
 import io.levee.activemq.BrokerSupervisor;
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.micrometer.ArchiveMeters;
 import io.levee.micrometer.FlowControlMeters;
 import io.levee.micrometer.QuotaMeters;
 import io.levee.micrometer.ReplicaMeters;
 import io.levee.micrometer.StoreMeters;
 import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -70,6 +72,17 @@ final class MonitoringConfiguration {
     @ConditionalOnMissingBean
     QuotaMeters leveeQuotaMeters(LeveePersistenceAdapter store) {
       return new QuotaMeters(store.quotaLimits(), store::quotaUsage, Tags.empty());
+    }
+
+    @Bean
+    @ConditionalOnBean(LeveePersistenceAdapter.class)
+    @ConditionalOnMissingBean(ArchiveMeters.class)
+    MeterBinder leveeArchiveMeters(LeveePersistenceAdapter store) {
+      return registry -> {
+        if (store.archiveOptions().isPresent()) {
+          new ArchiveMeters(store::archiveStatus, Tags.empty()).bindTo(registry);
+        }
+      };
     }
 
     @Bean

@@ -43,8 +43,8 @@ final class UnknownProperties {
   private static final List<String> KNOWN =
       Stream.of(
               Stream.of("enabled"),
-              Arrays.stream(BrokerProperties.class.getRecordComponents())
-                  .map(component -> "broker." + dashed(component.getName())),
+              components("broker.", BrokerProperties.class),
+              components("archive.", ArchiveProperties.class),
               properties(LeveePersistenceAdapter.class),
               properties(LeveeFileLocker.class).map(name -> "locker." + name))
           .flatMap(names -> names)
@@ -122,6 +122,11 @@ final class UnknownProperties {
         .map(name -> PREFIX + name)
         .map(name -> variable ? name.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_") : name)
         .map(name -> start + " Did you mean '" + name + "'?");
+  }
+
+  private static Stream<String> components(String prefix, Class<? extends Record> group) {
+    return Arrays.stream(group.getRecordComponents())
+        .map(component -> prefix + dashed(component.getName()));
   }
 
   private static Stream<String> properties(Class<?> bean) {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.leveldb.archive.ArchiveOptions;
 import io.levee.micrometer.StoreMeters;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,7 +65,8 @@ final class LeveeAutoConfigurationTest {
 
               assertThat(health(context).getStatus()).isEqualTo(Status.UP);
               assertThat(context.getBean(MeterRegistry.class).getMeters())
-                  .anyMatch(meter -> meter.getId().getName().startsWith("levee."));
+                  .anyMatch(meter -> meter.getId().getName().startsWith("levee."))
+                  .noneMatch(meter -> meter.getId().getName().startsWith("levee.archive."));
               assertThat(context.getBean(BrokerService.class).getTransportConnectors()).isEmpty();
             });
     application()
@@ -96,6 +99,29 @@ final class LeveeAutoConfigurationTest {
               assertThat(broker.isAdvisorySupport()).isFalse();
               assertThat(Files.createDirectories(broker.getTmpDataDirectory().toPath()))
                   .isDirectory();
+            });
+  }
+
+  @Test
+  @Tag("slow")
+  @Timeout(120)
+  void anArchiveHasMetersAndItsFailureLeavesTheHealthUp() throws IOException {
+    Path archive = Files.createFile(directory.resolve("archive"));
+    application(
+            "levee.archive.directory=" + archive,
+            "levee.archive.retention=2d",
+            "levee.archive.limit=2gb",
+            "levee.archive.backlog=8mb")
+        .run(
+            context -> {
+              assertThat(context.getBean(LeveePersistenceAdapter.class).archiveOptions())
+                  .contains(new ArchiveOptions(archive, 172_800_000, 2L << 30, 8 << 20));
+              Gauge failing =
+                  context.getBean(MeterRegistry.class).get("levee.archive.failing").gauge();
+              while (failing.value() != 1) {
+                Thread.sleep(10);
+              }
+              assertThat(health(context).getStatus()).isEqualTo(Status.UP);
             });
   }
 

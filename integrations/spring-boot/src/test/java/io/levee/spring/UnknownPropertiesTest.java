@@ -40,6 +40,7 @@ final class UnknownPropertiesTest {
     "levee.dsikReserve, levee.disk-reserve",
     "levee.disk.reserve, levee.disk-reserve",
     "LEVEE_DISK_RESERVE, levee.disk-reserve",
+    "levee.archive.dir, levee.archive.directory",
     "levee.dir, levee.directory",
     "levee.broker.directory, levee.directory",
     "levee.enable, levee.enabled",

@@ -19,6 +19,10 @@
         <property name="directory" value="${activemq.data}/levee"/>
         <property name="diskReserve" value="1gb"/>
         <property name="monitorAddress" value="0.0.0.0:9161"/>
+        <property name="archiveDirectory" value="${LEVEE_ARCHIVE_DIRECTORY:}"/>
+        <property name="archiveRetentionMillis" value="${LEVEE_ARCHIVE_RETENTION_MILLIS:604800000}"/>
+        <property name="archiveLimit" value="${LEVEE_ARCHIVE_LIMIT:0}"/>
+        <property name="archiveBacklog" value="${LEVEE_ARCHIVE_BACKLOG:1gb}"/>
         <property name="nodeId" value="${LEVEE_NODE_ID}"/>
         <property name="peers" value="${LEVEE_PEERS}"/>
         <!-- The pod's own name may not resolve yet, or still lead to its previous address. -->

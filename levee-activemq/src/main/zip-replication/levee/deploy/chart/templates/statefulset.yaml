@@ -1,5 +1,6 @@
 {{- $name := include "levee.name" . -}}
 {{- $secret := required "Set tls.secretName to the secret with the key stores. See levee/docs/deploy.md." .Values.tls.secretName -}}
+{{- $archive := .Values.archive | default dict -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -68,6 +69,10 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /opt/activemq/data
+            {{- if $archive.claimName }}
+            - name: levee-archive
+              mountPath: /opt/levee-archive
+            {{- end }}
             - name: maintenance
               mountPath: /opt/levee-maintenance
               readOnly: true
@@ -107,6 +112,22 @@ spec:
                 secretKeyRef:
                   name: {{ $.Values.tls.passwordSecretName | default $secret | quote }}
                   key: {{ $.Values.tls.passwordKey | quote }}
+            {{- end }}
+            {{- if $archive.claimName }}
+            - name: LEVEE_ARCHIVE_DIRECTORY
+              value: /opt/levee-archive
+            {{- with $archive.retentionMillis }}
+            - name: LEVEE_ARCHIVE_RETENTION_MILLIS
+              value: {{ int64 . | quote }}
+            {{- end }}
+            {{- with $archive.limit }}
+            - name: LEVEE_ARCHIVE_LIMIT
+              value: {{ quote . }}
+            {{- end }}
+            {{- with $archive.backlog }}
+            - name: LEVEE_ARCHIVE_BACKLOG
+              value: {{ quote . }}
+            {{- end }}
             {{- end }}
             # "levee" shares the broker's memory limit, and copies the store to inspect it. A full /tmp gets a pod evicted.
             - name: LEVEE_JAVA_OPTS
@@ -151,6 +172,10 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /opt/activemq/data
+            {{- if $archive.claimName }}
+            - name: levee-archive
+              mountPath: /opt/levee-archive
+            {{- end }}
             # A deposed broker reads the file again. With subPath it keeps its version until its pod is replaced.
             - name: config
               mountPath: /opt/activemq/conf/activemq.xml
@@ -178,6 +203,11 @@ spec:
             defaultMode: 288 # 0440
         - name: tmp
           emptyDir: {}
+        {{- with $archive.claimName }}
+        - name: levee-archive
+          persistentVolumeClaim:
+            claimName: {{ quote . }}
+        {{- end }}
         {{- range .Values.extraVolumes }}
         - {{ toJson . }}
         {{- end }}
