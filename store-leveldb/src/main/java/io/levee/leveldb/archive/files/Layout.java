@@ -1,5 +1,6 @@
 package io.levee.leveldb.archive.files;
 
+import io.levee.leveldb.engine.directory.ArchiveDirectory;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.key.TimelineRecord.Run;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The directories of an archive.
@@ -33,9 +33,6 @@ public final class Layout {
 
   static final String PIECES = "base-";
 
-  private static final Pattern STORE = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
-  private static final Pattern RUN =
-      Pattern.compile("([0-9a-f]{8})-(\\d{12,18})-([0-9a-f]{8})-([0-9a-f]{8})");
   private static final DateTimeFormatter HOUR =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -53,7 +50,7 @@ public final class Layout {
 
   static List<Path> stores(Path archive) throws IOException {
     return list(archive).stream()
-        .filter(store -> STORE.matcher(store.getFileName().toString()).matches())
+        .filter(store -> ArchiveDirectory.STORE.matcher(store.getFileName().toString()).matches())
         .toList();
   }
 
@@ -68,7 +65,7 @@ public final class Layout {
   }
 
   static Optional<Run> parseRun(Path directory) {
-    Matcher name = RUN.matcher(directory.getFileName().toString());
+    Matcher name = ArchiveDirectory.RUN.matcher(directory.getFileName().toString());
     return name.matches()
         ? Optional.of(
             new Run(

@@ -71,7 +71,7 @@ final class ArchiveDisk {
 
   private static void createDirectories(Path path) throws IOException {
     if (!Files.isDirectory(path)) {
-      TargetChecks.requireOutsideStores(path);
+      TargetChecks.requireArchivable(path);
       createDirectories(path.getParent());
       Files.createDirectories(path);
       DurableFiles.syncIfPossible(path.getParent());

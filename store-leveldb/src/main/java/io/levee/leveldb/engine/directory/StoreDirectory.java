@@ -158,8 +158,9 @@ public final class StoreDirectory {
                 .anyMatch(file -> PIECE_NAME.matcher(file.getFileName().toString()).matches()));
   }
 
-  /** Refuses a backup where a store is needed. */
+  /** Refuses a backup or an archive where a store is needed. */
   public static void refuseBackup(Path path) throws IOException {
+    ArchiveDirectory.refuseAsStore(path);
     if (holdsBackup(path)) {
       throw new EngineException(
           Code.DIRECTORY,

@@ -28,9 +28,16 @@ public final class TargetChecks {
 
   /**
    * Refuses a path in a store's directory, because a store with a foreign file does not open. Also
-   * refuses the names that a broker, a cluster node or a backup would delete or misread.
+   * refuses the names that a broker, a cluster node or a backup would delete or misread, and a path
+   * in an archive.
    */
   public static void requireOutsideStores(Path target) throws IOException {
+    requireArchivable(target);
+    ArchiveDirectory.requireOutside(target);
+  }
+
+  /** As {@link #requireOutsideStores}, for an archive's own directories. */
+  public static void requireArchivable(Path target) throws IOException {
     for (Path at = resolve(target); at.getParent() != null; at = at.getParent()) {
       if (StoreDirectory.holdsStore(at)) {
         throw refusal(
