@@ -33,6 +33,10 @@ public final class Replay {
     List<String> write(Replay replay) throws IOException;
   }
 
+  /** Replaces the advice that every other report of damage ends with. */
+  private static final String DAMAGE_ADVICE =
+      " Take the file from another copy of the archive; 'levee repair' cannot fix it.";
+
   private final Timeline timeline;
   private final Base base;
   private final long commit;
@@ -66,10 +70,16 @@ public final class Replay {
         Base base = Base.open(baseOf(timeline, commit, faults));
         return new Replay(timeline, base, commit, faults, progress).writeTo(target);
       } catch (DamagedFileException e) {
-        if (!faults.add(e)) {
-          throw new EngineException(Code.CORRUPT, "The archive is damaged: " + e.getMessage(), e);
-        }
+        note(e, faults);
       }
+    }
+  }
+
+  /** Throws if another attempt would meet the same damage. */
+  static void note(DamagedFileException e, Faults faults) {
+    if (!faults.add(e)) {
+      throw new EngineException(
+          Code.CORRUPT, "The archive is damaged: " + e.getMessage() + DAMAGE_ADVICE, e);
     }
   }
 
@@ -90,8 +100,7 @@ public final class Replay {
         warnings);
   }
 
-  private static long commitOf(Timeline timeline, RestorePoint point, Faults faults)
-      throws IOException {
+  static long commitOf(Timeline timeline, RestorePoint point, Faults faults) throws IOException {
     if (point.commit().isPresent()) {
       return point.commit().getAsLong();
     }
@@ -139,7 +148,7 @@ public final class Replay {
         Code.DIRECTORY, "The archive's files were deleted while they were read. Try again.");
   }
 
-  private static ArchiveFile baseOf(Timeline timeline, long commit, Faults faults) {
+  static ArchiveFile baseOf(Timeline timeline, long commit, Faults faults) {
     return timeline.ranges().stream()
         .filter(range -> range.contains(commit))
         .flatMap(range -> range.bases().stream())
@@ -149,8 +158,7 @@ public final class Replay {
   }
 
   /** Names every loss between the last commit that can be reached and {@code commit}. */
-  private static EngineException refusal(
-      Timeline timeline, long commit, String what, Faults faults) {
+  static EngineException refusal(Timeline timeline, long commit, String what, Faults faults) {
     long reached =
         timeline.ranges().stream()
             .mapToLong(range -> range.last().last())
@@ -170,13 +178,15 @@ public final class Replay {
             ? Optional.of("The archive ends before it.")
             : Optional.of(reasons.stream().distinct().collect(Collectors.joining(" ")))
                 .filter(text -> !text.isEmpty());
+    boolean corrupt = damaged && commit <= timeline.lastCommit();
     return new EngineException(
-        damaged && commit <= timeline.lastCommit() ? Code.CORRUPT : Code.DIRECTORY,
-        "Cannot restore %s. %s %s"
+        corrupt ? Code.CORRUPT : Code.DIRECTORY,
+        "Cannot restore %s. %s %s%s"
             .formatted(
                 what,
                 reason.orElse("No complete base backup precedes it."),
-                Faults.reachable(timeline, commit)));
+                Faults.reachable(timeline, commit),
+                corrupt ? DAMAGE_ADVICE : ""));
   }
 
   /** The manifest of the base. */
