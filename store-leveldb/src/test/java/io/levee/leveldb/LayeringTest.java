@@ -140,7 +140,7 @@ class LayeringTest {
   void anArchiveIsReadWithoutItsWriterAndOnlyTheWriterReadsTheLog() {
     assertUsedOnlyBy(
         "archive.files", "archive.read", "archive.write", "StoreArchive", "StoreBackup");
-    assertUsedOnlyBy("archive.read", "StoreArchive");
+    assertUsedOnlyBy("archive.read", "archive.select", "StoreArchive");
     assertUsedOnlyBy("engine.log", "engine", "engine.salvage", "archive.write");
     noClasses()
         .that()
