@@ -8,6 +8,7 @@ import io.levee.cli.backup.RestoreCommand;
 import io.levee.cli.broker.BrokerCommand;
 import io.levee.cli.browse.BrowseCommand;
 import io.levee.cli.client.ReceiveCommand;
+import io.levee.cli.client.ResendCommand;
 import io.levee.cli.client.SendCommand;
 import io.levee.cli.cluster.ClusterCommand;
 import io.levee.cli.console.Exit;
@@ -57,6 +58,7 @@ import picocli.CommandLine.ParameterException;
       DemoCommand.class,
       BrokerCommand.class,
       SendCommand.class,
+      ResendCommand.class,
       ReceiveCommand.class
     })
 public final class Main extends RootCommand {

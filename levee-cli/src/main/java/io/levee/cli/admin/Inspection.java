@@ -4,25 +4,41 @@ import io.levee.cli.console.ProgressBar;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.archive.select.SelectedMessages;
 import io.levee.leveldb.engine.backup.BackupManifest;
 import io.levee.leveldb.engine.backup.OpenedSnapshot;
 import io.levee.leveldb.engine.directory.BrokerLayout;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The contents of a stopped store, a running store or a backup, open for reading. */
+/** A stopped store, a running store, a backup or a selection from an archive, open for reading. */
 public final class Inspection implements AutoCloseable {
 
   private final StorePlace place;
   private final Engine engine;
   private final Optional<OpenedSnapshot> snapshot;
+  private final Optional<SelectedMessages> selection;
 
   private Inspection(StorePlace place, Engine engine, Optional<OpenedSnapshot> snapshot) {
+    this(place, engine, snapshot, Optional.empty());
+  }
+
+  private Inspection(
+      StorePlace place,
+      Engine engine,
+      Optional<OpenedSnapshot> snapshot,
+      Optional<SelectedMessages> selection) {
     this.place = place;
     this.engine = engine;
     this.snapshot = snapshot;
+    this.selection = selection;
+  }
+
+  static Inspection of(StorePlace archive, SelectedMessages selected) {
+    return new Inspection(archive, selected.engine(), Optional.empty(), Optional.of(selected));
   }
 
   /** Opens what is in {@code place}, and tells the user if that is a snapshot or a backup. */
@@ -106,7 +122,17 @@ public final class Inspection implements AutoCloseable {
 
   /** Empty for a stopped store. */
   public Optional<SnapshotInfo> snapshot() {
-    return snapshot.map(SnapshotInfo::from);
+    return snapshot.map(SnapshotInfo::from).or(() -> selection.map(SnapshotInfo::ofArchive));
+  }
+
+  /** Present for an archive. */
+  public Optional<SelectedMessages> selection() {
+    return selection;
+  }
+
+  /** What a selection from an archive lacks. The caller reports it. */
+  public List<String> warnings() {
+    return selection.map(SelectedMessages::warnings).orElse(List.of());
   }
 
   Optional<BackupManifest> backup() {
@@ -119,6 +145,9 @@ public final class Inspection implements AutoCloseable {
 
   /** Whether the store is a broker's, and not an application's. */
   public boolean isBrokers() throws IOException {
+    if (selection.isPresent()) {
+      return selection.get().range().isBrokers();
+    }
     return backup().isPresent()
         ? backup().get().broker().isPresent()
         : place.path().toRealPath().endsWith(BrokerLayout.STORE)
@@ -127,6 +156,6 @@ public final class Inspection implements AutoCloseable {
 
   @Override
   public void close() {
-    engine.close();
+    selection.ifPresentOrElse(SelectedMessages::close, engine::close);
   }
 }

@@ -32,6 +32,9 @@ final class StatsReport {
         figures.messageCount() + logged,
         Plural.of(figures.messageBytes() + loggedBytes, "byte"));
     out.println("Disk      " + Plural.of(figures.diskBytes(), "byte"));
+    if (figures.archive() != null) {
+      out.println("Archive   " + figures.archive().text());
+    }
     List.of(
             destinations("Queue", Kind.QUEUE),
             delays(),

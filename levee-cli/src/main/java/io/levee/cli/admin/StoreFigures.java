@@ -26,6 +26,7 @@ import java.util.TreeMap;
  *
  * @param directory the store's directory
  * @param snapshot null for a stopped store
+ * @param archive null for a backup, and for a store that was last written without an archive
  * @param messageCount the messages of all destinations, without log topics
  * @param messageBytes their bytes
  * @param diskBytes what its files take
@@ -41,6 +42,7 @@ import java.util.TreeMap;
 public record StoreFigures(
     String directory,
     @JsonInclude(JsonInclude.Include.NON_NULL) SnapshotInfo snapshot,
+    @JsonInclude(JsonInclude.Include.NON_NULL) ArchiveFigures archive,
     long messageCount,
     long messageBytes,
     long diskBytes,
@@ -98,6 +100,11 @@ public record StoreFigures(
       return new StoreFigures(
           directory.toAbsolutePath().toString(),
           inspection.snapshot().orElse(null),
+          store
+              .archiveStatus()
+              .filter(status -> inspection.backup().isEmpty())
+              .map(ArchiveFigures::of)
+              .orElse(null),
           destinations.stream().mapToLong(DestinationFigures::messageCount).sum(),
           destinations.stream().mapToLong(DestinationFigures::messageBytes).sum(),
           disk.values().stream().mapToLong(Long::longValue).sum(),

@@ -11,6 +11,7 @@ import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.OpenedEngine;
 import io.levee.leveldb.engine.ReplicaKey;
+import io.levee.leveldb.engine.directory.ArchiveDirectory;
 import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.StoreDirectory;
@@ -55,9 +56,15 @@ public record StorePlace(Path path, Consumer<String> warnings) {
     return StoreDirectory.holdsBackup(path);
   }
 
-  /** Refuses a backup. Call it before {@link Ownership} can touch the backup's files. */
+  /**
+   * Refuses a backup, an archive, and a new store inside an archive. Call it before {@link
+   * Ownership} can touch their files.
+   */
   public StorePlace requireNoBackup() throws IOException {
     StoreDirectory.refuseBackup(path);
+    if (!StoreDirectory.holdsStore(path)) {
+      ArchiveDirectory.requireOutside(path);
+    }
     return this;
   }
 

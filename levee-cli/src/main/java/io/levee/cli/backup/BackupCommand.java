@@ -1,9 +1,13 @@
 package io.levee.cli.backup;
 
 import io.levee.cli.admin.Ownership;
+import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
+import io.levee.cli.console.ProgressBar;
+import io.levee.leveldb.StoreArchive;
 import io.levee.leveldb.StoreBackup;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -19,10 +23,10 @@ import picocli.CommandLine.Spec;
     name = "backup",
     customSynopsis = {
       "levee backup [--json] DIR DEST",
-      "       levee backup [--json] --verify BACKUP"
+      "       levee backup [--json] --verify BACKUP|ARCHIVE"
     },
     description = {
-      "Backs up a running or stopped store, or verifies a backup.",
+      "Backs up a running or stopped store, or verifies a backup or an archive.",
       "The backup has everything that was confirmed before it began. A second backup into the"
           + " same DEST replaces the first and writes only what has changed."
     },
@@ -32,10 +36,11 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  levee backup data/levee /backup/levee",
       "  levee backup --verify /backup/levee",
+      "  levee backup --verify /archive",
       "",
       "Exit status:",
       "  0  the backup is complete",
-      "  1  the store or the backup is damaged or incomplete",
+      "  1  the store, the backup or the archive is damaged or incomplete",
       "  2  invalid command line",
       "  3  the command could not run; the previous backup is unchanged"
     })
@@ -58,7 +63,8 @@ public final class BackupCommand implements Callable<Integer> {
   @Option(
       names = "--verify",
       paramLabel = "BACKUP",
-      description = "Check every checksum of this backup, and write nothing.")
+      description =
+          "Check every checksum of this backup or archive, and write nothing. For an archive, also list what it can restore.")
   private Path verified;
 
   @Mixin private Output output;
@@ -70,21 +76,32 @@ public final class BackupCommand implements Callable<Integer> {
     if (verified == null ? destination == null : directory != null) {
       throw new ParameterException(spec.commandLine(), "Give either DIR DEST or --verify BACKUP");
     }
+    if (verified != null && Files.isReadable(verified) && StoreArchive.isArchive(verified)) {
+      return verifyArchive();
+    }
     if (verified != null) {
       return BackupReport.run(
           spec.qualifiedName(),
           output,
-          verified,
           "The backup in " + verified + " is complete and intact.",
-          progress -> StoreBackup.verify(verified, progress));
+          progress -> BackupReport.of(verified, StoreBackup.verify(verified, progress)));
     }
     try (Ownership owner = Ownership.ofCopy(directory, destination)) {
       return BackupReport.run(
           spec.qualifiedName(),
           output,
-          destination,
           "Backed up " + directory + " to " + destination + ".",
-          progress -> StoreBackup.create(directory, destination, progress));
+          progress ->
+              BackupReport.of(destination, StoreBackup.create(directory, destination, progress)));
     }
+  }
+
+  private int verifyArchive() {
+    VerifiedArchive report;
+    try (ProgressBar bar = output.progressBar()) {
+      report = VerifiedArchive.of(verified, StoreArchive.verify(verified, bar));
+    }
+    output.print(report, report::print);
+    return report.ok() ? Exit.DONE : Exit.BAD;
   }
 }

@@ -1,8 +1,8 @@
 package io.levee.cli.browse;
 
+import io.levee.cli.admin.ArchiveSelection;
 import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.Ownership;
-import io.levee.cli.admin.SnapshotInfo;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.HeldOutput;
@@ -17,6 +17,7 @@ import io.levee.cli.message.Sources;
 import io.levee.cli.option.Counts;
 import io.levee.cli.option.SizeConverter;
 import io.levee.store.MessageStore;
+import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -36,7 +37,8 @@ import picocli.CommandLine.Spec;
 
 @Command(
     name = "browse",
-    description = "Prints messages of a running or stopped store, or a backup. Changes nothing.",
+    description =
+        "Prints messages of a running or stopped store, a backup or an archive. Changes nothing.",
     mixinStandardHelpOptions = true,
     footer = {
       "",
@@ -46,6 +48,7 @@ import picocli.CommandLine.Spec;
       "  levee browse data/levee topic://events --subscription app:audit --after 20",
       "  levee browse data/levee reminders --delayed",
       "  levee browse data/levee orders --id 1/42 --save-body order.bin",
+      "  levee browse /archive orders --removed --since 2030-01-31T12:00:00Z",
       "",
       "Exit status:",
       "  0  success, even if no message matches the selector",
@@ -63,7 +66,7 @@ public final class BrowseCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "DIR",
       index = "0",
-      description = "Broker data directory, store directory or backup.")
+      description = "Broker data directory, store directory, backup or archive.")
   private Path directory;
 
   @Parameters(paramLabel = "SOURCE", index = "1", description = Sources.HELP)
@@ -110,6 +113,8 @@ public final class BrowseCommand implements Callable<Integer> {
       description = "Write the whole body of the one selected message to a new file.")
   private Path bodyFile;
 
+  @Mixin private ArchiveSelection archive;
+
   @Mixin private Output output;
 
   @Spec private CommandSpec spec;
@@ -122,11 +127,9 @@ public final class BrowseCommand implements Callable<Integer> {
     filter.validate(spec);
     StorePlace place = StorePlace.in(directory, output::warn);
     try (HeldOutput held = new HeldOutput(spec.commandLine());
-        Inspection inspection =
-            limit <= BRIEF_LIMIT
-                ? Inspection.openBriefly(place, output::progressBar)
-                : Inspection.open(place, output::progressBar);
+        Inspection inspection = open(place);
         MessageStore store = inspection.openStore()) {
+      inspection.warnings().forEach(output::warn);
       held.holdIf(inspection.isRunning() && limit <= BRIEF_LIMIT);
       MessageSource whole = Sources.resolve(store, sourceName, subscription);
       MessageSource source = filter.narrow(whole).orElse(whole);
@@ -134,10 +137,19 @@ public final class BrowseCommand implements Callable<Integer> {
       if (bodyFile != null) {
         saveBody(source, start);
       }
-      Set<String> missing = list(source, start, inspection.snapshot());
+      Set<String> missing = list(source, start, inspection);
       missing.forEach(id -> output.warn("No message " + id + " in " + source.name() + "."));
       return missing.isEmpty() ? Exit.DONE : Exit.BAD;
     }
+  }
+
+  private Inspection open(StorePlace place) throws IOException {
+    if (archive.appliesTo(place, spec, "--subscription", "--delayed", "--retries")) {
+      return archive.open(place, List.of(sourceName), output::progressBar);
+    }
+    return limit <= BRIEF_LIMIT
+        ? Inspection.openBriefly(place, output::progressBar)
+        : Inspection.open(place, output::progressBar);
   }
 
   private Bookmark start(MessageSource source) {
@@ -156,15 +168,28 @@ public final class BrowseCommand implements Callable<Integer> {
                     spec.commandLine(), "--after needs a position such as " + example));
   }
 
-  private Set<String> list(MessageSource source, Bookmark start, Optional<SnapshotInfo> snapshot)
+  private Set<String> list(MessageSource source, Bookmark start, Inspection inspection)
       throws IOException {
-    try (Listing listing = new Listing(output, source, snapshot)) {
+    try (Listing listing = new Listing(output, source, inspection.snapshot())) {
       Set<String> missing =
           selection.forEach(
-              selection.partsOf(source), start, listing, message -> show(message, source, listing));
+              selection.partsOf(source),
+              start,
+              listing,
+              message -> show(withRemoval(message, inspection), source, listing));
       listing.finish(next);
       return missing;
     }
+  }
+
+  /** The times tell a purge from the acknowledgements around it. */
+  private static FoundMessage withRemoval(FoundMessage message, Inspection inspection) {
+    inspection
+        .selection()
+        .flatMap(
+            selected -> message.stored().map(StoredMessage::position).flatMap(selected::removedAt))
+        .ifPresent(time -> message.fields().put("removedAt", time));
+    return message;
   }
 
   private boolean show(FoundMessage message, MessageSource source, Listing listing)

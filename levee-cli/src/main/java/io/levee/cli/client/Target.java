@@ -14,7 +14,9 @@ public final class Target {
   @Option(
       names = "--url",
       defaultValue = "tcp://127.0.0.1:61616",
-      description = "Broker URL (default: ${DEFAULT-VALUE}).")
+      description =
+          "Broker URL (default: ${DEFAULT-VALUE}). To log in, set LEVEE_BROKER_USER and"
+              + " LEVEE_BROKER_PASSWORD. For ssl://, set javax.net.ssl.trustStore in LEVEE_JAVA_OPTS.")
   private String url;
 
   @ArgGroup(multiplicity = "1")
@@ -43,13 +45,21 @@ public final class Target {
     return name.queue == null ? new ActiveMQTopic(name.topic) : new ActiveMQQueue(name.queue);
   }
 
+  /** For messages, and so without passwords. */
   String url() {
-    return url;
+    return url.replaceAll("(?i)(password=)[^&)]*", "$1***");
   }
 
   /** Connections whose sends and acknowledgements return when the broker has confirmed them. */
   ActiveMQConnectionFactory connections() {
-    return confirmed(url);
+    ActiveMQConnectionFactory factory = confirmed(url);
+    if (factory.getUserName() == null) { // unless the URL names a user
+      factory.setUserName(System.getenv("LEVEE_BROKER_USER"));
+    }
+    if (factory.getPassword() == null) {
+      factory.setPassword(System.getenv("LEVEE_BROKER_PASSWORD"));
+    }
+    return factory;
   }
 
   /** As {@link #connections}, for the broker at {@code url}. */

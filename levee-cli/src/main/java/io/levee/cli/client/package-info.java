@@ -1,4 +1,4 @@
-/** {@code levee send} and {@code levee receive}: JMS clients of a running broker. */
+/** {@code levee send}, {@code resend} and {@code receive}: JMS clients of a running broker. */
 @Internal
 package io.levee.cli.client;
 

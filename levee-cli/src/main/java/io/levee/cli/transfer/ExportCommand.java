@@ -1,5 +1,6 @@
 package io.levee.cli.transfer;
 
+import io.levee.cli.admin.ArchiveSelection;
 import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.Ownership;
 import io.levee.cli.admin.StorePlace;
@@ -39,8 +40,10 @@ import picocli.CommandLine.Spec;
 /** {@code levee export}. */
 @Command(
     name = "export",
-    description =
-        "Writes a running or stopped store, or a backup, as JSON Lines or as a KahaDB directory. Does not change the source.",
+    description = {
+      "Writes a running or stopped store, or a backup, as JSON Lines or as a KahaDB directory. Does not change the source.",
+      "From an archive it writes the messages of a range of time, including consumed ones."
+    },
     mixinStandardHelpOptions = true,
     footer = {
       "",
@@ -48,6 +51,7 @@ import picocli.CommandLine.Spec;
       "  levee export data/levee all.jsonl",
       "  levee export data/levee orders.jsonl --destination queue://orders",
       "  levee export data/levee --kahadb data/kahadb-new",
+      "  levee export /archive lost.jsonl --destination orders --removed --since 4711",
       "",
       "Exit status:",
       "  0  the export is complete",
@@ -61,7 +65,7 @@ public final class ExportCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "DIR",
-      description = "Broker data directory, store directory or backup.")
+      description = "Broker data directory, store directory, backup or archive.")
   private Path directory;
 
   @Parameters(
@@ -104,6 +108,8 @@ public final class ExportCommand implements Callable<Integer> {
           "With --kahadb: accept a running store, although the result lacks later messages.")
   private boolean snapshot;
 
+  @Mixin private ArchiveSelection archive;
+
   @Mixin private Output output;
 
   @Spec private CommandSpec spec;
@@ -129,6 +135,7 @@ public final class ExportCommand implements Callable<Integer> {
         ProgressBar progress = output.progressBar()) {
       target = export(source, inspection, piped, totals, progress);
     }
+    inspection.warnings().forEach(totals::warn);
     inspection.snapshot().ifPresent(taken -> totals.warn(taken.staleness()));
     if (piped) { // standard output carries the records
       spec.commandLine().setOut(spec.commandLine().getErr());
@@ -141,6 +148,9 @@ public final class ExportCommand implements Callable<Integer> {
 
   /** A broker that is switched to a KahaDB copy of a running store would lose messages. */
   private Inspection open(StorePlace place) throws IOException {
+    if (archive.appliesTo(place, spec, "--kahadb", "--in-doubt")) {
+      return archive.open(place, destinations, output::progressBar);
+    }
     if (kahaDb == null || snapshot) {
       return Inspection.open(place, output::progressBar);
     }

@@ -92,7 +92,8 @@ final class DestinationExport {
       subscription(info, subscriptions.get(i), i + 1);
     }
     boolean queue = info.destination().kind() == Destination.Kind.QUEUE;
-    boolean jms = JmsCodec.isBrokers(info) && (queue || !subscriptions.isEmpty());
+    boolean jms =
+        JmsCodec.isBrokers(info) && (queue || !subscriptions.isEmpty() || source.isSelection());
     long left = info.messageCount();
     for (MessageScan scan = new MessageScan(store, info); scan.hasNext(); left--) {
       StoredMessage message = scan.next();

@@ -123,7 +123,7 @@ enum BodyType {
   }
 
   @SuppressWarnings("unchecked") // TypedValues makes every map
-  private static byte[] encode(Object body) throws IOException {
+  static byte[] encode(Object body) throws IOException {
     if (body instanceof byte[] bytes) {
       return bytes;
     }

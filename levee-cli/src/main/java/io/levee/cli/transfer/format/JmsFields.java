@@ -4,11 +4,14 @@ import io.levee.cli.message.JmsMessage;
 import io.levee.cli.message.RawBody;
 import io.levee.store.Bytes;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.apache.activemq.command.ActiveMQBlobMessage;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQMessage;
@@ -215,5 +218,27 @@ public final class JmsFields {
       message.setMarshalledProperties(
           new ByteSequence(BodyType.MAP.fromJson(properties.get(), false)));
     }
+  }
+
+  /**
+   * Changes a message's properties without ActiveMQ's decoder, which would damage some text.
+   *
+   * @throws IllegalArgumentException if they cannot be decoded
+   */
+  public static void editProperties(ActiveMQMessage message, Consumer<Map<String, Object>> edit)
+      throws IOException {
+    ByteSequence stored = message.getMarshalledProperties();
+    Map<String, Object> properties = new LinkedHashMap<>();
+    if (stored != null) {
+      try {
+        ByteBuffer in = ByteBuffer.wrap(stored.getData(), stored.getOffset(), stored.getLength());
+        properties = TypedValues.decodeMap(in, 0);
+      } catch (IOException | RuntimeException e) {
+        throw new IllegalArgumentException(
+            "The properties cannot be decoded. Remove \"rawProperties\" or the whole line.", e);
+      }
+    }
+    edit.accept(properties);
+    message.setMarshalledProperties(new ByteSequence(BodyType.encode(properties)));
   }
 }

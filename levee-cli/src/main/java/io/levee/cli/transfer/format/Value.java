@@ -1,5 +1,6 @@
 package io.levee.cli.transfer.format;
 
+import io.levee.cli.option.Times;
 import io.levee.store.Bytes;
 import java.math.BigDecimal;
 import java.time.Instant;

@@ -13,10 +13,10 @@ import java.nio.charset.CharacterCodingException;
 import java.util.Optional;
 
 /** Reads the records of an import and checks that every header has its end record. */
-final class RecordSequence implements Closeable {
+public final class RecordSequence implements Closeable {
 
   /** A record with its type, which was taken from its fields. */
-  record Line(long number, RecordType type, Fields fields) {}
+  public record Line(long number, RecordType type, Fields fields) {}
 
   private final RecordReader reader;
   private final Totals totals;
@@ -25,7 +25,7 @@ final class RecordSequence implements Closeable {
   private long records;
   private boolean warnedOfSeconds;
 
-  RecordSequence(RecordReader reader, Totals totals) {
+  public RecordSequence(RecordReader reader, Totals totals) {
     this.reader = reader;
     this.totals = totals;
   }
@@ -35,7 +35,7 @@ final class RecordSequence implements Closeable {
     return layout;
   }
 
-  Optional<Line> next() throws IOException {
+  public Optional<Line> next() throws IOException {
     try {
       Optional<Fields> fields = reader.next();
       if (fields.isEmpty()) {
@@ -109,7 +109,7 @@ final class RecordSequence implements Closeable {
     if (headerLine > 0) {
       throw new IllegalArgumentException(
           ("The export that starts on line %d is truncated: it has no end record. Export again,"
-                  + " or delete line %d to import only this part.")
+                  + " or delete line %d to use only this part.")
               .formatted(headerLine, headerLine));
     }
   }

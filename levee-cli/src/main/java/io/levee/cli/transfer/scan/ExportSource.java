@@ -39,9 +39,15 @@ public final class ExportSource implements AutoCloseable {
   private final OfflineStore offline;
   private final List<String> names;
   private final Totals totals;
+  private final boolean selection;
 
   private ExportSource(
-      Engine engine, LevelDbMessageStore store, List<String> names, Totals totals) {
+      Engine engine,
+      LevelDbMessageStore store,
+      List<String> names,
+      Totals totals,
+      boolean selection) {
+    this.selection = selection;
     this.engine = engine;
     this.store = store;
     this.offline = new OfflineStore(store);
@@ -59,9 +65,14 @@ public final class ExportSource implements AutoCloseable {
       throws IOException {
     StorePlace place = inspection.place();
     Engine engine = inspection.engine();
+    boolean selection = inspection.selection().isPresent();
     ExportSource source =
         new ExportSource(
-            engine, openOver(new OverlayEngine(engine), engine, inDoubt, totals), names, totals);
+            engine,
+            openOver(new OverlayEngine(engine), engine, inDoubt, totals),
+            selection ? List.of() : names, // a selection holds nothing else
+            totals,
+            selection);
     try {
       if (MigrationNotes.isIncomplete(place.path(), source.store)) {
         throw new IOException(
@@ -131,6 +142,11 @@ public final class ExportSource implements AutoCloseable {
 
   private boolean includes(Address address) {
     return names.isEmpty() || names.stream().anyMatch(name -> matches(name, address));
+  }
+
+  /** Whether it comes from an archive, where a JMS topic has messages but no subscriptions. */
+  public boolean isSelection() {
+    return selection;
   }
 
   public MessageStore store() {

@@ -1,4 +1,4 @@
-package io.levee.cli.transfer.format;
+package io.levee.cli.option;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

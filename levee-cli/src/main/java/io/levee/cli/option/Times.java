@@ -1,4 +1,4 @@
-package io.levee.cli.transfer.format;
+package io.levee.cli.option;
 
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Parses times as ISO 8601, {@code date} and PostgreSQL print them. */
-final class Times {
+public final class Times {
 
   private static final Pattern VARIANT =
       Pattern.compile(
@@ -21,7 +21,7 @@ final class Times {
    *
    * @throws java.time.format.DateTimeParseException if {@code text} is no such time
    */
-  static Instant parse(String text) {
+  public static Instant parse(String text) {
     Matcher variant = VARIANT.matcher(text);
     return OffsetDateTime.parse(variant.matches() ? toIso(variant) : text).toInstant();
   }

@@ -1,0 +1,58 @@
+package io.levee.cli.admin;
+
+import io.levee.cli.console.ErrorLine;
+import io.levee.cli.option.PointConverter;
+import io.levee.leveldb.archive.RestorePoint;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Option;
+
+/** A picocli mixin with the options that name the last commit to read from an archive. */
+public final class ArchiveEnd {
+
+  /** The numbers that {@code date +%s} prints. */
+  private static final Pattern SECONDS =
+      Pattern.compile("restore commit \\d{10}\\. The archive ends");
+
+  @Option(
+      names = "--until",
+      paramLabel = "TIME|COMMIT",
+      converter = PointConverter.class,
+      description =
+          "In an archive: the last time or commit to include (default: the newest). "
+              + PointConverter.HELP)
+  private RestorePoint until;
+
+  @Option(
+      names = "--timeline",
+      paramLabel = "ID",
+      description = "In an archive with several timelines: one that 'levee backup --verify' lists.")
+  private String timeline;
+
+  /** Whether one of the options was given. */
+  public boolean isGiven() {
+    return until != null || timeline != null;
+  }
+
+  public RestorePoint point() {
+    RestorePoint point = until == null ? RestorePoint.NEWEST : until;
+    return timeline == null ? point : point.onTimeline(timeline);
+  }
+
+  /**
+   * The line for a failure to read an archive, with the option that avoids it.
+   *
+   * @param bounds the command's options that choose commits
+   */
+  public static String explain(RuntimeException failure, String bounds) {
+    String line = ErrorLine.of(failure);
+    if (line.startsWith("Several timelines") || line.startsWith("No timeline")) {
+      return line + " Use --timeline ID.";
+    }
+    if (SECONDS.matcher(line).find()) {
+      return line + " If the number is a time in seconds, append 000 for milliseconds.";
+    }
+    return line.contains("can be reached is") || line.contains("A base backup starts")
+        ? line + " Use " + bounds + " to stay within the commits that can be reached."
+        : line;
+  }
+}

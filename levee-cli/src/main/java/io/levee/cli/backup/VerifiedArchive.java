@@ -1,0 +1,83 @@
+package io.levee.cli.backup;
+
+import io.levee.cli.console.Plural;
+import io.levee.cli.console.Printable;
+import io.levee.leveldb.archive.ArchiveReport;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** What {@code levee backup --verify} prints for an archive; the components are the JSON fields. */
+record VerifiedArchive(
+    String archive, boolean ok, long bytes, List<Timeline> timelines, List<String> faults) {
+
+  record Timeline(
+      String id, String storeId, List<Range> restorable, List<ArchiveReport.Gap> gaps) {}
+
+  record Range(long firstCommit, String firstTime, long lastCommit, String lastTime) {}
+
+  static VerifiedArchive of(Path archive, ArchiveReport report) {
+    return new VerifiedArchive(
+        archive.toAbsolutePath().toString(),
+        report.faults().isEmpty(),
+        report.bytes(),
+        report.timelines().stream().map(VerifiedArchive::timeline).toList(),
+        report.faults());
+  }
+
+  private static Timeline timeline(ArchiveReport.Timeline timeline) {
+    List<Range> ranges =
+        timeline.restorable().stream()
+            .map(
+                range ->
+                    new Range(
+                        range.firstCommit(),
+                        range.firstTime().toString(),
+                        range.lastCommit(),
+                        range.lastTime().toString()))
+            .toList();
+    return new Timeline(timeline.id(), timeline.storeId().toString(), ranges, timeline.gaps());
+  }
+
+  /** Commits and times are printed as {@code --until} takes them. */
+  void print(PrintWriter out) {
+    String state = ok ? "is intact" : "has " + Plural.of(faults.size(), "fault");
+    out.println(
+        Printable.of(
+            "The archive in %s %s (%s).".formatted(archive, state, Plural.of(bytes, "byte"))));
+    for (Timeline timeline : timelines) {
+      out.printf(Locale.ROOT, "%nTimeline %s of store %s%n", timeline.id(), timeline.storeId());
+      Map<Long, String> lines = new TreeMap<>();
+      for (Range range : timeline.restorable()) {
+        lines.put(
+            range.lastCommit() * 2 + 1, // a base can restore the last commit of the gap before it
+            String.format(
+                Locale.ROOT,
+                "  Restorable  commits %d to %d, %s to %s",
+                range.firstCommit(),
+                range.lastCommit(),
+                range.firstTime(),
+                range.lastTime()));
+      }
+      for (ArchiveReport.Gap gap : timeline.gaps()) {
+        lines.put(
+            gap.firstCommit() * 2,
+            "  Gap         commits " + gap.firstCommit() + " to " + gap.lastCommit());
+      }
+      lines.values().forEach(out::println);
+      if (timeline.restorable().isEmpty()) {
+        out.println("  Nothing can be restored.");
+      }
+    }
+    if (!ok) {
+      out.println();
+      faults.forEach(fault -> out.println("Fault: " + Printable.of(fault)));
+      out.println(
+          "Complete the copy, or take those files from another one. 'levee restore --until' still"
+              + " reaches what is listed as restorable.");
+    }
+  }
+}

@@ -1,0 +1,201 @@
+package io.levee.cli.client;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.levee.cli.console.Exit;
+import io.levee.cli.console.Output;
+import io.levee.cli.console.PartialFailureException;
+import io.levee.cli.console.Plural;
+import io.levee.cli.console.Printable;
+import io.levee.cli.console.ProgressBar;
+import io.levee.cli.console.Stopwatch;
+import io.levee.cli.option.Counts;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.command.ActiveMQMessage;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code levee resend}. */
+@Command(
+    name = "resend",
+    description = {
+      "Sends the JMS messages of an export to a running broker, in order and with new message IDs.",
+      "The properties levee_original_id and levee_original_timestamp keep the old ID and time."
+          + " Nothing is sent unless the whole input is valid."
+    },
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Examples:",
+      "  levee resend lost.jsonl --queue orders",
+      "  levee export /archive --destination orders --since 4711 | levee resend - --queue orders",
+      "",
+      "Exit status:",
+      "  0  all messages were sent",
+      "  1  the broker went away or refused; the error says how to continue",
+      "  2  invalid command line",
+      "  3  nothing was sent: no broker, or unreadable or invalid input"
+    })
+public final class ResendCommand implements Callable<Integer> {
+
+  /** What to do with a message whose expiration has passed. */
+  enum Expired {
+    REFUSE,
+    SKIP,
+    RENEW
+  }
+
+  /**
+   * The JSON result.
+   *
+   * @param messages how many sends the broker has confirmed
+   * @param expired how many messages were skipped
+   * @param nextLine the value for {@code --from-line}; null if the run is complete
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record Report(
+      String destination,
+      long messages,
+      long expired,
+      double seconds,
+      boolean complete,
+      Long nextLine) {}
+
+  @Parameters(
+      index = "0",
+      paramLabel = "FILE",
+      description = "What 'levee export' wrote, or - for standard input.")
+  private Path file;
+
+  @Mixin private Target target;
+
+  @Option(
+      names = "--expired",
+      paramLabel = "ACTION",
+      description =
+          "For expired messages: refuse (default), skip, or renew their original time to live.")
+  private Expired expired = Expired.REFUSE;
+
+  @Option(names = "--merge", description = "Accept messages that came from several destinations.")
+  private boolean merge;
+
+  @Option(
+      names = "--from-line",
+      paramLabel = "N",
+      converter = Counts.class,
+      description = "Continue an interrupted run at this line of the input.")
+  private int firstLine = 1;
+
+  @Mixin private Output output;
+
+  private String source;
+  private long total;
+  private long skipped;
+
+  @Override
+  public Integer call() throws IOException, JMSException, PartialFailureException {
+    try (ResendInput input = new ResendInput(file)) {
+      check(input);
+      ActiveMQConnectionFactory connections = target.connections();
+      connections.setAlwaysSyncSend(true); // so that a refused send fails before its commit
+      connections.setCopyMessageOnSend(false);
+      try (Connection connection = connections.createConnection();
+          BatchSender sender =
+              new BatchSender(connection, target.destination(), firstLine, output::warn)) {
+        return send(input, sender);
+      }
+    }
+  }
+
+  private void check(ResendInput input) throws IOException, JMSException {
+    try (ProgressBar bar = output.progressBar()) {
+      boolean any =
+          input.forEach(
+              firstLine,
+              entry -> {
+                check(entry);
+                bar.progress("Checking messages", ++total, 0);
+              });
+      if (!any) {
+        throw new IOException("The input has no records.");
+      }
+    }
+  }
+
+  private void check(ResendInput.Entry entry) throws IOException {
+    source = source == null ? entry.source() : source;
+    if (!merge && !source.equals(entry.source())) {
+      throw new IOException(
+          ("The input has messages of %s and, on line %d, of %s. Export one with --destination, or"
+                  + " add --merge to send them all to one place.")
+              .formatted(source, entry.line(), entry.source()));
+    }
+    long expiration = entry.message().headers().getExpiration();
+    if (expired == Expired.REFUSE && expiration > 0 && expiration <= System.currentTimeMillis()) {
+      throw new IOException(
+          "The message on line %d expired at %s. Add --expired skip or --expired renew."
+              .formatted(entry.line(), Instant.ofEpochMilli(expiration)));
+    }
+  }
+
+  private int send(ResendInput input, BatchSender sender) throws PartialFailureException {
+    Stopwatch watch = new Stopwatch();
+    try (ProgressBar bar = output.progressBar()) {
+      input.forEach(
+          firstLine,
+          entry -> {
+            send(entry, sender);
+            bar.progress("Sending", sender.confirmed() + skipped, total);
+          });
+      sender.commit();
+    } catch (JMSException | IOException e) {
+      output.print(report(sender, watch, false), out -> {});
+      output.warn(sender.advice());
+      String done = Plural.of(sender.confirmed(), "confirmed send");
+      throw e instanceof JMSException refusal
+          ? PartialFailureException.of(refusal, target.url(), done)
+          : PartialFailureException.of(e, done);
+    }
+    if (skipped > 0) {
+      output.warn("Skipped " + Plural.of(skipped, "expired message") + ".");
+    }
+    Report report = report(sender, watch, true);
+    String summary =
+        "Resent " + Plural.of(report.messages(), "message") + " to " + report.destination() + ".";
+    output.print(report, out -> out.println(Printable.of(summary)));
+    return Exit.DONE;
+  }
+
+  /** A message that has not expired keeps its expiration. */
+  private void send(ResendInput.Entry entry, BatchSender sender) throws IOException, JMSException {
+    ActiveMQMessage headers = entry.message().headers();
+    long expiration = headers.getExpiration();
+    long left = expiration - System.currentTimeMillis();
+    if (expiration <= 0 || left > 0) {
+      sender.send(entry.line(), entry.message().join(), expiration <= 0 ? 0 : left);
+    } else if (expired == Expired.RENEW) {
+      // Without a timestamp the time to live is unknown, and the message gets none.
+      long original = headers.getTimestamp() > 0 ? expiration - headers.getTimestamp() : 0;
+      sender.send(entry.line(), entry.message().join(), Math.max(0, original));
+    } else {
+      skipped++;
+    }
+  }
+
+  private Report report(BatchSender sender, Stopwatch watch, boolean complete) {
+    return new Report(
+        target.destination().getQualifiedName(),
+        sender.confirmed(),
+        skipped,
+        watch.seconds(),
+        complete,
+        complete ? null : sender.nextLine());
+  }
+}

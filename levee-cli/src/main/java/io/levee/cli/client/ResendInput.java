@@ -1,0 +1,187 @@
+package io.levee.cli.client;
+
+import io.levee.cli.message.JmsMessage;
+import io.levee.cli.transfer.format.Address;
+import io.levee.cli.transfer.format.Fields;
+import io.levee.cli.transfer.format.JmsFields;
+import io.levee.cli.transfer.format.RecordReader;
+import io.levee.cli.transfer.format.RecordType;
+import io.levee.cli.transfer.format.Totals;
+import io.levee.cli.transfer.load.InvalidLine;
+import io.levee.cli.transfer.load.RecordSequence;
+import io.levee.cli.transfer.load.RecordSequence.Line;
+import io.levee.leveldb.engine.directory.ArchiveDirectory;
+import jakarta.jms.JMSException;
+import java.io.Closeable;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.activemq.ScheduledMessage;
+import org.apache.activemq.command.ActiveMQMessage;
+import org.apache.activemq.command.ActiveMQQueue;
+
+/** The JMS messages of an export, which can be read twice: to check them, and to send them. */
+final class ResendInput implements Closeable {
+
+  /**
+   * A message as it is sent again.
+   *
+   * @param source the destination that its record names
+   */
+  record Entry(long line, String source, JmsMessage message) {}
+
+  /** Receives the messages in the order of their lines. */
+  interface Visitor {
+    void visit(Entry entry) throws IOException, JMSException;
+  }
+
+  private static final Set<RecordType> DECLARATIONS =
+      EnumSet.of(
+          RecordType.HEADER,
+          RecordType.END,
+          RecordType.DESTINATION,
+          RecordType.SUBSCRIPTION,
+          RecordType.LOG_TOPIC,
+          RecordType.READER,
+          RecordType.GROUP,
+          RecordType.COLLECTION);
+
+  /** They describe a message's place in the store that it came from. */
+  private static final List<String> STORE_FIELDS =
+      List.of(
+          "sequence",
+          "acknowledgedBy",
+          "prioritized",
+          "retryAt",
+          "position",
+          "appendedAt",
+          "key",
+          "headers",
+          "identity",
+          "deduplicationKey",
+          "eventAt",
+          "producer",
+          "producerSequence");
+
+  /** The message has been delivered before, so it must not wait or repeat. */
+  private static final List<String> SCHEDULING =
+      List.of(
+          ScheduledMessage.AMQ_SCHEDULED_DELAY,
+          ScheduledMessage.AMQ_SCHEDULED_PERIOD,
+          ScheduledMessage.AMQ_SCHEDULED_REPEAT,
+          ScheduledMessage.AMQ_SCHEDULED_CRON,
+          ScheduledMessage.AMQ_SCHEDULED_ID);
+
+  private final Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+  private final FileChannel file;
+
+  /** Standard input, which is {@code -}, and a pipe are first copied to a temporary file. */
+  ResendInput(Path path) throws IOException {
+    boolean standard = path.equals(FileBodySource.STANDARD_INPUT);
+    if (!standard && (!Files.isReadable(path) || Files.isDirectory(path))) {
+      throw new IOException(
+          ArchiveDirectory.holdsArchive(path)
+              ? "%1$s is an archive. Select its messages with 'levee export %1$s FILE' first."
+                  .formatted(path)
+              : "Cannot read " + path + ". Name a file that 'levee export' wrote.");
+    }
+    if (!standard && Files.isRegularFile(path)) {
+      file = FileChannel.open(path);
+      return;
+    }
+    file =
+        FileChannel.open(
+            Files.createTempFile(temporary, "levee-resend", null),
+            StandardOpenOption.READ,
+            StandardOpenOption.WRITE,
+            StandardOpenOption.DELETE_ON_CLOSE);
+    try (InputStream in = standard ? System.in : new FileInputStream(path.toFile())) {
+      in.transferTo(Channels.newOutputStream(file));
+    } catch (IOException e) {
+      file.close();
+      throw new IOException("Cannot copy the input to " + temporary + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** Visits the messages from {@code firstLine} on. Returns false if there is no record at all. */
+  boolean forEach(long firstLine, Visitor visitor) throws IOException, JMSException {
+    JmsFields codec = new JmsFields();
+    boolean any = false;
+    InputStream in = Channels.newInputStream(file.position(0));
+    try (RecordSequence lines = new RecordSequence(new RecordReader(in, temporary), new Totals())) {
+      for (Optional<Line> line = lines.next(); line.isPresent(); line = lines.next()) {
+        any = true;
+        if (line.get().number() >= firstLine && !DECLARATIONS.contains(line.get().type())) {
+          visitor.visit(entry(line.get(), codec));
+        }
+      }
+    }
+    return any;
+  }
+
+  private static Entry entry(Line line, JmsFields codec) throws IOException {
+    Fields fields = line.fields();
+    try {
+      if (line.type() != RecordType.MESSAGE
+          && !(line.type() == RecordType.LOG_MESSAGE && fields.has("bodyType"))) {
+        throw new IllegalArgumentException(
+            "The record is no JMS message of a queue or topic. Filter it out, or use 'levee import'.");
+      }
+      Address address = fields.address(Address.Kind.QUEUE, Address.Kind.TOPIC, Address.Kind.LOG);
+      Map<String, Object> origin = new LinkedHashMap<>();
+      boolean hasId = fields.has("id");
+      boolean hasTime = fields.has("timestamp");
+      JmsMessage message = codec.read(fields, new ActiveMQQueue(address.name()));
+      STORE_FIELDS.forEach(fields::optional);
+      fields.requireAllRead();
+      if (hasId) {
+        origin.put("levee_original_id", message.headers().getJMSMessageID());
+      }
+      if (hasTime) {
+        origin.put("levee_original_timestamp", message.headers().getTimestamp());
+      }
+      JmsFields.editProperties(
+          message.headers(),
+          properties -> {
+            SCHEDULING.forEach(properties::remove);
+            origin.forEach(properties::putIfAbsent); // a message can be resent twice
+          });
+      forgetDelivery(message.headers());
+      return new Entry(line.number(), address.toString(), message);
+    } catch (IllegalArgumentException e) {
+      throw new InvalidLine(line.number(), e);
+    }
+  }
+
+  /** Clears what brokers had added. A send replaces the id, the times and the transaction. */
+  private static void forgetDelivery(ActiveMQMessage message) {
+    message.setOriginalDestination(null);
+    message.setOriginalTransactionId(null);
+    message.setRedeliveryCounter(0);
+    message.setUserID(null);
+    message.setBrokerInTime(0);
+    message.setBrokerOutTime(0);
+    message.setArrival(0);
+    message.setCluster(null);
+    message.setTargetConsumerId(null);
+    message.setJMSXGroupFirstForConsumer(false);
+    message.setRecievedByDFBridge(false);
+    message.setDroppable(false);
+  }
+
+  @Override
+  public void close() throws IOException {
+    file.close();
+  }
+}

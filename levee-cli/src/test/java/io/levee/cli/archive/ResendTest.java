@@ -1,0 +1,228 @@
+package io.levee.cli.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.levee.activemq.TopicLogPlugin;
+import io.levee.activemq.TopicLogPolicy;
+import io.levee.cli.Levee;
+import io.levee.cli.console.Exit;
+import jakarta.jms.BytesMessage;
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.MapMessage;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Session;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.BrokerPlugin;
+import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.command.ActiveMQObjectMessage;
+import org.apache.activemq.command.ActiveMQTopic;
+import org.apache.activemq.util.ByteSequence;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code levee resend} against a real broker. */
+@Tag("slow")
+final class ResendTest {
+
+  private static final ActiveMQTopic EVENTS = new ActiveMQTopic("events");
+
+  @TempDir private Path root;
+  private ArchivedBroker broker;
+  private volatile String refusedCorrelationId = "";
+
+  @BeforeEach
+  void start() throws Exception {
+    BrokerPlugin guard =
+        next ->
+            new BrokerFilter(next) {
+              @Override
+              public void send(
+                  ProducerBrokerExchange exchange, org.apache.activemq.command.Message message)
+                  throws Exception {
+                if (refusedCorrelationId.equals(message.getCorrelationId())) {
+                  throw new SecurityException(
+                      "not for " + exchange.getConnectionContext().getUserName());
+                }
+                super.send(exchange, message);
+              }
+            };
+    TopicLogPolicy logged = new TopicLogPolicy();
+    logged.setTopic("news");
+    TopicLogPlugin log = new TopicLogPlugin();
+    log.setPolicies(List.of(logged));
+    broker =
+        new ArchivedBroker(
+            root.resolve("levee"),
+            root.resolve("archive"),
+            service -> {
+              service.setSchedulerSupport(true);
+              service.setPlugins(new BrokerPlugin[] {log, guard});
+            });
+  }
+
+  @AfterEach
+  void stop() {
+    broker.close();
+  }
+
+  private Levee.Result resend(Object file, Object... options) {
+    String url = broker.running.url() + "?jms.userName=anna&jms.password=secret";
+    return Levee.run(
+        ArchivedStoreCase.line(Stream.of("resend", file, "--url", url, "--queue", "q"), options));
+  }
+
+  private Path write(String... lines) throws IOException {
+    return Files.writeString(
+        Files.createTempFile(root, "in", ".jsonl"), String.join("\n", lines).replace('\'', '"'));
+  }
+
+  private Path export(String destination) {
+    broker.awaitArchived();
+    Path file = root.resolve("export.jsonl");
+    ArchivedStoreCase.succeed(
+        "export", root.resolve("archive"), file, "--destination", destination);
+    return file;
+  }
+
+  @Test
+  void aTopicsMessagesArriveWithTheirContentAndNewIds() throws Exception {
+    Session session =
+        broker.running.connect("jms.clientID=z&jms.useCompression=true").createSession();
+    MessageConsumer subscriber = session.createDurableSubscriber(EVENTS, "audit");
+    byte[] large = new byte[1_200_000];
+    new Random(1).nextBytes(large);
+    Message text = session.createTextMessage("grüß 😀");
+    text.setStringProperty("mood", "😀");
+    text.setLongProperty("total", 12);
+    text.setJMSCorrelationID("c-1");
+    text.setStringProperty("JMSXGroupID", "g");
+    text.setIntProperty("JMSXGroupSeq", 3);
+    MapMessage map = session.createMapMessage();
+    map.setShort("n", (short) 7);
+    BytesMessage bytes = session.createBytesMessage();
+    bytes.writeBytes(large);
+    ActiveMQObjectMessage object = new ActiveMQObjectMessage();
+    object.setContent(new ByteSequence(new byte[] {1, 2, 3})); // no valid serialized object
+    List<Message> sent = List.of(text, map, bytes, object);
+    for (Message message : sent) {
+      session.createProducer(EVENTS).send(message, DeliveryMode.PERSISTENT, 7, 0);
+    }
+    Path file = export("events");
+
+    assertThat(resend(file).out()).containsExactly("Resent 4 messages to queue://q.");
+    assertThat(resend(file).status()).as("a second run is no duplicate").isZero();
+    List<Message> received = broker.drain("q");
+    assertThat(received).hasSize(8);
+    for (int i = 0; i < received.size(); i++) {
+      Message original = sent.get(i % 4);
+      Message copy = received.get(i);
+      assertThat(copy).hasSameClassAs(original);
+      assertThat(copy.getJMSMessageID()).isNotEqualTo(original.getJMSMessageID());
+      assertThat(copy.getStringProperty("levee_original_id")).isEqualTo(original.getJMSMessageID());
+      assertThat(copy.getLongProperty("levee_original_timestamp"))
+          .isEqualTo(original.getJMSTimestamp());
+      assertThat(copy.getJMSPriority()).isEqualTo(7);
+    }
+    Message first = received.get(0);
+    assertThat(first.getBody(String.class)).isEqualTo("grüß 😀");
+    assertThat(first.getStringProperty("mood"))
+        .as("as it was first delivered; ActiveMQ's client misreads it")
+        .isEqualTo(subscriber.receive(60_000).getStringProperty("mood"));
+    assertThat(first.getObjectProperty("total")).isEqualTo(12L);
+    assertThat(first.getJMSCorrelationID()).isEqualTo("c-1");
+    assertThat(first.getStringProperty("JMSXGroupID")).isEqualTo("g");
+    assertThat(first.getIntProperty("JMSXGroupSeq")).isEqualTo(3);
+    assertThat(((MapMessage) received.get(1)).getObject("n")).isEqualTo((short) 7);
+    assertThat(((BytesMessage) received.get(2)).getBodyLength()).isEqualTo(large.length);
+    byte[] body = new byte[large.length];
+    ((BytesMessage) received.get(2)).readBytes(body);
+    assertThat(body).isEqualTo(large);
+    assertThat(((ActiveMQObjectMessage) received.get(3)).getContent().getData())
+        .containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void aLogTopicIsResentFromStandardInput() throws Exception {
+    broker
+        .session
+        .createProducer(new ActiveMQTopic("news"))
+        .send(broker.session.createTextMessage("n"));
+    InputStream before = System.in;
+    System.setIn(Files.newInputStream(export("log://news")));
+    try {
+      assertThat(resend("-").status()).isZero();
+    } finally {
+      System.setIn(before);
+    }
+    assertThat(broker.drainTexts("q")).containsExactly("n");
+  }
+
+  @Test
+  void nothingIsSentUnlessEveryLineCanBe() throws Exception {
+    String good = "{'destination':'a','body':'good','properties':{'AMQ_SCHEDULED_DELAY':9000000}}";
+    String expired = "{'destination':'a','body':'old','timestamp':1000,'expiration':86401000}";
+    String header = "{'type':'header','format':'levee-export','version':1}";
+    Map.of(
+            write(good, expired), "--expired skip",
+            write(good, "{'destination':'b','body':'b'}"), "--merge",
+            write(good, "{'type':'entry','destination':'a'}"),
+                "Line 2: The record is no JMS message",
+            write(good, "{'destination':'a','bodi':'b'}"), "Line 2: Unknown field",
+            write(header, good), "truncated",
+            write(), "no records")
+        .forEach(
+            (file, words) -> {
+              Levee.Result result = resend(file);
+              assertThat(result.err()).singleElement().asString().contains(words);
+              assertThat(result.status()).isEqualTo(Exit.FAILED);
+            });
+    assertThat(broker.drain("q")).isEmpty();
+
+    assertThat(resend(write(good, expired), "--expired", "skip").err())
+        .containsExactly("Skipped 1 expired message.");
+    assertThat(broker.drainTexts("q")).as("not scheduled again").containsExactly("good");
+    String lasting = "{'destination':'b','expiration':'2100-01-01T00:00:00Z'}";
+    assertThat(resend(write(expired, lasting), "--expired", "renew", "--merge").status()).isZero();
+    List<Message> received = broker.drain("q");
+    assertThat(received.get(0).getJMSExpiration() - received.get(0).getJMSTimestamp())
+        .isEqualTo(86_400_000);
+    assertThat(Instant.ofEpochMilli(received.get(1).getJMSExpiration()).toString())
+        .startsWith("2100-01-01");
+  }
+
+  @Test
+  void aRefusedRunContinuesWithoutLossOrRepetition() throws Exception {
+    List<String> numbers = IntStream.rangeClosed(1, 160).mapToObj(String::valueOf).toList();
+    Path file =
+        write(
+            numbers.stream()
+                .map("{'destination':'a','body':'%1$s','correlationId':'%1$s'}"::formatted)
+                .toArray(String[]::new));
+    refusedCorrelationId = "150";
+
+    Levee.Result refused = resend(file, "--json");
+    assertThat(refused.status()).isEqualTo(Exit.BAD);
+    assertThat(String.join("\n", refused.err()))
+        .contains("after 100 confirmed sends", "not for anna", "--from-line 101.");
+    assertThat(new ObjectMapper().readTree(refused.text()).get("nextLine").asInt()).isEqualTo(101);
+    refusedCorrelationId = "";
+    assertThat(resend(file, "--from-line", 101).status()).isZero();
+    assertThat(broker.drainTexts("q")).isEqualTo(numbers);
+    assertThat(broker.drain("ActiveMQ.DLQ")).isEmpty();
+  }
+}
