@@ -127,6 +127,27 @@ final class ArchiveRestoreTest extends ArchiveCase {
   }
 
   @Test
+  void verifyNamesADamagedFileWhoseCommitsAnotherFileHasToo() throws Exception {
+    start(live);
+    hang();
+    send(1);
+    long last = send(1);
+    resume();
+    archived();
+    store.close();
+    List<Path> files = archiveFiles(".commits");
+    Path both = files.get(files.size() - 1);
+    assertThat(both.getFileName().toString()).startsWith("%012d-%012d".formatted(last - 1, last));
+    // A successor copies again what its predecessor had not yet recorded as archived.
+    Path second =
+        both.resolveSibling("%012d".formatted(last) + both.getFileName().toString().substring(12));
+    Files.write(second, new byte[100]);
+
+    assertThat(report().faults()).singleElement().asString().contains("" + second);
+    assertReplays(last);
+  }
+
+  @Test
   void aDamagedBaseIsReportedAndAnOlderOneIsUsed() throws Exception {
     start(live);
     clock.advance(Duration.ofDays(2));

@@ -77,13 +77,18 @@ public final class Verification {
         replayed.add(range);
       }
     }
+    long covered = 0;
     for (Span span : timeline.spans()) {
-      if (replayed.stream()
-          .noneMatch(range -> span.last() > range.first().first() && range.contains(span.last()))) {
-        for (ArchiveFile file : span.files()) {
+      boolean wasReplayed =
+          replayed.stream()
+              .anyMatch(
+                  range -> span.last() > range.first().first() && range.contains(span.last()));
+      for (ArchiveFile file : span.files()) {
+        if (!wasReplayed || file.last() <= covered) { // a replay skips repeated commits
           passes(() -> CommitFile.verify(file));
           count(file.bytes());
         }
+        covered = Math.max(covered, file.last());
       }
     }
   }
