@@ -10,7 +10,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A few seeds of {@code scripts/swarm}. {@code -Dlevee.faults.seed} varies them. */
+/**
+ * A few seeds of {@code scripts/swarm}, without and with an archive. {@code -Dlevee.faults.seed}
+ * varies them.
+ */
 @Tag("slow")
 class ShortSwarmTest {
 
@@ -22,12 +25,21 @@ class ShortSwarmTest {
     PrintStream out = new PrintStream(output, true, UTF_8);
     int status =
         Main.run(
-            List.of("--seed", seed, "--jobs", "1", "--keep", "target/bad-rounds", "swarm=8"),
+            List.of(
+                "--seed",
+                seed,
+                "--jobs",
+                "1",
+                "--keep",
+                "target/bad-rounds",
+                "swarm=8",
+                "archive-swarm=2"),
             out,
             out);
     String summary = output.toString(UTF_8);
     System.out.print(summary);
     assertThat(status).as("%s", summary).isEqualTo(Main.GOOD);
     assertThat(summary).contains("swarm: 8 rounds, 0 bad", "all_signs=", " damage=");
+    assertThat(summary).contains("archive-swarm: 2 rounds, 0 bad", "newest-exact=");
   }
 }

@@ -28,13 +28,20 @@ final class BrokerFrontEnd implements FrontEnd {
   private static final int TIMEOUT_MILLIS = 60_000;
 
   private final BrokerService broker = new BrokerService();
-  private final LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
+  private final LeveePersistenceAdapter adapter;
   private final Map<String, MessageConsumer> consumers = new HashMap<>();
   private Connection connection;
   private Session session;
   private MessageProducer producer;
 
   BrokerFrontEnd(Path directory, Settings settings, boolean skipDamaged) throws Exception {
+    this(new LeveePersistenceAdapter(), directory, settings, skipDamaged);
+  }
+
+  BrokerFrontEnd(
+      LeveePersistenceAdapter adapter, Path directory, Settings settings, boolean skipDamaged)
+      throws Exception {
+    this.adapter = adapter;
     adapter.setDirectory(directory.toFile());
     adapter.setIndex(settings.index());
     adapter.setWriteBufferSize(Integer.toString(settings.writeBufferBytes()));
@@ -130,9 +137,7 @@ final class BrokerFrontEnd implements FrontEnd {
       implements MessageRecoveryListener {
     @Override
     public boolean recoverMessage(Message message) throws JMSException {
-      ActiveMQBytesMessage copy = (ActiveMQBytesMessage) message.copy();
-      copy.reset();
-      reader.accept(seen(queue.getPhysicalName(), copy));
+      reader.accept(seenInStore(queue.getPhysicalName(), message));
       return true;
     }
 
@@ -150,6 +155,12 @@ final class BrokerFrontEnd implements FrontEnd {
     public boolean isDuplicate(MessageId id) {
       return false;
     }
+  }
+
+  static Seen seenInStore(String queue, Message message) throws JMSException {
+    ActiveMQBytesMessage copy = (ActiveMQBytesMessage) message.copy();
+    copy.reset();
+    return seen(queue, copy);
   }
 
   private static Seen seen(String queue, BytesMessage message) throws JMSException {

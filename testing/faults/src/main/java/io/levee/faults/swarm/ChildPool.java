@@ -33,13 +33,15 @@ final class ChildPool implements AutoCloseable {
   private static final int MAX_USES = 300;
 
   private final ProductBuild build;
+  private final Class<?> main;
   private final Path nativeDirectory;
   private final Map<Role, Deque<Child>> idle = new EnumMap<>(Role.class);
 
   /** Runs a store and a broker once in {@code directory}, to archive their classes. */
-  ChildPool(ProductBuild product, Path directory) throws IOException {
+  ChildPool(ProductBuild product, Class<?> main, Path directory) throws IOException {
+    this.main = main;
     this.nativeDirectory = directory.resolve("native");
-    this.build = product.trainedOn(SwarmMain.class, directory.toString());
+    this.build = product.trainedOn(main, directory.toString());
     for (Role role : Role.values()) {
       idle.put(role, new ArrayDeque<>());
     }
@@ -65,7 +67,7 @@ final class ChildPool implements AutoCloseable {
             "-D" + SwarmMain.WRITEV_PROPERTY + "=" + writev,
             "-Dlevee.native.dir=" + nativeDirectory,
             "-Dorg.slf4j.simpleLogger.log.org.apache.activemq=error"),
-        SwarmMain.class);
+        main);
   }
 
   /** Takes back a child that has no open store. */

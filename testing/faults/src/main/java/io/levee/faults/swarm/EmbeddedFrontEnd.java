@@ -9,6 +9,7 @@ import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
+import io.levee.store.MessageStore;
 import io.levee.store.Page;
 import io.levee.store.PageRequest;
 import io.levee.store.StoreTransaction;
@@ -23,15 +24,22 @@ final class EmbeddedFrontEnd implements FrontEnd {
 
   private final LevelDbMessageStore store;
   private final boolean identities;
+  private long lastCommit;
 
   EmbeddedFrontEnd(Path directory, Settings settings, boolean skipDamaged) {
-    this.store =
-        LevelDbMessageStore.open(
-            directory,
-            options(settings)
-                .withDiskReserveBytes(settings.reserveBytes())
-                .withSkipDamagedMessages(skipDamaged));
+    this(LevelDbMessageStore.open(directory, options(settings, skipDamaged)), settings);
+  }
+
+  EmbeddedFrontEnd(LevelDbMessageStore store, Settings settings) {
+    this.store = store;
     this.identities = settings.identities();
+  }
+
+  /** Returns the options of a running store. */
+  static StoreOptions options(Settings settings, boolean skipDamaged) {
+    return options(settings)
+        .withDiskReserveBytes(settings.reserveBytes())
+        .withSkipDamagedMessages(skipDamaged);
   }
 
   static StoreOptions options(Settings settings) {
@@ -67,12 +75,19 @@ final class EmbeddedFrontEnd implements FrontEnd {
           store.browse(queue, PageRequest.first(receive.skip() + receive.count())).items();
       int first = Math.max(0, oldest.size() - receive.count());
       for (StoredMessage message : oldest.subList(first, oldest.size())) {
-        received.accept(seen(queue, message));
+        received.accept(seen(store, queue, message));
         transaction.consume(message.position());
       }
     }
-    transaction.commit(CommitDurability.SYNC);
+    CommitDurability durability =
+        work.buffered() ? CommitDurability.BUFFERED : CommitDurability.SYNC;
+    lastCommit = transaction.commit(durability).commitNumber();
     return List.of();
+  }
+
+  @Override
+  public long lastCommit() {
+    return lastCommit;
   }
 
   @Override
@@ -83,14 +98,14 @@ final class EmbeddedFrontEnd implements FrontEnd {
       do {
         page = store.browse(info.destination(), PageRequest.after(after, 100));
         for (StoredMessage message : page.items()) {
-          reader.accept(seen(info.destination(), message));
+          reader.accept(seen(store, info.destination(), message));
           after = message.position().sequence();
         }
       } while (page.more());
     }
   }
 
-  private Seen seen(Destination queue, StoredMessage message) {
+  static Seen seen(MessageStore store, Destination queue, StoredMessage message) {
     return new Seen(
         queue.name(),
         Bodies.id(message.header().toUtf8()),

@@ -28,10 +28,13 @@ final class Findings {
     LOST_INTACT,
     /** A consumed message is back although its deletion is intact, or one is there twice. */
     RESURRECTED,
+    /** The report or the log leaves out a loss. */
     UNREPORTED_LOSS,
+    /** It leaves out that consumed messages are back. */
     UNREPORTED_REDELIVERY,
     /** An operation failed that no fault excuses. */
     FAILED,
+    /** An operation gave no answer for two minutes. */
     HANG,
     /** A lost message is not in the list of lost messages, or an error names no queue. */
     UNNAMED_LOSS

@@ -13,11 +13,21 @@ interface FrontEnd {
    */
   List<String> commit(Transaction transaction, Consumer<Seen> received) throws Exception;
 
+  /** Returns the number of the last {@link #commit}, or 0 if this front end does not tell it. */
+  default long lastCommit() {
+    return 0;
+  }
+
   /** Reads every message of every queue without consuming it. */
   void read(Consumer<Seen> reader) throws Exception;
 
   /** Sets the disk use at which sends are refused, if this front end has such a limit. */
   default void limitStoreUsage(long bytes) {}
+
+  /** Executes a command that only some front ends have, and returns the answer. */
+  default String execute(String... words) throws Exception {
+    throw new IllegalArgumentException("Unknown command " + words[0]);
+  }
 
   void close() throws Exception;
 }

@@ -90,6 +90,12 @@ final class Oracle {
     }
   }
 
+  /** Takes back the confirmation of a commit that a power cut may have undone. */
+  void doubt(Transaction transaction, List<Seen> received) {
+    transaction.sends().forEach(send -> messages.get(send.id()).state = State.IN_DOUBT);
+    received.forEach(seen -> messages.get(seen.id()).state = State.IN_DOUBT);
+  }
+
   /** Returns the messages that must be in the store. */
   List<Integer> stored() {
     return having(State.STORED, messages.keySet());

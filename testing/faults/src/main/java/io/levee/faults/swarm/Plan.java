@@ -29,9 +29,10 @@ record Plan(
     DAMAGE(0),
     SKIP_START(3),
     BACKUP(2),
-    REPAIR(3);
+    REPAIR(3),
+    RESTART(0);
 
-    /** Damage has a draw of its own. */
+    /** Damage has a draw of its own, and only a seed with an archive draws a clean restart. */
     private final int weight;
 
     Fault(int weight) {
@@ -69,12 +70,16 @@ record Plan(
     }
     boolean broker = random.nextInt(10) == 0;
     return new Plan(
-        Settings.random(random, broker, faults.contains(Fault.DISK_FULL) ? RESERVE_BYTES : 0),
+        Settings.random(random, broker, reserveBytes(faults)),
         random.nextInt(8) > 0,
         random.nextInt(3),
         List.copyOf(faults),
         random.nextInt(10) == 0,
         List.copyOf(leftOut));
+  }
+
+  static long reserveBytes(List<Fault> faults) {
+    return faults.contains(Fault.DISK_FULL) ? RESERVE_BYTES : 0;
   }
 
   private static Fault draw(SplittableRandom random) {

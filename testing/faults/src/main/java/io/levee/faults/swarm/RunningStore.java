@@ -27,11 +27,17 @@ final class RunningStore {
 
   /** Opens the store and checks its content. Returns the last reply. */
   Reply open(Path home, boolean skipDamaged) throws InterruptedException, TimeoutException {
-    Reply opened = child.call("open", home, seed.settings().format(), skipDamaged);
-    Reply read = opened.isDone() ? child.call("read") : opened;
+    Reply opened = child.call("open", home, seed.settings().format(), skipDamaged, seed.archive());
+    return opened.isDone() ? read("a start") : opened;
+  }
+
+  /** Checks the store's content, which settles the transactions that are in doubt. */
+  Reply read(String context) throws InterruptedException, TimeoutException {
+    Reply read = child.call("read");
     if (read.isDone()) {
-      seed.oracle().checkExact("a start", read.seen());
+      seed.oracle().checkExact(context, read.seen());
       seed.oracle().adopt(read.seen());
+      seed.history().adopt(read.seen(), System.currentTimeMillis());
     }
     return read;
   }
@@ -46,9 +52,10 @@ final class RunningStore {
     Transaction transaction = submitted.remove();
     Reply reply = child.reply();
     seed.oracle().began(transaction, reply.seen());
-    if (reply.isDone()) {
-      seed.oracle().confirmed(transaction, reply.seen(), reply.words());
-    }
+    Optional<Confirmation> answer =
+        Optional.of(reply).filter(Reply::isDone).map(done -> Confirmation.parse(done.words()));
+    answer.ifPresent(given -> seed.oracle().confirmed(transaction, reply.seen(), given.jmsIds()));
+    seed.history().add(transaction, reply.seen(), answer);
     return reply;
   }
 

@@ -26,10 +26,12 @@ final class Seed {
   private final Tally tally;
   private final Findings findings = new Findings();
   private final Oracle oracle = new Oracle(findings);
+  private final History history = new History();
   private final List<String> transcript = new ArrayList<>();
   private final List<Child> children = new ArrayList<>();
   private final Path root;
   private int directories;
+  private String archive = "";
 
   /** All stores of the seed are created in {@code root}. */
   Seed(Settings settings, ChildPool pool, Tally tally, Path root) {
@@ -53,6 +55,20 @@ final class Seed {
 
   Oracle oracle() {
     return oracle;
+  }
+
+  History history() {
+    return history;
+  }
+
+  /** Returns the description of the archive for a child, or an empty string. */
+  String archive() {
+    return archive;
+  }
+
+  /** Takes effect at the next start. */
+  void setArchive(String description) {
+    archive = description;
   }
 
   List<String> transcript() {

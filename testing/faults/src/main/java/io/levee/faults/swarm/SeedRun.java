@@ -9,6 +9,7 @@ import io.levee.faults.system.Directories;
 import io.levee.faults.system.IoFault;
 import io.levee.faults.system.ScratchFileSystem;
 import io.levee.faults.system.Signals;
+import java.io.Closeable;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -24,7 +25,15 @@ import java.util.concurrent.TimeoutException;
 /** Runs the plan of one seed: ages a store, injects the faults, and drains it. */
 final class SeedRun implements Campaign.Series {
 
+  /** A part of a seed. */
+  interface Steps {
+    void run()
+        throws IOException, InterruptedException, TimeoutException, Aborted, BadRoundException;
+  }
+
   private static final int BATCH = 10;
+  private static final int CHURN_MESSAGES = 4;
+  private static final int CHURN_BYTES = 100_000;
   private static final int MAX_AGEING_ROUNDS = 20;
   private static final long DISK_BYTES = 96 << 20;
   private static final long XFS_BYTES = 320 << 20;
@@ -63,23 +72,51 @@ final class SeedRun implements Campaign.Series {
   @Override
   public String run(SplittableRandom seedRandom)
       throws IOException, InterruptedException, BadRoundException {
-    plan = Plan.choose(seedRandom, unavailable);
-    workload = new Workload(seedRandom.split());
+    prepare(Plan.choose(seedRandom, unavailable), new Workload(seedRandom.split(), 0), seedRandom);
+    return judge(
+        plan.toString(),
+        () -> {
+          age(isNext(0, CRASHES), () -> {});
+          while (step < plan.faults().size()) {
+            injectNext(() -> {});
+          }
+          drain();
+        });
+  }
+
+  Seed seed() {
+    return seed;
+  }
+
+  Path directory() {
+    return directory;
+  }
+
+  Set<Fault> unavailable() {
+    return unavailable;
+  }
+
+  void prepare(Plan chosen, Workload work, SplittableRandom seedRandom) throws IOException {
+    plan = chosen;
+    workload = work;
     random = seedRandom;
     stores = Files.createDirectory(mountDisk().resolve("stores"));
     seed = new Seed(plan.settings(), pool, tally, stores);
     home = seed.newPath("store");
-    seed.transcript().add("== " + plan);
     plan.leftOut().forEach(fault -> seed.count("left out", fault));
     seed.count("index", plan.settings().index());
     seed.count("front end", plan.settings().frontEnd());
+  }
+
+  /** Runs the whole seed, and returns its good outcome. */
+  String judge(String title, Steps steps)
+      throws IOException, InterruptedException, BadRoundException {
+    seed.transcript().add("== " + title);
     try {
-      age();
-      for (; step < plan.faults().size(); step++) {
-        seed.count("faults", plan.faults().get(step));
-        inject(plan.faults().get(step), random.split());
-      }
-      drain();
+      steps.run();
+    } catch (BadRoundException e) {
+      seed.findings().requireNone(title); // an earlier finding may be the cause
+      throw new BadRoundException(title + ": ", e);
     } catch (Aborted e) {
       seed.findings().add(Findings.Kind.FAILED, e.getMessage());
     } catch (TimeoutException e) {
@@ -88,7 +125,7 @@ final class SeedRun implements Campaign.Series {
       seed.endChildren();
     }
     seed.findings().kinds().forEach(kind -> seed.count("seeds with the finding", kind));
-    seed.findings().requireNone(plan.toString());
+    seed.findings().requireNone(title);
     return "good";
   }
 
@@ -104,7 +141,8 @@ final class SeedRun implements Campaign.Series {
     return disk == null ? directory : disk.resolve("");
   }
 
-  private void age() throws IOException, InterruptedException, TimeoutException, Aborted {
+  void age(boolean willCrash, Steps afterEachRound)
+      throws IOException, InterruptedException, TimeoutException, Aborted, BadRoundException {
     for (int i = 0; i < plan.restarts(); i++) {
       work(start(false), 2);
       stop();
@@ -112,7 +150,8 @@ final class SeedRun implements Campaign.Series {
     Ageing ageing = new Ageing(plan.settings());
     int rounds = plan.aged() ? MAX_AGEING_ROUNDS : 1;
     for (int round = 0; round < rounds && !ageing.isComplete(); round++) {
-      work(start(), 2);
+      work(start(willCrash), 2);
+      afterEachRound.run();
       ageing.observe(seed.store(home));
     }
     ageing.signs().forEach(sign -> seed.count("age", sign.name().toLowerCase(Locale.ROOT)));
@@ -124,39 +163,56 @@ final class SeedRun implements Campaign.Series {
     }
   }
 
-  private void inject(Fault fault, SplittableRandom choices)
+  /**
+   * Injects the plan's next fault. A crash closes {@code hang}, which would keep the child alive.
+   */
+  void injectNext(Closeable hang)
       throws IOException, InterruptedException, TimeoutException, Aborted {
+    Fault fault = plan.faults().get(step);
+    SplittableRandom choices = random.split();
+    seed.count("faults", fault);
     switch (fault) {
-      case KILL -> kill(choices);
-      case POWER_CUT -> cutPower(choices);
+      case KILL -> kill(choices, hang);
+      case POWER_CUT -> cutPower(choices, hang);
       case IO_ERROR -> failIo(choices);
       case DISK_FULL -> fillDisk(choices);
       case DAMAGE -> damage(choices);
       case SKIP_START -> startSkipping();
       case BACKUP -> backUp(choices);
       case REPAIR -> repair();
+      case RESTART -> restart();
     }
+    step++;
   }
 
-  private void kill(SplittableRandom choices)
+  static boolean endsProcess(Fault fault) {
+    return fault == Fault.KILL || fault == Fault.POWER_CUT;
+  }
+
+  private void kill(SplittableRandom choices, Closeable hang)
       throws IOException, InterruptedException, TimeoutException, Aborted {
     if (damaged != null && isNext(step + 1, Set.of(Fault.SKIP_START))) {
       seed.count("crash", "in-skip-start");
       damaged.interruptStart();
     } else {
-      approachCrash(choices).kill();
+      RunningStore store = approachCrash(choices);
+      store.child().process().handle().destroyForcibly();
+      hang.close();
+      store.kill();
       running = null;
     }
   }
 
-  private void cutPower(SplittableRandom choices)
+  private void cutPower(SplittableRandom choices, Closeable hang)
       throws IOException, InterruptedException, TimeoutException, Aborted {
     RunningStore store = approachCrash(choices);
+    hang.close();
     Signals.suspend(List.of(store.child().process().handle()));
     disk.cutPower();
     store.kill();
     running = null;
     disk.restorePower();
+    seed.history().doubtUnsynced(seed.oracle());
   }
 
   /** Returns when the store is busy with commits, or with the maintenance after them. */
@@ -324,7 +380,39 @@ final class SeedRun implements Campaign.Series {
     return workload.mixed(BATCH, seed.oracle().backlog());
   }
 
-  private void work(RunningStore store, int batches)
+  void commitOne() throws IOException, InterruptedException, TimeoutException, Aborted {
+    start().commit(workload.mixed(1, seed.oracle().backlog()));
+  }
+
+  /** Sends and consumes about {@code bytes} in few commits. */
+  void churn(long bytes) throws IOException, InterruptedException, TimeoutException, Aborted {
+    for (long sent = 0; sent < bytes; sent += (long) CHURN_MESSAGES * CHURN_BYTES) {
+      start().commit(List.of(workload.among(Workload.FAST_QUEUE, CHURN_BYTES, CHURN_MESSAGES - 1)));
+      start().commit(List.of(Workload.receive(Workload.FAST_QUEUE, CHURN_MESSAGES)));
+    }
+  }
+
+  /** Moves the store to a child that may be killed, if the next fault is a crash. */
+  RunningStore startForNextFault()
+      throws IOException, InterruptedException, TimeoutException, Aborted {
+    if (!victim && isNext(step, CRASHES)) {
+      stop();
+    }
+    return start();
+  }
+
+  /** Settles the commits that a running store has refused. */
+  void reread() throws IOException, InterruptedException, TimeoutException, Aborted {
+    Seed.require("a read", start().read("a read"));
+  }
+
+  /** Closes and opens the store in the same child. */
+  void restart() throws IOException, InterruptedException, TimeoutException, Aborted {
+    Seed.require("a close", start().child().call("close"));
+    Seed.require("a start without damage", running.open(home, skipDamaged));
+  }
+
+  void work(RunningStore store, int batches)
       throws InterruptedException, TimeoutException, Aborted {
     for (int i = 0; i < batches; i++) {
       store.commit(batch());
@@ -335,7 +423,7 @@ final class SeedRun implements Campaign.Series {
     return number < plan.faults().size() && faults.contains(plan.faults().get(number));
   }
 
-  private RunningStore start() throws IOException, InterruptedException, TimeoutException, Aborted {
+  RunningStore start() throws IOException, InterruptedException, TimeoutException, Aborted {
     return start(isNext(step, CRASHES));
   }
 
@@ -359,7 +447,7 @@ final class SeedRun implements Campaign.Series {
     }
   }
 
-  private void stop() throws InterruptedException, TimeoutException, Aborted {
+  void stop() throws InterruptedException, TimeoutException, Aborted {
     if (running != null) {
       Seed.require("a close without a fault", running.child().call("close"));
       seed.release(running.child(), victim);

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /** Each round draws options, a workload, an age and two or three faults from its own seed. */
-public final class SwarmCampaign implements Campaign {
+public class SwarmCampaign implements Campaign {
 
   private interface Probe {
     void run() throws IOException;
@@ -27,9 +27,16 @@ public final class SwarmCampaign implements Campaign {
   /** The faults that this machine cannot inject, with the reasons. */
   private final Map<Fault, String> unavailable = new EnumMap<>(Fault.class);
 
+  private final Class<?> childMain;
   private ChildPool pool;
 
-  public SwarmCampaign() {}
+  public SwarmCampaign() {
+    this(SwarmMain.class);
+  }
+
+  SwarmCampaign(Class<?> childMain) {
+    this.childMain = childMain;
+  }
 
   @Override
   public String name() {
@@ -59,6 +66,10 @@ public final class SwarmCampaign implements Campaign {
 
   @Override
   public Series start(Testbed testbed, int number, SplittableRandom random) throws IOException {
+    return newSeedRun(testbed);
+  }
+
+  final SeedRun newSeedRun(Testbed testbed) throws IOException {
     return new SeedRun(prepare(testbed), tally, unavailable.keySet(), testbed.newMemoryDirectory());
   }
 
@@ -67,7 +78,7 @@ public final class SwarmCampaign implements Campaign {
       probe(Fault.IO_ERROR, IoFault::checkPrerequisites);
       probe(Fault.DISK_FULL, () -> mount(testbed, "tmpfs"));
       probe(Fault.POWER_CUT, () -> mount(testbed, "ext4", "mkfs.ext4", "mkfs.xfs", "xfs_io"));
-      pool = new ChildPool(testbed.product(), testbed.newMemoryDirectory());
+      pool = new ChildPool(testbed.product(), childMain, testbed.newMemoryDirectory());
     }
     return pool;
   }

@@ -42,14 +42,30 @@ final class SwarmMain {
   /** A write to a pipe is atomic up to 4 KiB, so a kill cannot tear a line of this length. */
   private static final int MAX_LINE_CHARS = 3_000;
 
+  /** Stands for the archive while the JVM only loads its classes. */
+  static final String TRAINING = "training";
+
+  /** Opens a store. {@code archive} is the optional last word of the command, or empty. */
+  interface Opener {
+    FrontEnd open(Path directory, Settings settings, boolean skipDamaged, String archive)
+        throws Exception;
+  }
+
+  private final Opener opener;
   private FrontEnd frontEnd;
 
-  private SwarmMain() {}
+  private SwarmMain(Opener opener) {
+    this.opener = opener;
+  }
 
   /** With a directory as its argument, it only loads its classes, for class-data sharing. */
   public static void main(String[] args) throws Exception {
+    serve(args, (directory, settings, skip, archive) -> openPlain(directory, settings, skip));
+  }
+
+  static void serve(String[] args, Opener opener) throws Exception {
     System.setErr(new PrintStream(new LogLines(), true, UTF_8));
-    SwarmMain child = new SwarmMain();
+    SwarmMain child = new SwarmMain(opener);
     if (args.length > 0) {
       child.train(Path.of(args[0]));
     }
@@ -71,13 +87,13 @@ final class SwarmMain {
             "embedded,leveldb,65536,1024,4096,256,0,true",
             "broker,rocksdb,65536,1024,4096,256,0,true")) {
       String home = directory.resolve(Settings.parse(settings).frontEnd()).toString();
-      execute("open", home, settings, "false");
+      execute("open", home, settings, "false", TRAINING);
       for (int id = 0; id < 40; id += 2) {
         execute("commit", "send,q," + id + ",100 send,q," + (id + 1) + ",9000");
         execute("commit", "receive,q,1,0");
       }
       execute("close");
-      execute("open", home, settings, "false");
+      execute("open", home, settings, "false", TRAINING);
       execute("read");
       execute("close");
     }
@@ -86,13 +102,21 @@ final class SwarmMain {
   private String execute(String... words) throws Exception {
     switch (words[0]) {
       case "commit" -> {
-        return String.join(" ", frontEnd.commit(Transaction.parse(words[1]), SwarmMain::print));
+        long began = System.currentTimeMillis();
+        List<String> ids = frontEnd.commit(Transaction.parse(words[1]), SwarmMain::print);
+        return new Confirmation(began, System.currentTimeMillis(), frontEnd.lastCommit(), ids)
+            .format();
       }
       case "repair" -> {
         return repair(Path.of(words[1]), Path.of(words[2]), Settings.parse(words[3]));
       }
       case "open" ->
-          open(Path.of(words[1]), Settings.parse(words[2]), Boolean.parseBoolean(words[3]));
+          frontEnd =
+              opener.open(
+                  Path.of(words[1]),
+                  Settings.parse(words[2]),
+                  Boolean.parseBoolean(words[3]),
+                  words.length > 4 ? words[4] : "");
       case "read" -> frontEnd.read(SwarmMain::print);
       case "limit" -> frontEnd.limitStoreUsage(Long.parseLong(words[1]));
       case "close" -> frontEnd.close();
@@ -107,16 +131,18 @@ final class SwarmMain {
               Path.of(words[2]),
               EmbeddedFrontEnd.options(Settings.parse(words[3])),
               ProgressListener.NONE);
-      default -> throw new IllegalArgumentException("Unknown command " + words[0]);
+      default -> {
+        return frontEnd.execute(words);
+      }
     }
     return "";
   }
 
-  private void open(Path directory, Settings settings, boolean skipDamaged) throws Exception {
-    frontEnd =
-        settings.broker()
-            ? new BrokerFrontEnd(directory, settings, skipDamaged)
-            : new EmbeddedFrontEnd(directory, settings, skipDamaged);
+  static FrontEnd openPlain(Path directory, Settings settings, boolean skipDamaged)
+      throws Exception {
+    return settings.broker()
+        ? new BrokerFrontEnd(directory, settings, skipDamaged)
+        : new EmbeddedFrontEnd(directory, settings, skipDamaged);
   }
 
   private static String repair(Path source, Path target, Settings settings) {

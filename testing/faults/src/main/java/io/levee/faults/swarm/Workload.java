@@ -18,6 +18,9 @@ final class Workload {
   private static final String SLOW = "slow-";
   private static final int MAX_RECEIVES = 12;
 
+  /** Every workload has this one. */
+  static final String FAST_QUEUE = FAST + 0;
+
   private final SplittableRandom random;
   private final int fastQueues;
   private final int slowQueues;
@@ -25,9 +28,11 @@ final class Workload {
   private final int tinyPercent;
   private final int largePercent;
   private final int maxSkip;
+  private final int bufferedPercent;
   private int nextId;
 
-  Workload(SplittableRandom random) {
+  Workload(SplittableRandom random, int bufferedPercent) {
+    this.bufferedPercent = bufferedPercent;
     this.random = random;
     this.fastQueues = random.nextInt(1, 4);
     this.slowQueues = random.nextInt(8) == 0 ? 12 : random.nextInt(1, 4);
@@ -58,7 +63,8 @@ final class Workload {
           queue.setValue(queue.getValue() - taken);
         }
       }
-      transactions.add(new Transaction(sends, receives));
+      boolean buffered = bufferedPercent > 0 && random.nextInt(100) < bufferedPercent;
+      transactions.add(new Transaction(sends, receives, buffered));
     }
     return transactions;
   }
@@ -67,7 +73,7 @@ final class Workload {
   Transaction among(String queue, int size, int neighbours) {
     List<Send> sends = new ArrayList<>(List.of(send(queue, size)));
     for (int i = 0; i < neighbours; i++) {
-      sends.add(send(FAST + 0, size));
+      sends.add(send(FAST_QUEUE, size));
     }
     return new Transaction(sends, List.of());
   }

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +26,28 @@ public final class Directories {
     try (Stream<Path> paths = Files.walk(root)) {
       return paths.skip(1).map(root::relativize).sorted().toList();
     }
+  }
+
+  /** The sorted entries of a directory. There are none if it is missing or a file. */
+  public static List<Path> children(Path directory) throws IOException {
+    try (Stream<Path> paths = Files.list(directory)) {
+      return paths.sorted().toList();
+    } catch (NoSuchFileException | NotDirectoryException none) {
+      return List.of();
+    }
+  }
+
+  /** The regular files below {@code root} as relative paths. Others may change them meanwhile. */
+  public static List<Path> files(Path root) throws IOException {
+    List<Path> files = new ArrayList<>();
+    for (Path child : children(root)) {
+      if (Files.isDirectory(child, NOFOLLOW_LINKS)) {
+        files(child).forEach(file -> files.add(child.getFileName().resolve(file)));
+      } else {
+        files.add(child.getFileName());
+      }
+    }
+    return files;
   }
 
   /** Replaces {@code target} with a copy of {@code source}, or deletes it if there is none. */

@@ -1,0 +1,114 @@
+package io.levee.faults.archive;
+
+import io.levee.faults.system.Damage;
+import io.levee.faults.system.Directories;
+import io.levee.faults.system.Fingerprint;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+
+/** Damage to a commit file, or to the manifest or a piece of a base. */
+public final class DamagedFile {
+
+  /** {@code named} is the file itself or, for a piece, its manifest: FIRST-LAST-TIME-LINK.KIND. */
+  private record Target(String kind, Path file, Path named) {}
+
+  private final Target target;
+  private final Damage damage;
+  private final Optional<String> fingerprint;
+
+  private DamagedFile(Target target, Damage damage) throws IOException {
+    this.target = target;
+    this.damage = damage;
+    this.fingerprint = fingerprint();
+  }
+
+  /** Skips the bases in {@code damagedBases}, because verify names one file of each base. */
+  static DamagedFile create(Path archive, Set<Path> damagedBases, SplittableRandom random)
+      throws IOException {
+    Map<String, List<Target>> byKind = new TreeMap<>();
+    for (Target target : targets(archive)) {
+      if (!damagedBases.contains(target.named())) {
+        byKind.computeIfAbsent(target.kind(), kind -> new ArrayList<>()).add(target);
+      }
+    }
+    List<List<Target>> kinds = List.copyOf(byKind.values());
+    // Half of the damage hits the first kind, the commit files.
+    List<Target> targets = kinds.get(random.nextBoolean() ? 0 : random.nextInt(kinds.size()));
+    Target target =
+        targets.get(random.nextInt(3) == 0 ? targets.size() - 1 : random.nextInt(targets.size()));
+    Path file = archive.relativize(target.file());
+    Damage deletion = new Damage(Damage.Operation.DELETE, file, 0, 0, 0);
+    Damage damage =
+        random.nextInt(5) == 0 ? deletion : Damage.draw(archive, file, random).orElse(deletion);
+    damage.applyTo(archive);
+    damagedBases.add(target.named());
+    return new DamagedFile(target, damage);
+  }
+
+  private static List<Target> targets(Path archive) throws IOException {
+    List<Target> targets = new ArrayList<>();
+    for (Path relative : Directories.list(archive)) {
+      Path file = archive.resolve(relative);
+      if (file.toString().endsWith(".commits")) {
+        targets.add(new Target("commits", file, file));
+      } else if (file.toString().endsWith(".base")) {
+        targets.add(new Target("manifest", file, file));
+        for (Path piece : Directories.children(file.resolveSibling("base-" + field(file, 0)))) {
+          targets.add(new Target("piece", piece, file));
+        }
+      }
+    }
+    return targets;
+  }
+
+  private static String field(Path file, int index) {
+    return file.getFileName().toString().split("-", -1)[index];
+  }
+
+  Path path() {
+    return target.file();
+  }
+
+  /** The last commit of the file, or the first one that its base can restore. */
+  long commit() {
+    return Long.parseLong(field(target.named(), 1));
+  }
+
+  /** False once the file is deleted, or replaced by the writer. */
+  boolean isStillThere() throws IOException {
+    return fingerprint.isPresent() && fingerprint.equals(fingerprint());
+  }
+
+  /** Of the deleted files, only a piece is named by another file. */
+  boolean isEvident() throws IOException {
+    return fingerprint.equals(fingerprint()) && Files.exists(target.named());
+  }
+
+  private Optional<String> fingerprint() throws IOException {
+    try {
+      return Optional.of(Fingerprint.of(Files.readAllBytes(target.file())));
+    } catch (NoSuchFileException deleted) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the name under which the damage is counted. */
+  public String label() {
+    return damage.operation().name().toLowerCase(Locale.ROOT) + "-" + target.kind();
+  }
+
+  @Override
+  public String toString() {
+    return damage.toString();
+  }
+}

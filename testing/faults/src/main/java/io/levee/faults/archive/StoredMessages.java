@@ -1,0 +1,58 @@
+package io.levee.faults.archive;
+
+import io.levee.store.DestinationInfo;
+import io.levee.store.MessageStore;
+import io.levee.store.Page;
+import io.levee.store.PageRequest;
+import io.levee.store.StoredMessage;
+import io.levee.store.SubscriptionInfo;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/** Reads a restored store. Throws {@link IllegalStateException} if a counter there is wrong. */
+public final class StoredMessages {
+
+  private static final int PAGE = 500;
+
+  private StoredMessages() {}
+
+  /** Returns the messages of a queue, lane by lane. */
+  public static List<StoredMessage> of(MessageStore store, DestinationInfo queue) {
+    List<StoredMessage> messages = new ArrayList<>();
+    for (int lane = 0; lane < queue.options().lanes(); lane++) {
+      messages.addAll(read(lane, request -> store.browse(queue.destination(), request)));
+    }
+    return counted(messages, queue.messageCount(), queue.destination());
+  }
+
+  /** Returns the messages that are pending for a subscription. */
+  public static List<StoredMessage> of(MessageStore store, SubscriptionInfo subscription) {
+    return counted(
+        read(
+            0,
+            page -> store.subscriptions().browse(subscription.topic(), subscription.name(), page)),
+        subscription.pendingCount(),
+        subscription.name().toUtf8());
+  }
+
+  private static List<StoredMessage> read(
+      int lane, Function<PageRequest, Page<StoredMessage>> browse) {
+    List<StoredMessage> messages = new ArrayList<>();
+    Page<StoredMessage> page;
+    do {
+      long after = messages.isEmpty() ? 0 : messages.get(messages.size() - 1).position().sequence();
+      page = browse.apply(PageRequest.after(after, PAGE).inLane(lane));
+      messages.addAll(page.items());
+    } while (page.more());
+    return messages;
+  }
+
+  private static List<StoredMessage> counted(List<StoredMessage> read, long count, Object owner) {
+    if (read.size() != count) {
+      throw new IllegalStateException(
+          "%s counts %d messages, but has %d".formatted(owner, count, read.size()));
+    }
+    return read;
+  }
+}
