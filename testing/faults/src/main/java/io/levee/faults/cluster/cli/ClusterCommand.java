@@ -25,6 +25,7 @@ public final class ClusterCommand implements CampaignCommand {
   private ClusterCampaign campaign;
   private int rounds;
   private long seed;
+  private boolean archive;
 
   private static List<ClusterCampaign> campaigns() {
     List<ClusterCampaign> all = new ArrayList<>(FaultCampaign.all());
@@ -34,7 +35,7 @@ public final class ClusterCommand implements CampaignCommand {
     all.add(SnapshotCampaign.small());
     all.add(HealCampaign.full());
     all.add(HealCampaign.small());
-    all.add(new ClusterSwarm());
+    all.add(new ClusterSwarm(false));
     all.add(NetworkCampaign.withDefaults());
     all.add(NetworkCampaign.withAudit());
     all.add(new OnlineEditCampaign(true));
@@ -57,7 +58,12 @@ public final class ClusterCommand implements CampaignCommand {
       throw new IllegalArgumentException("Unknown campaign " + words.get(0) + ". Use " + names());
     }
     campaign = campaigns().get(index);
-    CommandLine line = new CommandLine(words, Set.of());
+    CommandLine line = new CommandLine(words, Set.of("--archive"));
+    archive = line.flag("--archive");
+    if (archive && !(campaign instanceof ClusterSwarm)) {
+      throw new IllegalArgumentException("Only the swarm takes --archive");
+    }
+    campaign = archive ? new ClusterSwarm(true) : campaign;
     rounds = line.number("--rounds", 1).orElse(campaign.fullRounds());
     seed = line.number("--seed", 0).orElseGet(CommandLine::randomSeed);
     line.requireNoMore(1);
@@ -67,7 +73,7 @@ public final class ClusterCommand implements CampaignCommand {
   @Override
   public void printUsage(String problem, PrintStream out, PrintStream err) {
     err.println("cluster-campaign: " + problem);
-    err.println("Usage: scripts/cluster-campaign NAME [--rounds N] [--seed N]");
+    err.println("Usage: scripts/cluster-campaign NAME [--rounds N] [--seed N] [--archive]");
   }
 
   @Override
@@ -81,7 +87,8 @@ public final class ClusterCommand implements CampaignCommand {
   private boolean runIn(Path directory, PrintStream out) throws Exception {
     String name = campaign.name();
     out.printf(
-        "scripts/cluster-campaign %s --rounds %d --seed %d in %s%n", name, rounds, seed, directory);
+        "scripts/cluster-campaign %s --rounds %d --seed %d%s in %s%n",
+        name, rounds, seed, archive ? " --archive" : "", directory);
     out.println(name + ": " + campaign.run(new ClusterCampaign.Run(directory, rounds, seed, out)));
     return true;
   }

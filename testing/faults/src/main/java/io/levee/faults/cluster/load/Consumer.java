@@ -37,6 +37,7 @@ final class Consumer extends Client {
     while (!finished) {
       List<Item> items = receive(consumer);
       if (!items.isEmpty()) {
+        history.beginReceipt(items);
         Outcome outcome = commit(session);
         history.received(items, outcome);
         finished = outcome != Outcome.ROLLED_BACK && items.stream().anyMatch(Consumer::isEnd);

@@ -1,15 +1,19 @@
 package io.levee.faults.cluster.load;
 
+import io.levee.faults.archive.Ledger;
 import io.levee.faults.cluster.BrokerCluster;
 import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.CampaignFailure;
+import io.levee.store.MessageStore;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -116,6 +120,12 @@ public final class Load implements AutoCloseable {
     requireNone(history.oracle().violationsSoFar());
   }
 
+  /** Returns how a restored store differs from what the clients had done, if it does. */
+  public Optional<String> compare(MessageStore restored, Ledger.Moment moment)
+      throws IOException, JMSException {
+    return describe(history.restoreOracle().violations(RestoreOracle.read(restored), moment));
+  }
+
   /** Connects a client to {@code node} alone. Its message is part of the history. */
   public Probe connectProbe(BrokerProcess node) throws JMSException, InterruptedException {
     Probe probe = new Probe("probe-" + probes.size(), node.url(), Target.ARCHIVE, history);
@@ -158,12 +168,19 @@ public final class Load implements AutoCloseable {
   }
 
   private void requireNone(List<Oracle.Violation> violations) {
+    Optional<String> description = describe(violations);
+    if (description.isPresent()) {
+      throw new CampaignFailure(description.get());
+    }
+  }
+
+  private Optional<String> describe(List<Oracle.Violation> violations) {
     if (violations.isEmpty()) {
-      return;
+      return Optional.empty();
     }
     Map<Oracle.Kind, Integer> counts = new TreeMap<>();
     violations.forEach(violation -> counts.merge(violation.kind(), 1, Integer::sum));
-    throw new CampaignFailure(
+    return Optional.of(
         violations.stream()
             .limit(SHOWN_VIOLATIONS)
             .map(violation -> violation + history.trace(violation.items().get(0)))

@@ -9,7 +9,9 @@ import io.levee.faults.cluster.DamagedFiles;
 import io.levee.faults.cluster.fault.FaultCampaign;
 import io.levee.faults.cluster.fault.Network;
 import io.levee.faults.cluster.load.Load;
+import io.levee.faults.system.IoFault;
 import jakarta.jms.JMSException;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +21,18 @@ import java.util.Locale;
  * data that the damage hits. The run ends at its first bad round.
  */
 public final class ClusterSwarm implements ClusterCampaign {
+
+  /** Runs each round, and may add faults and checks of its own. */
+  interface Rounds extends Closeable {
+
+    /** Precedes the first round. */
+    default void begin(Rig aged) throws IOException, InterruptedException {}
+
+    void run(Plan plan, SwarmRound round) throws IOException, InterruptedException;
+
+    @Override
+    default void close() throws IOException {}
+  }
 
   static final int STALL_TIMEOUT_MILLIS = 2_000;
 
@@ -39,6 +53,13 @@ public final class ClusterSwarm implements ClusterCampaign {
   /** A shorter run may draw too few rounds that force overlap. */
   private static final int ROUNDS_THAT_MUST_OVERLAP = 40;
 
+  private final boolean archive;
+
+  /** With {@code archive}, the nodes share an archive, whose disk has faults too. */
+  public ClusterSwarm(boolean archive) {
+    this.archive = archive;
+  }
+
   @Override
   public String name() {
     return "swarm";
@@ -53,6 +74,9 @@ public final class ClusterSwarm implements ClusterCampaign {
   public void checkPrerequisites() throws IOException {
     Machines.requirePrograms();
     Network.requireEmptyNamespace();
+    if (archive) {
+      IoFault.checkPrerequisites();
+    }
   }
 
   @Override
@@ -70,15 +94,20 @@ public final class ClusterSwarm implements ClusterCampaign {
             .adapter("scrubRate", "32mb");
     ClassArchive classes = new ClassArchive(builder, run.directory().resolve("classes"));
     Overlap overlap = new Overlap(builder, run.directory().resolve("overlap"));
-    try (Machines machines = new Machines()) {
+    try (Machines machines = new Machines();
+        Rounds rounds =
+            archive
+                ? new SharedArchive(builder, run.directory(), run.seed())
+                : (plan, round) -> round.run()) {
       machines.create(builder, run.directory());
       try (BrokerCluster cluster = builder.build();
           Load load = new Load(cluster)) {
         Rig rig = new Rig(cluster, machines, load, overlap, new Tally(), run.out());
         age(rig, classes, run.seed());
+        rounds.begin(rig);
         long start = System.nanoTime();
         try {
-          runRounds(rig, Plan.draw(run.seed(), run.rounds()));
+          runRounds(rig, rounds, Plan.draw(run.seed(), run.rounds()));
         } finally {
           rig.tally().printDiskFaults(run.out());
         }
@@ -115,7 +144,7 @@ public final class ClusterSwarm implements ClusterCampaign {
     rig.out().printf(Locale.ROOT, "  aged the cluster in %.1f s%n", secondsSince(start));
   }
 
-  private static void runRounds(Rig rig, List<Plan> plans)
+  private static void runRounds(Rig rig, Rounds rounds, List<Plan> plans)
       throws IOException, InterruptedException {
     ServiceManager services = new ServiceManager();
     rig.cluster().onExit(services::restart);
@@ -128,7 +157,7 @@ public final class ClusterSwarm implements ClusterCampaign {
       long start = System.nanoTime();
       long startMillis = System.currentTimeMillis();
       SwarmRound round = new SwarmRound(rig, plan);
-      round.run();
+      rounds.run(plan, round);
       int heals = 0;
       for (BrokerProcess node : nodes) {
         DamagedFiles.requireAtMostOneSet(node.directory());

@@ -1,5 +1,7 @@
 package io.levee.faults.cluster.swarm;
 
+import static io.levee.faults.system.PrivateFields.field;
+import static io.levee.faults.system.PrivateFields.read;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -10,7 +12,6 @@ import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
 import io.levee.engine.WritePipeline;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -81,20 +82,6 @@ final class OverlapAgent {
     if (change > 0 && inFlight > 1) {
       counters.putInt(Overlap.OVERLAPS, counters.getInt(Overlap.OVERLAPS) + 1);
     }
-  }
-
-  private static Object read(Object start, String... path) throws ReflectiveOperationException {
-    Object value = start;
-    for (String name : path) {
-      value = field(value, name).get(value);
-    }
-    return value;
-  }
-
-  private static Field field(Object owner, String name) throws NoSuchFieldException {
-    Field field = owner.getClass().getDeclaredField(name);
-    field.setAccessible(true);
-    return field;
   }
 
   /** Counts a batch from its submission to the Raft log until its outcome is known. */

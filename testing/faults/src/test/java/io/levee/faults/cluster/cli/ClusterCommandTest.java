@@ -21,6 +21,7 @@ class ClusterCommandTest {
     "leader-kil, Unknown campaign leader-kil. Use [leader-kill",
     "leader-kill --rounds 0, --rounds needs a number from 1",
     "leader-kill --seed, --seed needs a number from 0",
+    "leader-kill --archive, Only the swarm takes --archive",
     "leader-kill --jobs 2, Unknown option --jobs"
   })
   void refusesABadCommandLine(String line, String message) {
