@@ -3,8 +3,13 @@ package io.levee.leveldb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.engine.EngineException;
+import io.levee.engine.ForwardingEngine;
+import io.levee.engine.KeyRange;
+import io.levee.engine.ScanVisitor;
 import io.levee.leveldb.archive.ArchiveReport;
 import io.levee.leveldb.archive.RestorePoint;
+import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.store.ArchiveStatus;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException.Code;
@@ -12,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -129,7 +135,7 @@ final class ArchiveOutageTest extends ArchiveCase {
 
   @Test
   void anEmptiedArchiveGetsANewBase() throws Exception {
-    archiveOptions = archiveOptions.withRetentionMillis(4_000);
+    archiveOptions = archiveOptions.withRetentionMillis(4_400);
     start(live);
     send(1);
     long last = archived();
@@ -138,6 +144,27 @@ final class ArchiveOutageTest extends ArchiveCase {
     await().until(() -> status().gaps() == 1);
     archived();
     assertReplays(last);
+  }
+
+  @Test
+  void aFailedReadOfTheStoreOnlyDelaysTheBase() throws Exception {
+    AtomicBoolean failed = new AtomicBoolean();
+    engine =
+        new ForwardingEngine(LevelDbEngine.open(live, options().engineOptions()).engine()) {
+          @Override
+          public boolean scan(KeyRange range, ScanVisitor visitor) {
+            if (Thread.currentThread().getName().endsWith("-bases") && !failed.getAndSet(true)) {
+              throw new EngineException(EngineException.Code.FAILED, "Too many open files");
+            }
+            return super.scan(range, visitor);
+          }
+        };
+    try (LevelDbMessageStore running = LevelDbMessageStore.open(engine, options())) {
+      store = running;
+      remember();
+      assertReplays(archived());
+    }
+    assertThat(failed).isTrue();
   }
 
   @Test

@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.engine.EngineException;
+import io.levee.engine.ForwardingEngine;
+import io.levee.engine.KeyRange;
+import io.levee.engine.ScanVisitor;
 import io.levee.leveldb.archive.ArchiveReport;
 import io.levee.leveldb.archive.RestorePoint;
 import io.levee.leveldb.archive.RestoredState;
+import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.Message;
@@ -21,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -90,6 +95,22 @@ final class ArchiveRestoreTest extends ArchiveCase {
     RestoredState state = restore(RestorePoint.at(second));
     assertThat(state.commitNumber()).isEqualTo(two);
     assertThat(state.committedAt()).isEqualTo(second);
+  }
+
+  @Test
+  void aClockThatWasSetBackHidesNoLaterCommit() throws Exception {
+    start(live);
+    long before = send(1);
+    Instant wanted = clock.instant().plusSeconds(5);
+    clock.advance(Duration.ofSeconds(10));
+    send(1);
+    clock.set(wanted.minusSeconds(3));
+    send(1);
+    store.close();
+
+    RestoredState state = restore(RestorePoint.at(wanted));
+    assertThat(state.commitNumber()).isEqualTo(before);
+    assertThat(state.warnings()).singleElement().asString().contains("clock was set back");
   }
 
   @ParameterizedTest
@@ -182,17 +203,36 @@ final class ArchiveRestoreTest extends ArchiveCase {
   @Test
   void aBaseThatIsReadDuringCommitsIsConsistentFromItsLastOne() throws Exception {
     open(live, OPTIONS);
-    send(1_500);
+    send(1_000);
     store.close();
-    open(live, options());
-    while (!store.awaitArchived(Duration.ZERO) && !status().restorable()) {
-      consume(3);
-      send(3);
+    long[] during = {0};
+    CompletableFuture<Void> opened = new CompletableFuture<>();
+    engine =
+        new ForwardingEngine(LevelDbEngine.open(live, options().engineOptions()).engine()) {
+          @Override
+          public boolean scan(KeyRange range, ScanVisitor visitor) {
+            boolean ended = super.scan(range, visitor);
+            if (!ended && during[0] == 0 && Thread.currentThread().getName().endsWith("-bases")) {
+              opened.join();
+              during[0] = store.status().commitNumber();
+              consume(900); // of this page and of the next
+              send(3);
+            }
+            return ended;
+          }
+        };
+    try (LevelDbMessageStore running = LevelDbMessageStore.open(engine, options())) {
+      store = running;
+      opened.complete(null);
+      archived();
     }
-    long last = archived();
 
-    assertReplays(onlyTimeline().restorable().get(0).firstCommit());
-    assertReplays(last);
+    assertThat(onlyTimeline().restorable().get(0).firstCommit()).isEqualTo(during[0] + 2);
+    assertReplays(during[0] + 2);
+    assertRefused(
+        Code.DIRECTORY_UNUSABLE,
+        "A base backup starts",
+        () -> restore(RestorePoint.ofCommit(during[0] + 1)));
   }
 
   @Test

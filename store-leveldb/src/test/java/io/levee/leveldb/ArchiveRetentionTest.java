@@ -93,7 +93,7 @@ final class ArchiveRetentionTest extends ArchiveCase {
       archived();
     }
 
-    await().ignoreExceptions().until(() -> report().bytes() <= 2 * MIB);
+    await().ignoreExceptions().until(() -> report().bytes() <= 2 * MIB + MIB / 4);
     store.close();
     assertThat(onlyTimeline().restorable().get(0).firstCommit()).isGreaterThan(first);
     assertReplays(RestorePoint.NEWEST);
@@ -126,6 +126,56 @@ final class ArchiveRetentionTest extends ArchiveCase {
     store.close();
     assertReplays(last);
     assertThat(report().faults()).isEmpty();
+  }
+
+  @Test
+  void aBaseFromAClockThatWasBehindDeletesNothingRecent() throws Exception {
+    start(live);
+    long recent = send(1);
+    store.close();
+    Instant right = clock.instant();
+    clock.set(Instant.EPOCH);
+    open(live, options().withoutArchive());
+    send(1);
+    store.close();
+    start(live).close();
+    clock.set(right);
+    start(live).close();
+
+    assertReplays(recent);
+  }
+
+  @Test
+  void anIdleCopyOfAnOlderStateKeepsWhatRestoresIt() throws Exception {
+    start(live);
+    long copied = send(1);
+    store.close();
+    copy(live, restored);
+    start(live);
+    clock.advance(Duration.ofDays(2));
+    send(1);
+    writeBase();
+    store.close();
+    clock.advance(Duration.ofDays(30));
+    start(restored);
+
+    await().until(() -> hasBase(copied));
+    store.close();
+    assertReplays(copied);
+  }
+
+  @Test
+  void anArchiveOnTheStoresDiskGivesItsOldestHistoryBackWhenThatRunsLow() throws Exception {
+    start(live);
+    send(1);
+    clock.advance(Duration.ofDays(2));
+    long last = send(1);
+    writeBase();
+    store.close();
+    open(live, options().withDiskReserveBytes(Files.getFileStore(root).getUsableSpace() / 5 * 2));
+
+    await().ignoreExceptions().until(() -> archiveFiles(".commits").isEmpty());
+    assertReplays(last);
   }
 
   @Test

@@ -71,6 +71,7 @@ final class ArchiveTimelineTest extends ArchiveCase {
     long last = send(5);
     archived();
     send(original, 1);
+    assertThat(original.awaitArchived(Duration.ofSeconds(60))).isTrue();
     original.close();
     store.close();
 

@@ -13,10 +13,12 @@ import java.util.Objects;
  * @param retentionMillis how far back any moment can be restored. One second to 100 years; default
  *     7 days
  * @param maxBytes beyond this size the oldest history is deleted early, but never the last state
- *     that can be restored. At least 1 MiB, or 0, the default, for no limit
+ *     that a timeline can restore. So it is if the archive shares a nearly full disk with the
+ *     store. At least 1 MiB, or 0, the default, for no limit
  * @param maxBacklogBytes how much extra disk space the store uses for commits that are not yet
  *     archived. Beyond that, or when its disk runs low, the archive gets a gap. At least 1 MiB;
- *     default 1 GiB
+ *     default 1 GiB. A value below four times the store's {@code writeBufferBytes} counts as that
+ *     much
  */
 public record ArchiveOptions(
     Path directory, long retentionMillis, long maxBytes, long maxBacklogBytes) {

@@ -100,7 +100,9 @@ public final class LevelDbEngine implements RawEngine {
         options
             .logRetention()
             .map(
-                rule -> new RetainedSegments(rule, location, reads, appender, scheduler::nanoTime));
+                rule ->
+                    new RetainedSegments(
+                        rule, options, commitLog.pool(), reads, appender, scheduler::nanoTime));
     usage =
         new DiskUsage(
             location.files(),

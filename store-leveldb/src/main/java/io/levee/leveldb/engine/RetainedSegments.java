@@ -1,7 +1,7 @@
 package io.levee.leveldb.engine;
 
 import io.levee.engine.EngineException;
-import io.levee.leveldb.engine.log.SegmentFiles;
+import io.levee.leveldb.engine.log.SegmentPool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -27,7 +27,8 @@ final class RetainedSegments {
   private record Retained(long bytes, long sinceNanos) {}
 
   private final LogRetention retention;
-  private final StoreLocation location;
+  private final long maxBytes;
+  private final SegmentPool pool;
   private final MergedReads reads;
   private final LogAppender appender;
   private final LongSupplier nanoTime;
@@ -42,12 +43,15 @@ final class RetainedSegments {
 
   RetainedSegments(
       LogRetention retention,
-      StoreLocation location,
+      EngineOptions options,
+      SegmentPool pool,
       MergedReads reads,
       LogAppender appender,
       LongSupplier nanoTime) {
     this.retention = retention;
-    this.location = location;
+    // Less would not even cover the seconds that a healthy archive is behind.
+    this.maxBytes = Math.max(retention.maxBytes(), 4 * options.writeBufferBytes());
+    this.pool = pool;
     this.reads = reads.withUnconfirmed();
     this.appender = appender;
     this.nanoTime = nanoTime;
@@ -57,7 +61,7 @@ final class RetainedSegments {
   List<Long> exchange(List<Long> dead, boolean diskLow) {
     long now = nanoTime.getAsLong();
     for (long segment : dead) {
-      long length = SegmentFiles.path(location.fencedPath(), segment).toFile().length();
+      long length = pool.usedBytes(segment);
       retained.put(segment, new Retained(length, now));
       bytes.addAndGet(length);
     }
@@ -67,7 +71,7 @@ final class RetainedSegments {
       Retained kept = retained.get(segment);
       boolean needed = segment >= firstNeeded;
       if (!needed
-          || bytes.get() > retention.maxBytes()
+          || bytes.get() > maxBytes
           || (diskLow && now - kept.sinceNanos() >= LOW_DISK_NANOS)) {
         retained.remove(segment);
         bytes.addAndGet(-kept.bytes());
@@ -102,6 +106,11 @@ final class RetainedSegments {
     } catch (EngineException e) {
       log.debug("The archive's progress is unknown, so segments are kept up to the limit.", e);
     }
+  }
+
+  /** Whether so many are kept that sealing a segment early would only add another file. */
+  boolean isPilingUp() {
+    return retained.size() >= 16;
   }
 
   /** The size of the segments that are kept only for the archive. */

@@ -46,6 +46,7 @@ final class SpaceReclaimer {
   boolean isNewestSegmentWorthSealing(boolean urgent) {
     Checkpoint.Usage newest = checkpoint.segments().get(checkpoint.position().segment());
     return newest != null
+        && (urgent || retained.filter(RetainedSegments::isPilingUp).isEmpty())
         && newest.length() >= Math.max(4 << 10, options.segmentBytes() / 256)
         && newest.liveBytes() < newest.length() / (urgent ? 2 : 4);
   }

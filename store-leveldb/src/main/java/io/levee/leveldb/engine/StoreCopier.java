@@ -11,6 +11,7 @@ import io.levee.leveldb.engine.directory.TargetChecks;
 import io.levee.store.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -71,7 +72,8 @@ public final class StoreCopier {
 
   private static void load(
       Path staging, EngineOptions options, Consumer<BiConsumer<byte[], byte[]>> entries) {
-    try (Engine engine = LevelDbEngine.open(staging, options).engine()) {
+    try (Engine engine =
+        LevelDbEngine.open(staging, options.withLogRetention(Optional.empty())).engine()) {
       Batch batch = new Batch();
       entries.accept(
           (key, value) -> {

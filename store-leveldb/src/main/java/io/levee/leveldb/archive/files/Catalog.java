@@ -17,17 +17,15 @@ public final class Catalog {
 
   /**
    * Of the runs that begin with the same commit, one without commits precedes its successor. Of two
-   * rivals, the one without a base of its own continues the timeline, because it needs it.
+   * rivals, the one that went longer without a base continues the timeline, because it needs it.
    */
   private static final Comparator<RunFiles> ORDER =
       Comparator.<RunFiles>comparingLong(files -> files.run.firstCommit())
           .thenComparing(files -> files.lastCommit >= files.run.firstCommit())
-          .thenComparing(files -> !files.bases.isEmpty())
-          .thenComparingLong(
-              files ->
-                  files.spans.isEmpty()
-                      ? Long.MAX_VALUE
-                      : files.spans.get(0).newest().timeMillis());
+          .thenComparing(
+              files -> files.baseStarts.isEmpty() ? Long.MAX_VALUE : files.baseStarts.first(),
+              Comparator.reverseOrder())
+          .thenComparingLong(files -> files.firstTimeMillis);
 
   private Catalog() {}
 
@@ -79,9 +77,11 @@ public final class Catalog {
     List<Timeline> timelines = new ArrayList<>();
     for (List<RunFiles> line : lines) {
       Run first = line.get(0).run;
-      String shared = ArchiveFile.hex(first.timeline());
-      boolean isFork = timelines.stream().anyMatch(earlier -> earlier.id().equals(shared));
-      timelines.add(new Timeline(store, isFork ? ArchiveFile.hex(first.id()) : shared, line));
+      // After a fork the common id names neither history, so that it never names the wrong one.
+      boolean forked =
+          lines.stream().filter(each -> each.get(0).run.timeline() == first.timeline()).count() > 1;
+      timelines.add(
+          new Timeline(store, ArchiveFile.hex(forked ? first.id() : first.timeline()), line));
     }
     return timelines;
   }

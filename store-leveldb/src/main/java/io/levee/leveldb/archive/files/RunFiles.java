@@ -8,7 +8,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** The listing of one run's directory. */
 final class RunFiles {
@@ -20,6 +22,8 @@ final class RunFiles {
   final List<ArchiveFile> gaps = new ArrayList<>();
   final List<ArchiveFile> damaged = new ArrayList<>();
   final List<Path> pieceDirectories = new ArrayList<>();
+
+  final NavigableSet<Long> baseStarts = new TreeSet<>();
 
   // Of all files, also the damaged ones.
   long lastCommit;
@@ -38,6 +42,7 @@ final class RunFiles {
         (file.kind() == Kind.BASE ? bases : gaps).add(file);
       }
     }
+    bases.forEach(base -> baseStarts.add(base.first()));
     for (Path entry : Layout.list(directory)) {
       if (entry.getFileName().toString().startsWith(Layout.PIECES)) {
         pieceDirectories.add(entry);
@@ -82,11 +87,15 @@ final class RunFiles {
     }
   }
 
-  /** A span ends where a base begins, so that retention deletes whole spans. */
+  /**
+   * A span ends where a base begins, so that retention deletes whole spans, and where the clock was
+   * set back, so that its last time is its highest.
+   */
   private boolean continues(Span span, ArchiveFile file) {
     return file.first() <= span.last() + 1
-        && bases.stream()
-            .noneMatch(base -> span.last() <= base.first() && base.first() < file.last());
+        && (file.last() <= span.last()
+            || (file.timeMillis() >= span.newest().timeMillis()
+                && baseStarts.subSet(span.last(), file.last()).isEmpty()));
   }
 
   /** A listing can miss a file that appears meanwhile, and yet show the one after it. */

@@ -47,12 +47,19 @@ public final class Timeline {
   private final String id;
   private final List<RunFiles> runs;
   private final List<Span> spans;
+  private final List<ArchiveFile> losses;
+  private final List<Range> ranges;
 
   Timeline(Path store, String id, List<RunFiles> runs) {
     this.store = store;
     this.id = id;
     this.runs = List.copyOf(runs);
     spans = all(run -> run.spans).sorted(Comparator.comparingLong(Span::first)).toList();
+    losses =
+        Stream.concat(all(run -> run.gaps), all(run -> run.damaged))
+            .sorted(ArchiveFile.ORDER)
+            .toList();
+    ranges = findRanges();
   }
 
   private <T> Stream<T> all(Function<RunFiles, List<T>> part) {
@@ -114,9 +121,7 @@ public final class Timeline {
 
   /** The gaps and the files that are known to be damaged, in commit order. */
   public List<ArchiveFile> losses() {
-    return Stream.concat(all(run -> run.gaps), all(run -> run.damaged))
-        .sorted(ArchiveFile.ORDER)
-        .toList();
+    return losses;
   }
 
   public List<Path> runDirectories() {
@@ -130,16 +135,20 @@ public final class Timeline {
 
   /** What can be restored, oldest first. */
   public List<Range> ranges() {
-    List<Range> ranges = new ArrayList<>();
+    return ranges;
+  }
+
+  private List<Range> findRanges() {
+    List<Range> found = new ArrayList<>();
     for (ArchiveFile base : bases()) {
-      Range newest = ranges.isEmpty() ? null : ranges.get(ranges.size() - 1);
+      Range newest = found.isEmpty() ? null : found.get(found.size() - 1);
       if (newest != null && base.last() <= newest.last().last()) {
         newest.bases().add(base);
       } else {
-        reach(base).ifPresent(last -> ranges.add(new Range(new ArrayList<>(List.of(base)), last)));
+        reach(base).ifPresent(last -> found.add(new Range(new ArrayList<>(List.of(base)), last)));
       }
     }
-    return ranges;
+    return List.copyOf(found);
   }
 
   private Optional<ArchiveFile> reach(ArchiveFile base) {
@@ -168,7 +177,7 @@ public final class Timeline {
 
   private void explain(long first, long last, List<Hole> holes) {
     long next = first;
-    for (ArchiveFile loss : first <= last ? losses() : List.<ArchiveFile>of()) {
+    for (ArchiveFile loss : losses) {
       long from = Math.max(next, loss.first());
       long to = Math.min(last, loss.last());
       if (loss.kind() != ArchiveFile.Kind.BASE && from <= to) {

@@ -64,7 +64,7 @@ public final class Replay {
             TimelineChoice.of(archive, Catalog.read(archive, faults.unusable()), point);
         long commit = commitOf(timeline, point, faults);
         Base base = Base.open(baseOf(timeline, commit, faults));
-        return new Replay(timeline, base, commit, faults, progress).writeTo(target);
+        return new Replay(timeline, base, commit, faults, progress).writeTo(target, point);
       } catch (DamagedFileException e) {
         if (!faults.add(e)) {
           throw new EngineException(Code.CORRUPT, "The archive is damaged: " + e.getMessage(), e);
@@ -73,9 +73,18 @@ public final class Replay {
     }
   }
 
-  private RestoredState writeTo(Target target) throws IOException {
+  private RestoredState writeTo(Target target, RestorePoint point) throws IOException {
     List<String> warnings = new ArrayList<>();
     faults.sentences().forEach(damage -> warnings.add(damage + " The restore did not need it."));
+    long millis = TimelineChoice.millisOf(point);
+    if (point.time().isPresent()
+        && timeline.spans().stream()
+            .anyMatch(span -> span.first() > commit + 1 && span.newest().timeMillis() <= millis)) {
+      warnings.add(
+          ("The store's clock was set back: commit %d is later than %s, but some after it are not."
+                  + " To include those, restore by commit number.")
+              .formatted(commit + 1, point.time().get()));
+    }
     try {
       warnings.addAll(target.write(this));
     } catch (UncheckedIOException e) {
@@ -99,44 +108,44 @@ public final class Replay {
     if (millis == Long.MAX_VALUE) {
       return timeline.lastCommit();
     }
+    Timeline.Range passed = null;
+    for (Timeline.Range range : timeline.ranges()) {
+      if (range.first().timeMillis() > millis) {
+        break;
+      }
+      Optional<ArchiveFile> later = firstLaterFile(timeline, range, millis, faults);
+      if (later.isPresent()) {
+        return Math.max(range.first().last(), CommitReader.lastCommitAt(later.get(), millis));
+      }
+      passed = range;
+    }
     String what = "the state of " + point.time().orElseThrow();
-    Timeline.Range range =
-        timeline.ranges().stream()
-            .filter(each -> each.first().timeMillis() <= millis)
-            .reduce((earlier, later) -> later)
-            .orElseThrow(() -> refusal(timeline, timeline.firstCommit(), what, faults));
-    long last = range.last().last();
-    if (millis < range.last().timeMillis()) {
-      return lastCommitAt(timeline, range, millis, faults);
+    if (passed == null) {
+      throw refusal(timeline, timeline.firstCommit(), what, faults);
     }
     // The commits that follow the range may be older than the time.
-    if (millis > range.last().timeMillis() && last < timeline.lastCommit()) {
-      throw refusal(timeline, last + 1, what, faults);
+    if (millis != passed.last().timeMillis() && passed.last().last() < timeline.lastCommit()) {
+      throw refusal(timeline, passed.last().last() + 1, what, faults);
     }
-    return last;
+    return passed.last().last();
   }
 
-  private static long lastCommitAt(
+  /** Searches in commit order, because a clock can be set back. */
+  private static Optional<ArchiveFile> firstLaterFile(
       Timeline timeline, Timeline.Range range, long millis, Faults faults) throws IOException {
-    long from =
-        range.bases().stream()
-            .filter(base -> base.timeMillis() <= millis)
-            .mapToLong(ArchiveFile::last)
-            .max()
-            .orElseThrow();
+    long from = range.first().last();
     for (Span span : timeline.spans()) {
-      if (span.last() > from && span.newest().timeMillis() > millis) {
-        for (ArchiveFile file : span.files()) {
-          if (file.last() > from
-              && file.timeMillis() > millis
-              && !faults.unusable().contains(file.path())) {
-            return Math.max(from, CommitReader.lastCommitAt(file, millis));
-          }
-        }
+      if (span.last() > from
+          && range.contains(span.last())
+          && span.newest().timeMillis() > millis) {
+        return span.files().stream()
+            .filter(file -> file.last() > from && file.timeMillis() > millis)
+            .filter(file -> !faults.unusable().contains(file.path()))
+            .findFirst()
+            .or(() -> Optional.of(span.newest())); // deleted meanwhile, which reading it reports
       }
     }
-    throw new EngineException(
-        Code.DIRECTORY, "The archive's files were deleted while they were read. Try again.");
+    return Optional.empty();
   }
 
   private static ArchiveFile baseOf(Timeline timeline, long commit, Faults faults) {

@@ -24,12 +24,12 @@ final class ArchiveDisk {
 
   private final ArchivedStore store;
   private final Path directory;
-  private final long marginBytes;
+  private final long reserveBytes;
 
   ArchiveDisk(ArchivedStore store, UUID storeId, long reserveBytes) {
     this.store = store;
     this.directory = store.archive.resolve(storeId.toString());
-    this.marginBytes = 2 * reserveBytes;
+    this.reserveBytes = reserveBytes;
   }
 
   /** The store's directory in the archive. */
@@ -57,8 +57,26 @@ final class ArchiveDisk {
     }
   }
 
+  /** How much the archive should give back to a store whose disk it shares; mostly 0. */
+  long bytesOwedToStore() throws IOException {
+    long missing = 3 * reserveBytes - store.engine.usableDiskBytes();
+    return missing > 0
+            && Files.isDirectory(directory)
+            && device(directory).equals(device(store.history.directory()))
+        ? missing
+        : 0;
+  }
+
+  /** Two bind mounts of one file system are different file stores. */
+  private static Object device(Path path) throws IOException {
+    return path.getFileSystem().supportedFileAttributeViews().contains("unix")
+        ? Files.getAttribute(path, "unix:dev")
+        : Files.getFileStore(path);
+  }
+
   /** If both disks are low they may be one, and the archive must not take the store's reserve. */
   private void requireRoom() throws IOException {
+    long marginBytes = 2 * reserveBytes;
     if (store.engine.usableDiskBytes() < marginBytes) {
       long usable = Files.getFileStore(directory).getUsableSpace();
       if (usable < marginBytes && Files.getFileStore(directory).getTotalSpace() > 0) {

@@ -26,20 +26,19 @@ final class ArchiveTask {
   private static final long MAX_PAUSE_NANOS = 600 * INTERVAL_NANOS;
 
   private static final Set<StoreException.Code> STORE_ENDED =
-      Set.of(
-          StoreException.Code.STORE_CLOSED,
-          StoreException.Code.STORE_FAILED,
-          StoreException.Code.TAKEN_OVER);
+      Set.of(StoreException.Code.STORE_CLOSED, StoreException.Code.TAKEN_OVER);
 
   private final ArchivedStore store;
   private final Step step;
+  private final boolean backsOff;
   private final Thread thread;
   private final Semaphore wakeUps = new Semaphore(0);
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile String error = "";
   private long failures;
 
-  ArchiveTask(String name, ArchivedStore store, Step step) {
+  ArchiveTask(String name, ArchivedStore store, boolean backsOff, Step step) {
+    this.backsOff = backsOff;
     this.store = store;
     this.step = step;
     thread = new Thread(this::run, name);
@@ -92,7 +91,7 @@ final class ArchiveTask {
   /** One long failure may be a disk that hung and is back, so only repeated ones slow down. */
   private long pauseAfter(long tookNanos) {
     failures = error.isEmpty() ? 0 : failures + 1;
-    return failures < 3
+    return failures < 3 || !backsOff
         ? INTERVAL_NANOS - tookNanos
         : Math.min(MAX_PAUSE_NANOS, INTERVAL_NANOS + PAUSE_PER_FAILURE * tookNanos);
   }

@@ -30,6 +30,7 @@ import java.util.function.BooleanSupplier;
 public final class Archiver {
 
   private static final Duration CLOSE_TIME = Duration.ofSeconds(5);
+  private static final long CLOSE_CHECK_NANOS = 1_000_000_000L;
   private static final long LAG_WARNING_MILLIS = 30_000;
   private static final long POLL_MILLIS = 50;
 
@@ -95,9 +96,10 @@ public final class Archiver {
     ArchiveDisk disk = new ArchiveDisk(store, storeId, reserveBytes);
     shipper = new CommitShipper(store, disk);
     BaseKeeper keeper = new BaseKeeper(store, disk, options, storeId, shipper::isOverrun);
-    bases = new ArchiveTask("levee-archive-bases", store, keeper::step);
-    commits = new ArchiveTask("levee-archive-commits", store, shipper::ship);
-    tasks = List.of(commits, bases, new ArchiveTask("levee-archive-watch", store, this::watch));
+    bases = new ArchiveTask("levee-archive-bases", store, true, keeper::step);
+    commits = new ArchiveTask("levee-archive-commits", store, false, shipper::ship);
+    tasks =
+        List.of(commits, bases, new ArchiveTask("levee-archive-watch", store, false, this::watch));
     tasks.forEach(ArchiveTask::start);
   }
 
@@ -187,6 +189,14 @@ public final class Archiver {
     }
   }
 
+  /** Whether a close has nothing to gain from waiting. Listing a large archive takes long. */
+  private boolean isDrained(long waitedNanos) {
+    ArchiveStatus status = status();
+    return status.lagCommits() > 0
+        ? !commits.error().isEmpty()
+        : !bases.error().isEmpty() || (status.restorable() && waitedNanos >= CLOSE_CHECK_NANOS);
+  }
+
   private void drain() throws InterruptedException {
     try {
       store.sync(); // completes the commits that are queued
@@ -194,7 +204,9 @@ public final class Archiver {
       log.debug("The next opening archives the last commits.", e);
       return;
     }
-    if (!await(CLOSE_TIME, () -> !status().error().isEmpty()) && store.isRunning()) {
+    long began = System.nanoTime();
+    boolean checked = await(CLOSE_TIME, () -> isDrained(System.nanoTime() - began));
+    if (!checked && store.isRunning() && (status().lagCommits() > 0 || !status().restorable())) {
       log.warn(
           "The store closes before the archive in {} can restore commit {}. The next opening with this archive continues it.",
           directory,

@@ -11,6 +11,7 @@ import io.levee.leveldb.archive.files.Span;
 import io.levee.leveldb.archive.files.Timeline;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -31,10 +32,10 @@ final class BaseKeeper {
   /** How many bases cover the retention time, or the size limit. */
   private static final int BASES = 4;
 
-  private static final long CHECK_NANOS = 60_000_000_000L;
+  private static final long CHECK_MILLIS = 60_000;
 
   /** Listing a large archive takes long, so it gets only this share of the time. */
-  private static final int PAUSE_PER_LISTING = 50;
+  private static final int PAUSE_PER_LISTING = 20;
 
   private final ArchivedStore store;
   private final ArchiveDisk disk;
@@ -45,10 +46,10 @@ final class BaseKeeper {
   private final Set<Path> unusable = new HashSet<>();
   private final Pruner pruner;
   private BaseWriter unfinished; // null if there is none
-  private long nextCheckNanos = System.nanoTime();
+  private boolean checkWanted = true;
+  private long checkedAtNanos;
+  private long listingNanos;
   private long bytesAtCheck;
-  private long doubtsAtCheck;
-  private boolean caughtUpAtCheck;
 
   BaseKeeper(
       ArchivedStore store,
@@ -65,43 +66,58 @@ final class BaseKeeper {
     pruner = new Pruner(store, disk, options, unusable);
   }
 
-  /** Does what is due. */
+  /**
+   * Does what is due. A part that fails does not hold up the others, which may make room for it.
+   */
   void step() throws IOException {
-    while (finishBase() || isCheckDue()) {
-      store.requireRunning();
-      try {
-        check();
-      } catch (DamagedFileException e) {
-        if (!unusable.add(e.unusable())) {
-          throw e;
-        }
+    List<IOException> failures = new ArrayList<>();
+    attempt(this::finishBase, failures);
+    if (isCheckDue()) {
+      attempt(() -> check(failures), failures);
+      attempt(this::finishBase, failures);
+    }
+    if (!failures.isEmpty()) {
+      checkWanted = true;
+      failures.stream().skip(1).forEach(failures.get(0)::addSuppressed);
+      throw failures.get(0);
+    }
+  }
+
+  private void attempt(ArchiveTask.Step part, List<IOException> failures) {
+    try {
+      part.run();
+    } catch (IOException e) {
+      if (e instanceof DamagedFileException damage && unusable.add(damage.unusable())) {
         log.warn("The archive in {} is damaged: {}", store.archive, e.getMessage());
+        checkWanted = true;
+      } else {
+        failures.add(e);
       }
     }
   }
 
-  /** Returns whether a base has been completed or given up. */
-  private boolean finishBase() throws IOException {
-    if (unfinished == null || !(unfinished.isConsistent() || unfinished.isVoid())) {
-      return false;
+  private void finishBase() throws IOException {
+    if (unfinished != null && (unfinished.isConsistent() || unfinished.isVoid())) {
+      if (unfinished.isConsistent()) {
+        unfinished.writeManifest(storeId);
+        // The new base may have the name of a damaged one.
+        unusable.removeIf(file -> disk.ownRun().equals(file.getParent()));
+      }
+      unfinished = null;
+      checkWanted = true;
     }
-    if (unfinished.isConsistent()) {
-      unfinished.writeManifest(storeId);
-      // The new base may have the name of a damaged one.
-      unusable.removeIf(file -> disk.ownRun().equals(file.getParent()));
-    }
-    unfinished = null;
-    nextCheckNanos = System.nanoTime();
-    return true;
   }
 
-  private boolean isCheckDue() {
+  private boolean isCheckDue() throws IOException {
+    if (checkWanted || (isCaughtUp() && unfinished == null && !progress.isChecked())) {
+      return true;
+    }
+    long waited = System.nanoTime() - checkedAtNanos;
     long limit = options.maxBytes() > 0 ? options.maxBytes() : Long.MAX_VALUE;
-    return System.nanoTime() - nextCheckNanos >= 0
-        || progress.bytes() - bytesAtCheck >= Math.min(MIN_BYTES_PER_BASE, limit / BASES) / 2
-        || progress.doubts() != doubtsAtCheck
-        || (isCaughtUp() && !caughtUpAtCheck)
-        || (isCaughtUp() && unfinished == null && !progress.isChecked());
+    return waited >= PAUSE_PER_LISTING * listingNanos
+        && (waited / 1_000_000 >= Math.min(CHECK_MILLIS, options.retentionMillis() / BASES)
+            || progress.bytes() - bytesAtCheck >= Math.min(MIN_BYTES_PER_BASE, limit / BASES) / 2
+            || disk.bytesOwedToStore() > 0);
   }
 
   /** Until then a listing says nothing about the commits that this run builds on. */
@@ -109,43 +125,42 @@ final class BaseKeeper {
     return progress.archivedCommit() >= store.stamper.start().number() && !overrun.getAsBoolean();
   }
 
-  private void check() throws IOException {
-    long began = System.nanoTime();
-    long bytes = progress.bytes();
+  private void check(List<IOException> failures) throws IOException {
+    checkWanted = false;
+    checkedAtNanos = System.nanoTime();
+    bytesAtCheck = progress.bytes();
     long doubts = progress.doubts();
     boolean caughtUp = isCaughtUp();
     long archived = progress.archivedCommit();
     List<Timeline> timelines = Catalog.readStore(disk.directory(), store.stamper.run(), unusable);
-    long pause = PAUSE_PER_LISTING * (System.nanoTime() - began);
     Timeline own =
         timelines.stream()
             .filter(line -> line.contains(store.stamper.run()))
             .findAny()
             .orElseThrow();
     Optional<ArchiveFile> base = newestBase(own, archived);
+    listingNanos = System.nanoTime() - checkedAtNanos;
     if (caughtUp) {
       report(base.isPresent(), own, archived, doubts);
     }
-    pruner.prune(
-        timelines, own, base, Optional.ofNullable(unfinished).map(BaseWriter::piecesDirectory));
+    Optional<Path> pieces = Optional.ofNullable(unfinished).map(BaseWriter::piecesDirectory);
+    attempt(() -> pruner.prune(timelines, own, base, pieces), failures);
     if (caughtUp && unfinished == null && (base.isEmpty() || isOld(base.get(), own))) {
       BaseWriter writer = new BaseWriter(store, disk);
       writer.writePieces();
       unfinished = writer;
     }
-    long interval =
-        Math.min(CHECK_NANOS / 1_000_000, options.retentionMillis() / BASES) * 1_000_000;
-    nextCheckNanos = System.nanoTime() + Math.max(interval, pause);
-    bytesAtCheck = bytes;
-    doubtsAtCheck = doubts;
-    caughtUpAtCheck = caughtUp;
   }
 
+  /**
+   * Later bases are another writer's: a successor's, or those of the store that this is a copy of.
+   */
   private static Optional<ArchiveFile> newestBase(Timeline own, long archived) throws IOException {
     Optional<ArchiveFile> base =
         own.ranges().stream()
-            .filter(range -> range.last().last() >= archived)
+            .filter(range -> range.contains(archived))
             .flatMap(range -> range.bases().stream())
+            .filter(each -> each.last() <= archived)
             .reduce((older, newer) -> newer);
     if (base.isPresent()) {
       Base.open(base.get()).requirePieces();
@@ -169,7 +184,7 @@ final class BaseKeeper {
 
   /** Whether a new base would shorten a restore enough, or let the retention delete something. */
   private boolean isOld(ArchiveFile base, Timeline own) {
-    if (own.lastCommit() == base.last()) {
+    if (base.last() >= Math.min(own.lastCommit(), store.confirmedCommit())) {
       return false;
     }
     long since =

@@ -5,13 +5,14 @@ import io.levee.leveldb.archive.files.ArchiveFile;
 import io.levee.leveldb.archive.files.Layout;
 import io.levee.leveldb.engine.backup.BackupManifest;
 import io.levee.leveldb.engine.backup.ContentAddressedPiece;
-import io.levee.leveldb.engine.backup.PieceCutter;
 import io.levee.leveldb.engine.backup.PieceId;
-import io.levee.leveldb.engine.backup.SourceDirectory;
 import io.levee.leveldb.engine.directory.BrokerLayout;
+import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.Seal;
 import io.levee.leveldb.key.TimelineRecord.Commit;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Writes one base backup. It reads the store a page at a time and holds no snapshot in between, so
@@ -29,7 +31,9 @@ final class BaseWriter {
 
   static final KeyRange ALL_KEYS = KeyRange.closedOpen(new byte[0], Keys.BEYOND_ALL.end());
 
-  private static final int PAGE_BYTES = 1 << 20;
+  private static final int PAGE_BYTES = 3 << 20;
+  private static final long BEHIND_MILLIS = 5_000;
+  private static final long MAX_PAUSE_NANOS = 5_000_000_000L;
   private static final String PURPOSE = "base";
 
   private final ArchivedStore store;
@@ -37,8 +41,6 @@ final class BaseWriter {
   private final long skips;
   private final long first;
   private final List<PieceId> pieces = new ArrayList<>();
-  private final List<ContentAddressedPiece> unwritten = new ArrayList<>();
-  private final PieceCutter cutter = new PieceCutter(unwritten::add);
   private byte[] nextKey = new byte[0];
   private Commit last;
 
@@ -60,37 +62,54 @@ final class BaseWriter {
 
   /** Writes the pieces. Stops early if the base has become void. */
   void writePieces() throws IOException {
-    for (boolean ended = false; !ended && !isVoid(); ) {
-      store.requireRunning();
-      ended = readPage();
-      if (ended) {
-        cutter.cut();
+    try {
+      for (boolean ended = false; !ended && !isVoid(); ) {
+        store.requireRunning();
+        long began = System.nanoTime();
+        ended = writePiece();
+        if (!ended && isArchiveBehind()) {
+          LockSupport.parkNanos(Math.min(MAX_PAUSE_NANOS, 3 * (System.nanoTime() - began)));
+        }
       }
-      for (ContentAddressedPiece piece : unwritten) {
-        disk.write(PURPOSE, piecesDirectory().resolve(piece.id().name()), piece.bytes());
-        pieces.add(piece.id());
+      last = store.stamper.latest();
+      store.sync(); // so that the next opening continues from the commit that names the base
+    } catch (IOException | RuntimeException e) {
+      try {
+        DurableFiles.deleteTree(piecesDirectory()); // on a full disk, the commits need that room
+      } catch (IOException alsoFailed) {
+        e.addSuppressed(alsoFailed);
       }
-      unwritten.clear();
+      throw e;
     }
-    last = store.stamper.latest();
-    store.sync(); // so that the next opening continues from the commit that names the base
   }
 
-  private boolean readPage() {
-    long[] bytes = {0};
-    return store.engine.scan(
-        KeyRange.closedOpen(nextKey, ALL_KEYS.end()),
-        (key, value) -> {
-          if (!TimelineKey.is(key)) {
-            if (!Seal.isIntact(key, value)) {
-              throw Seal.corrupt(key, "it does not match its checksum");
-            }
-            cutter.add(key, value);
-          }
-          nextKey = Arrays.copyOf(key, key.length + 1);
-          bytes[0] += key.length + value.length;
-          return bytes[0] < PAGE_BYTES;
-        });
+  /** On a slow disk the commits go first, because a gap would void the base too. */
+  private boolean isArchiveBehind() {
+    return store.clock.millis() - store.progress.current().archivedAtMillis() > BEHIND_MILLIS;
+  }
+
+  /** Returns whether it was the last. Bases share no pieces, so a piece can end anywhere. */
+  private boolean writePiece() throws IOException {
+    ByteArrayOutputStream page = new ByteArrayOutputStream();
+    boolean ended =
+        store.engine.scan(
+            KeyRange.closedOpen(nextKey, ALL_KEYS.end()),
+            (key, value) -> {
+              if (!TimelineKey.is(key)) {
+                if (!Seal.isIntact(key, value)) {
+                  throw Seal.corrupt(key, "it does not match its checksum");
+                }
+                ContentAddressedPiece.append(page, key, value);
+              }
+              nextKey = Arrays.copyOf(key, key.length + 1);
+              return page.size() < PAGE_BYTES;
+            });
+    if (page.size() > 0) {
+      ContentAddressedPiece piece = ContentAddressedPiece.of(page.toByteArray());
+      disk.write(PURPOSE, piecesDirectory().resolve(piece.id().name()), piece.bytes());
+      pieces.add(piece.id());
+    }
+    return ended;
   }
 
   /** Whether the archive has the commits that were made while the pieces were read. */
@@ -105,8 +124,8 @@ final class BaseWriter {
         new BackupManifest(
             storeId,
             last.number(),
-            Instant.ofEpochMilli(last.timeMillis()),
-            SourceDirectory.of(directory).index().id(),
+            Instant.ofEpochMilli(store.clock.millis()),
+            StoreDirectory.recordedIndex(directory).id(),
             BrokerLayout.brokerOf(directory),
             pieces);
     String name = ArchiveFile.name(ArchiveFile.Kind.BASE, first, last);

@@ -73,7 +73,6 @@ final class CommitShipper {
         }
         shipFile(target);
       } catch (FreedSegmentException e) {
-        store.sync(); // fails if the files are gone because another process owns them
         if (!found) {
           throw e;
         }
@@ -94,6 +93,10 @@ final class CommitShipper {
     LogPosition oldest = store.history.end().get();
     for (long segment = oldest.segment(); ; segment--) {
       Optional<LogPosition> start = store.history.startOf(segment);
+      if (start.isEmpty() && segment == oldest.segment()) {
+        // No gap: the store's new owner has the commits.
+        throw new IOException("the store's newest segment is gone, as it is after a takeover");
+      }
       if (start.isEmpty()) {
         return oldest;
       }
@@ -151,7 +154,9 @@ final class CommitShipper {
           Optional<TimelineRecord> stamp = next(log, number - 1, Long.MAX_VALUE);
           if (stamp.isEmpty()
               || stamp.get().commit().number() != number
-              || !stamp.get().run().equals(first.run())) {
+              || !stamp.get().run().equals(first.run())
+              || stamp.get().commit().timeMillis()
+                  < last.timeMillis()) { // a name has the highest time
             break;
           }
           last = stamp.get().commit();
@@ -178,6 +183,7 @@ final class CommitShipper {
    */
   private void skipTo(Optional<TimelineRecord> next) throws IOException {
     Commit start = store.stamper.start();
+    store.sync(); // the next opening must continue from the link that the gap names
     if (next.isPresent() && next.get().commit().number() <= start.number() + 1) {
       Commit commit = next.get().commit();
       recordGap(

@@ -13,10 +13,14 @@ import io.levee.leveldb.engine.directory.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -31,17 +35,16 @@ final class Pruner {
   private static final long ABANDONED_MILLIS = 3_600_000;
 
   /**
-   * What can be deleted once {@code timeMillis} has left the retention.
+   * A base, and what it replaces since the base before it.
    *
-   * @param from the base that replaces the timeline's older files; empty for the whole timeline
+   * @param timeMillis the highest time of the base and of all that precedes it
    */
-  private record Cut(Timeline timeline, Optional<ArchiveFile> from, long timeMillis) {}
+  private record Cut(Timeline timeline, ArchiveFile base, long timeMillis, long bytes) {}
 
   private final ArchivedStore store;
   private final ArchiveDisk disk;
   private final ArchiveOptions options;
   private final Set<Path> unusable;
-  private long bytes;
   private boolean warned;
 
   Pruner(ArchivedStore store, ArchiveDisk disk, ArchiveOptions options, Set<Path> unusable) {
@@ -63,49 +66,90 @@ final class Pruner {
       Optional<ArchiveFile> newest,
       Optional<Path> unfinished)
       throws IOException {
-    deleteLeftovers(own, unfinished);
-    bytes = options.maxBytes() > 0 ? sizeOf(timelines) : 0;
-    long expired = store.clock.millis() - options.retentionMillis();
-    for (Cut cut : cuts(timelines, own, newest)) {
-      if (cut.timeMillis() > expired && bytes <= options.maxBytes()) {
-        break;
+    long now = store.clock.millis();
+    long expired = now - options.retentionMillis();
+    deleteLeftovers(timelines, unfinished, now);
+    long owed = disk.bytesOwedToStore();
+    long overLimit = options.maxBytes() > 0 ? sizeOf(timelines) - options.maxBytes() : 0;
+    long excess = Math.max(owed, overLimit);
+    List<Cut> cuts = new ArrayList<>();
+    for (Timeline timeline : timelines) {
+      long through = timeline.equals(own) ? store.progress.archivedCommit() : Long.MAX_VALUE;
+      cuts.addAll(cuts(timeline, through, now, excess > 0));
+    }
+    cuts.sort(Comparator.comparingLong(Cut::timeMillis));
+    Map<Timeline, Cut> due = new LinkedHashMap<>();
+    for (Cut cut : cuts) {
+      if (cut.timeMillis() <= expired || excess > 0) {
+        due.put(cut.timeline(), cut);
+        excess -= cut.bytes();
       }
-      if (cut.from().isPresent()) {
-        verify(cut.timeline(), cut.from().get());
-        deleteBefore(cut.timeline(), cut.from().get().first());
-      } else if (cut.timeMillis() <= Math.max(expired, newest.orElseThrow().timeMillis())) {
-        verify(own, newest.orElseThrow());
-        deleteBefore(cut.timeline(), Long.MAX_VALUE);
-        for (Path run : cut.timeline().runDirectories()) {
+    }
+    for (Cut cut : due.values()) {
+      verify(cut.timeline(), cut.base());
+      deleteBefore(cut.timeline(), cut.base().first());
+      if (cut.timeMillis() > expired && owed > Math.max(0, overLimit)) {
+        log.warn(
+            "The archive in {} shares a nearly full disk with the store, so its history before {} was deleted early. Move it to another disk.",
+            store.archive,
+            cut.base().time());
+      }
+    }
+    for (Timeline timeline : timelines) {
+      if (!timeline.equals(own) && newest.isPresent() && isAbandoned(timeline, expired)) {
+        verify(own, newest.get());
+        deleteBefore(timeline, Long.MAX_VALUE);
+        for (Path run : timeline.runDirectories()) {
           DurableFiles.deleteTree(run);
         }
       }
     }
-    warnOfSize(newest);
+    warnOfSize(overLimit > 0 && excess > 0);
   }
 
-  private static List<Cut> cuts(
-      List<Timeline> timelines, Timeline own, Optional<ArchiveFile> newest) {
+  /** A time in the future is from a wrong clock, and must not keep everything after it for ever. */
+  private static List<Cut> cuts(Timeline timeline, long through, long now, boolean sized)
+      throws IOException {
+    Deque<Span> spans = new ArrayDeque<>(timeline.spans());
+    Deque<ArchiveFile> bases = new ArrayDeque<>(timeline.bases());
+    boolean replaces = false;
+    long highest = 0;
     List<Cut> cuts = new ArrayList<>();
-    for (Timeline timeline : timelines) {
-      long oldest =
-          Stream.of(
-                  timeline.spans().stream().map(span -> span.last() - 1),
-                  timeline.bases().stream().map(ArchiveFile::first),
-                  timeline.losses().stream().map(loss -> loss.last() - 1))
-              .flatMap(commits -> commits)
-              .reduce(Long.MAX_VALUE, Math::min);
-      timeline.ranges().stream()
-          .flatMap(range -> range.bases().stream())
-          .filter(base -> base.first() > oldest)
-          .forEach(base -> cuts.add(new Cut(timeline, Optional.of(base), base.timeMillis())));
-      // An empty timeline is another writer's first base.
-      if (!timeline.equals(own) && !timeline.isEmpty() && newest.isPresent()) {
-        cuts.add(new Cut(timeline, Optional.empty(), timeline.lastTimeMillis()));
+    for (ArchiveFile base :
+        timeline.ranges().stream().flatMap(range -> range.bases().stream()).toList()) {
+      List<ArchiveFile> replaced = new ArrayList<>();
+      long bytes = 0;
+      while (!spans.isEmpty() && spans.element().last() <= base.first()) {
+        bytes += spans.element().bytes();
+        replaced.add(spans.remove().newest());
+      }
+      while (bases.element().first() < base.first()) {
+        bytes += sized ? sizeOf(Base.piecesOf(bases.element())) : 0;
+        replaced.add(bases.remove());
+      }
+      for (ArchiveFile file : replaced) {
+        highest = file.timeMillis() <= now ? Math.max(highest, file.timeMillis()) : highest;
+      }
+      replaces =
+          replaces
+              || !replaced.isEmpty()
+              || timeline.losses().stream().anyMatch(loss -> loss.last() <= base.first());
+      if (replaces && base.last() <= through) {
+        cuts.add(
+            new Cut(timeline, base, Math.max(highest, Math.min(base.timeMillis(), now)), bytes));
       }
     }
-    cuts.sort(Comparator.comparingLong(Cut::timeMillis));
     return cuts;
+  }
+
+  /** The base of an idle store has an old commit, so the time of its writing counts too. */
+  private static boolean isAbandoned(Timeline timeline, long expired) throws IOException {
+    if (timeline.isEmpty() || timeline.lastTimeMillis() > expired) {
+      return false;
+    }
+    List<ArchiveFile> bases = timeline.bases();
+    return bases.isEmpty()
+        || Base.open(bases.get(bases.size() - 1)).manifest().createdAt().toEpochMilli() <= expired;
   }
 
   private void verify(Timeline timeline, ArchiveFile base) throws IOException {
@@ -118,9 +162,9 @@ final class Pruner {
   private void deleteBefore(Timeline timeline, long commit) throws IOException {
     for (ArchiveFile base : timeline.bases()) {
       if (base.first() < commit) {
+        store.requireRunning();
         Files.deleteIfExists(base.path());
         DurableFiles.syncIfPossible(base.path().getParent());
-        bytes -= sizeOf(Base.piecesOf(base));
         DurableFiles.deleteTree(Base.piecesOf(base));
       }
     }
@@ -128,7 +172,7 @@ final class Pruner {
       if (span.last() <= commit) {
         for (ArchiveFile file : span.files()) {
           store.requireRunning();
-          bytes -= Files.deleteIfExists(file.path()) ? file.bytes() : 0;
+          Files.deleteIfExists(file.path());
         }
         disk.deleteIfEmpty(span.directory());
       }
@@ -144,29 +188,36 @@ final class Pruner {
     }
   }
 
-  private void deleteLeftovers(Timeline own, Optional<Path> unfinished) throws IOException {
+  /** Another run's files may be in use, so they have to be old. */
+  private void deleteLeftovers(List<Timeline> timelines, Optional<Path> unfinished, long now)
+      throws IOException {
     Set<Path> used = new HashSet<>(unfinished.stream().toList());
-    Stream.concat(own.bases().stream(), own.losses().stream())
-        .filter(file -> file.kind() == ArchiveFile.Kind.BASE)
-        .forEach(base -> used.add(Base.piecesOf(base)));
-    // A later run is this store's successor, which may be writing a base.
-    List<Path> runs = own.runDirectories();
-    List<Path> ended = runs.subList(0, runs.indexOf(disk.ownRun()) + 1);
-    for (Path pieces : own.pieceDirectories()) {
-      if (!used.contains(pieces) && ended.contains(pieces.getParent())) {
-        store.requireRunning();
-        DurableFiles.deleteTree(pieces);
+    for (Timeline timeline : timelines) {
+      Stream.concat(timeline.bases().stream(), timeline.losses().stream())
+          .filter(file -> file.kind() == ArchiveFile.Kind.BASE)
+          .forEach(base -> used.add(Base.piecesOf(base)));
+      for (Path pieces : timeline.pieceDirectories()) {
+        if (!used.contains(pieces)
+            && (pieces.getParent().equals(disk.ownRun()) || isOld(pieces, now))) {
+          store.requireRunning();
+          DurableFiles.deleteTree(pieces);
+          disk.deleteIfEmpty(pieces.getParent());
+        }
       }
     }
     for (Path file : Layout.list(disk.directory())) {
-      long modified = file.toFile().lastModified();
-      if (file.getFileName().toString().endsWith(Layout.TEMPORARY)
-          && modified > 0
-          && !file.getFileName().toString().startsWith(ArchiveFile.hex(store.stamper.run().id()))
-          && modified < store.clock.millis() - ABANDONED_MILLIS) {
+      String name = file.getFileName().toString();
+      if (name.endsWith(Layout.TEMPORARY)
+          && !name.startsWith(ArchiveFile.hex(store.stamper.run().id()))
+          && isOld(file, now)) {
         Files.deleteIfExists(file);
       }
     }
+  }
+
+  private static boolean isOld(Path path, long now) {
+    long modified = path.toFile().lastModified();
+    return modified > 0 && modified < now - ABANDONED_MILLIS;
   }
 
   private static long sizeOf(List<Timeline> timelines) throws IOException {
@@ -184,17 +235,15 @@ final class Pruner {
     return Layout.list(pieces).stream().mapToLong(piece -> piece.toFile().length()).sum();
   }
 
-  /** Only if the base is to blame: otherwise the next base makes room. */
-  private void warnOfSize(Optional<ArchiveFile> newest) {
+  /** Only if the store's size is to blame: otherwise the next base makes room. */
+  private void warnOfSize(boolean overLimit) {
     boolean tooSmall =
-        bytes > options.maxBytes()
-            && newest.isPresent()
+        overLimit
             && store.engine.approximateSizeBytes(BaseWriter.ALL_KEYS) > options.maxBytes() / 3;
     if (tooSmall && !warned) {
       log.warn(
-          "The archive in {} has {} bytes and its limit is {}, but it needs all of them to restore the store. Raise the limit to four times the store's size.",
+          "The archive in {} exceeds its limit of {} bytes, but it needs all of them to restore the store. Raise the limit to four times the store's size.",
           store.archive,
-          bytes,
           options.maxBytes());
     }
     warned = tooSmall;

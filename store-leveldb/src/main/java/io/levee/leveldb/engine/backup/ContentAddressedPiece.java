@@ -1,6 +1,7 @@
 package io.levee.leveldb.engine.backup;
 
 import io.levee.leveldb.engine.directory.StoreDirectory;
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -32,8 +33,16 @@ public final class ContentAddressedPiece {
     this.bytes = bytes;
   }
 
-  static ContentAddressedPiece of(byte[] bytes) {
+  public static ContentAddressedPiece of(byte[] bytes) {
     return new ContentAddressedPiece(sha256(bytes) + "-" + checksum(bytes), bytes);
+  }
+
+  /** Adds an entry to the bytes of a piece. */
+  public static void append(ByteArrayOutputStream piece, byte[] key, byte[] value) {
+    int length = 2 * Integer.BYTES + key.length;
+    piece.writeBytes(
+        ByteBuffer.allocate(length).putInt(key.length).put(key).putInt(value.length).array());
+    piece.writeBytes(value);
   }
 
   static String sha256(byte[] bytes) {

@@ -85,6 +85,14 @@ public final class SegmentPool {
     }
   }
 
+  /** The size of a sealed segment's file, without what {@link #unusedBytes} counts. */
+  public long usedBytes(long segment) {
+    SealedFile sealed = reusable.get(segment);
+    return sealed != null
+        ? sealed.recordBytes()
+        : SegmentFiles.path(directory, segment).toFile().length();
+  }
+
   /** The bytes of sealed segments' files after their last records. */
   long unusedBytes() {
     return reusable.values().stream().mapToLong(SealedFile::unusedBytes).sum();
