@@ -53,6 +53,7 @@ import io.levee.store.DtxStore;
 import io.levee.store.StoreException;
 import io.levee.store.Subscriptions;
 import io.levee.store.worker.LeaseTiming;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.slf4j.Logger;
@@ -187,9 +188,10 @@ final class StoreComponents {
         : archiver.map(Archiver::status);
   }
 
-  void start() {
+  /** {@code home} is the directory as the caller named it, if it did. */
+  void start(Optional<Path> home) {
     committer.start();
-    archiver.ifPresent(archive -> archive.start(committer, options.diskReserveBytes()));
+    archiver.ifPresent(archive -> archive.start(committer, options.diskReserveBytes(), home));
     housekeeper.start();
   }
 

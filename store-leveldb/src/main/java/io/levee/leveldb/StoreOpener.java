@@ -38,7 +38,7 @@ final class StoreOpener {
   }
 
   static StoreComponents open(Engine engine, StoreOptions options) {
-    return start(engine, options, Optional.empty(), false);
+    return start(engine, Optional.empty(), options, Optional.empty(), false);
   }
 
   static StoreComponents openExisting(Path directory, StoreOptions options) {
@@ -52,7 +52,12 @@ final class StoreOpener {
   }
 
   static StoreComponents openReadOnly(Engine engine, StoreOptions options) {
-    return start(engine, options.withHousekeepingIntervalMillis(0), Optional.empty(), true);
+    return start(
+        engine,
+        Optional.empty(),
+        options.withHousekeepingIntervalMillis(0),
+        Optional.empty(),
+        true);
   }
 
   private interface EngineOpener {
@@ -72,7 +77,7 @@ final class StoreOpener {
           loaded.set(load(view, options));
         };
     Engine engine = openEngine(directory, () -> how.open(directory, options.engineOptions(), load));
-    return start(engine, options, loaded.get(), false);
+    return start(engine, Optional.of(directory), options, loaded.get(), false);
   }
 
   private static void refuseReplica(Engine view, Path directory) {
@@ -117,7 +122,11 @@ final class StoreOpener {
   }
 
   private static StoreComponents start(
-      Engine engine, StoreOptions options, Optional<Image> loaded, boolean readOnly) {
+      Engine engine,
+      Optional<Path> home,
+      StoreOptions options,
+      Optional<Image> loaded,
+      boolean readOnly) {
     StoreComponents store;
     try {
       Image image = loaded.or(() -> load(engine, options)).orElseGet(() -> create(engine, options));
@@ -130,7 +139,7 @@ final class StoreOpener {
       throw e;
     }
     try {
-      store.start();
+      store.start(home);
     } catch (RuntimeException | Error e) { // no memory for a thread, perhaps
       store.close();
       throw e;

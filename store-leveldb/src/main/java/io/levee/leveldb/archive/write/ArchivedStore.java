@@ -23,6 +23,10 @@ final class ArchivedStore {
   final Stamper stamper;
   final ArchiveProgress progress;
   final InstantSource clock;
+
+  /** The store's directory with its links unresolved: a broker's name is beside the link. */
+  final Path home;
+
   final Path archive;
   private final Committer committer;
 
@@ -37,6 +41,7 @@ final class ArchivedStore {
       Committer committer,
       Stamper stamper,
       InstantSource clock,
+      Path home,
       Path archive) {
     this.engine = engine;
     this.history = history;
@@ -44,6 +49,7 @@ final class ArchivedStore {
     this.stamper = stamper;
     this.progress = stamper.progress();
     this.clock = clock;
+    this.home = home;
     this.archive = archive;
     gateway = new StoreGateway(committer, OptionalInt::empty);
   }

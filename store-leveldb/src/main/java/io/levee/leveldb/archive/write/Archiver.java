@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -90,8 +91,16 @@ public final class Archiver {
   }
 
   /** Starts the threads. Call it before the first commit. */
-  public void start(Committer committer, long reserveBytes) {
-    store = new ArchivedStore(engine, history, committer, stamper, clock, directory);
+  public void start(Committer committer, long reserveBytes, Optional<Path> home) {
+    store =
+        new ArchivedStore(
+            engine,
+            history,
+            committer,
+            stamper,
+            clock,
+            home.orElse(history.directory()),
+            directory);
     ArchiveDisk disk = new ArchiveDisk(store, storeId, reserveBytes);
     shipper = new CommitShipper(store, disk);
     BaseKeeper keeper = new BaseKeeper(store, disk, options, storeId, shipper::isOverrun);

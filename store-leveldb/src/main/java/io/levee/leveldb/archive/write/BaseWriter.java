@@ -107,7 +107,7 @@ final class BaseWriter {
             last.number(),
             Instant.ofEpochMilli(last.timeMillis()),
             SourceDirectory.of(directory).index().id(),
-            BrokerLayout.brokerOf(directory),
+            BrokerLayout.brokerOf(store.home),
             pieces);
     String name = ArchiveFile.name(ArchiveFile.Kind.BASE, first, last);
     disk.write(PURPOSE, disk.ownRun().resolve(name), manifest.encode());
