@@ -35,8 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class ClusterArchiveTest {
 
-  private static final long RETENTION_BYTES = 1 << 20;
-
   @TempDir private static Path root;
   private static TestCluster cluster;
   private static final List<String> sent = new ArrayList<>();
@@ -52,7 +50,7 @@ final class ClusterArchiveTest {
         StoreOptions.DEFAULT.withWriteBufferBytes(256 << 10).withArchive(archive());
     cluster =
         new TestCluster(root, "a", "b", "c")
-            .withReplicaOptions(replica -> replica.withLogRetentionBytes(RETENTION_BYTES))
+            .withReplicaOptions(replica -> replica.withRejoinEmpty(true))
             .withStoreOptions(id -> options)
             .startAll();
   }
@@ -78,11 +76,7 @@ final class ClusterArchiveTest {
   @Test
   void soDoesOneThatJoinedFromASnapshot() throws Exception {
     cluster.stop(follower);
-    churn(8 * RETENTION_BYTES);
-    for (String id : cluster.others(follower)) { // their logs no longer reach the follower's
-      cluster.awaitStatus(id, s -> s.logBytes() > 0 && s.logBytes() < 3 * RETENTION_BYTES);
-    }
-    archived();
+    cluster.wipe(follower);
     cluster.start(follower);
     cluster.awaitHealthy();
 
@@ -93,7 +87,7 @@ final class ClusterArchiveTest {
     mount("no disk");
     long first = commit();
     List<String> atFirst = List.copyOf(sent);
-    churn(2 * RETENTION_BYTES);
+    churn();
     commit();
     cluster.transferTo(follower);
     long last = commit();
@@ -108,8 +102,8 @@ final class ClusterArchiveTest {
   }
 
   /** Fills log segments that every node would free if it were not for the archive. */
-  private static void churn(long bytes) {
-    for (long written = 0; written < bytes; written += 256 << 10) {
+  private static void churn() {
+    for (int round = 0; round < 8; round++) {
       blocks(store(), "churn", 2).commit();
       StoreTransaction consume = store().begin();
       store()
@@ -118,7 +112,6 @@ final class ClusterArchiveTest {
           .forEach(message -> consume.acknowledge(message.position()));
       consume.commit();
       store().runHousekeeping();
-      cluster.awaitCaughtUp(); // or a slow follower would need a snapshot
     }
   }
 
