@@ -22,7 +22,9 @@ import io.levee.activemq.replication.ReplicationRules;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.schema.codec.ScheduledPayload;
 import io.levee.activemq.temporary.TemporaryLists;
+import io.levee.leveldb.archive.ArchiveOptions;
 import io.levee.leveldb.engine.directory.BrokerLayout;
+import io.levee.store.ArchiveStatus;
 import io.levee.store.Destination;
 import io.levee.store.FlowControlReason;
 import io.levee.store.StoreMetrics;
@@ -170,6 +172,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   @Override
   public void init() throws IOException {
     PrivateMembers.requireAll();
+    checkArchive(home());
     StoreOpening.requireNotABackup(storeDirectory());
     if (copyFrom().isEmpty()) {
       StoreOpening.requireNotKahaDb(storeDirectory());
@@ -201,9 +204,9 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   }
 
   private void prepareDirectory() throws IOException {
-    ReplicationRules.checkSingle(storeDirectory().getParent());
+    ReplicationRules.checkSingle(home());
     StoreOpening.requireNotAStore(storeDirectory());
-    StoreOpening.requireWritable(getDirectory().toPath().toAbsolutePath());
+    StoreOpening.requireWritable(home());
     if (isUseLock()) {
       getLocker().configure(this);
     }
@@ -211,8 +214,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
 
   private void startNode() throws IOException {
     NodeSettings settings =
-        new NodeSettings(
-            storeDirectory().getParent().normalize(), replication().options(), options());
+        new NodeSettings(home().normalize(), replication().options(), options(home()));
     Locker locker = getLocker();
     boolean customLocker = !locker.equals(defaultLocker) && !(locker instanceof LeaderLocker);
     ReplicationRules.checkReplicated(startSettings(), customLocker, lifecycle.deletesAtStart());
@@ -288,7 +290,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   private StartSettings startSettings() {
     return new StartSettings(
         storeDirectory(),
-        options(),
+        options(home()),
         isUseLock(),
         brokerName,
         otherBroker(),
@@ -301,7 +303,11 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   }
 
   private Path storeDirectory() {
-    return getDirectory().toPath().toAbsolutePath().resolve(BrokerLayout.STORE);
+    return home().resolve(BrokerLayout.STORE);
+  }
+
+  private Path home() {
+    return getDirectory().toPath().toAbsolutePath();
   }
 
   private void registerMBean() throws Exception {
@@ -446,7 +452,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   @Override
   public void checkpoint(boolean cleanup) throws IOException {
     if (cleanup && !replication().isSet()) {
-      lifecycle.reopenIfAllowed(storeDirectory());
+      lifecycle.reopenIfAllowed(storeDirectory(), options(home()));
     }
     handle.opened().flush();
   }
@@ -468,6 +474,20 @@ public final class LeveePersistenceAdapter extends AdapterSettings
    */
   public Optional<StoreMetrics> metrics() {
     return handle.metrics();
+  }
+
+  /** Returns the archive that the properties ask for, or empty if they leave it off. */
+  public Optional<ArchiveOptions> archiveOptions() {
+    return archive(home());
+  }
+
+  /**
+   * Returns how far the archive has got, without touching its disk. Empty without an archive, on a
+   * standby and while the adapter is stopped. {@code io.levee.micrometer.ArchiveMeters} publishes
+   * it.
+   */
+  public Optional<ArchiveStatus> archiveStatus() {
+    return handle.current().flatMap(open -> open.gate().unguarded().archiveStatus());
   }
 
   /**

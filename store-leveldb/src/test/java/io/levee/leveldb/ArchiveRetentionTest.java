@@ -3,6 +3,7 @@ package io.levee.leveldb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.nio.file.attribute.FileTime;
 import io.levee.leveldb.archive.RestorePoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -183,6 +184,7 @@ final class ArchiveRetentionTest extends ArchiveCase {
     start(live);
     send(1);
     store.close();
+    Files.setLastModifiedTime(archiveFiles(".base").get(0), FileTime.from(START));
     restore(RestorePoint.NEWEST);
     clock.advance(Duration.ofDays(6));
     start(restored).close();

@@ -7,6 +7,7 @@ import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.xa.PreparedBranches;
+import io.levee.leveldb.StoreOptions;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
 import java.io.IOException;
@@ -65,14 +66,13 @@ public final class StoreLifecycle {
     }
     Files.createDirectories(storeDirectory.getParent());
     if (!brokerName.isEmpty()) {
-      settings
-          .otherBroker()
-          .admit(brokerName, storeDirectory.getParent()); // before anything is deleted
+      admit(settings); // before anything is deleted
     }
     boolean wiped = wipeAtStart;
     rewritten = wiped;
     if (wiped) {
-      StartClean.run(storeDirectory, () -> openStore(settings));
+      StartClean.run(
+          storeDirectory, settings.options().archive().isPresent(), () -> openStore(settings));
       wipeAtStart = false;
     }
     Files.createDirectories(storeDirectory);
@@ -85,6 +85,19 @@ public final class StoreLifecycle {
     }
     if (!brokerName.isEmpty()) {
       OtherBroker.noteOpened(brokerName, storeDirectory.getParent());
+    }
+  }
+
+  /**
+   * An archive's first base backup reads the broker's name as soon as the store opens, so the name
+   * is noted before. Without the lock, another name may be that of a running broker, and stays.
+   */
+  private static void admit(StartSettings settings) throws IOException {
+    Path directory = settings.storeDirectory().getParent();
+    settings.otherBroker().admit(settings.brokerName(), directory);
+    if (settings.options().archive().isPresent()
+        && (settings.waitForLock() || OtherBroker.isUnnamed(directory))) {
+      OtherBroker.noteOpened(settings.brokerName(), directory);
     }
   }
 
@@ -136,16 +149,16 @@ public final class StoreLifecycle {
   }
 
   /** Reopens the store in {@code storeDirectory} if it has failed and the broker has allowed it. */
-  public void reopenIfAllowed(Path storeDirectory) throws IOException {
+  public void reopenIfAllowed(Path storeDirectory, StoreOptions options) throws IOException {
     if (reopeningAllowed) {
-      handle.gate().resume(() -> reopen(storeDirectory));
+      handle.gate().resume(() -> reopen(storeDirectory, options));
       reopeningAllowed = false;
     }
   }
 
-  private MessageStore reopen(Path storeDirectory) throws IOException {
+  private MessageStore reopen(Path storeDirectory, StoreOptions options) throws IOException {
     PreparedBranches prepared = handle.prepared();
-    MessageStore store = new StoreOpening(storeDirectory, handle.options()).openAgain();
+    MessageStore store = new StoreOpening(storeDirectory, options).openAgain();
     try {
       prepared.recoverParts(store);
       return store;

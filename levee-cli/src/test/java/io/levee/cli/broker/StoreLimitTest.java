@@ -25,6 +25,7 @@ final class StoreLimitTest {
         0,
         Optional.empty(),
         false,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -34,6 +35,13 @@ final class StoreLimitTest {
     Path store = Files.createDirectories(directory.resolve("store"));
     Files.write(store.resolve("000005.sst"), new byte[3_000]);
     assertThat(StoreBroker.storeLimitBytes(settings(0), 1_000)).isEqualTo(4_000);
+  }
+
+  @Test
+  void anArchiveBesideTheStoreDoesNotRaiseTheLimit() throws IOException {
+    Path archive = Files.createDirectories(directory.resolve("archive"));
+    Files.write(archive.resolve("file"), new byte[3_000]);
+    assertThat(StoreBroker.storeLimitBytes(settings(0), 1_000)).isEqualTo(1_000);
   }
 
   @Test

@@ -124,9 +124,9 @@ final class BaseWriter {
         new BackupManifest(
             storeId,
             last.number(),
-            Instant.ofEpochMilli(store.clock.millis()),
+            Instant.ofEpochMilli(last.timeMillis()),
             StoreDirectory.recordedIndex(directory).id(),
-            BrokerLayout.brokerOf(directory),
+            BrokerLayout.brokerOf(store.home),
             pieces);
     String name = ArchiveFile.name(ArchiveFile.Kind.BASE, first, last);
     disk.write(PURPOSE, disk.ownRun().resolve(name), manifest.encode());

@@ -149,7 +149,7 @@ final class Pruner {
     }
     List<ArchiveFile> bases = timeline.bases();
     return bases.isEmpty()
-        || Base.open(bases.get(bases.size() - 1)).manifest().createdAt().toEpochMilli() <= expired;
+        || Files.getLastModifiedTime(bases.get(bases.size() - 1).path()).toMillis() <= expired;
   }
 
   private void verify(Timeline timeline, ArchiveFile base) throws IOException {
