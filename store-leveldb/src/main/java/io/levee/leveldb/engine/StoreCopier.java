@@ -75,6 +75,12 @@ public final class StoreCopier {
       Batch batch = new Batch();
       entries.accept(
           (key, value) -> {
+            if (Checkpoint.isReserved(key)) {
+              throw new EngineException(
+                  Code.CORRUPT,
+                  "The source is damaged: it has a key that is reserved for the engine. Nothing was"
+                      + " copied. Use another backup, or an earlier commit of an archive.");
+            }
             if (value == null) {
               batch.delete(key);
             } else {

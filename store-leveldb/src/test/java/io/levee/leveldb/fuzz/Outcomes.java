@@ -32,6 +32,15 @@ public final class Outcomes {
     }
   }
 
+  /** Runs {@code decoding}, which must throw nothing. */
+  public static void allowNoError(Decoding decoding) {
+    try {
+      decoding.run();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** An assertion that needs no test library on Jazzer's class path. */
   public static void check(boolean condition, String otherwise) {
     if (!condition) {

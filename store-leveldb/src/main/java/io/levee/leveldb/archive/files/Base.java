@@ -7,6 +7,7 @@ import io.levee.leveldb.engine.backup.PieceId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -19,7 +20,11 @@ public record Base(ArchiveFile file, BackupManifest manifest) {
   /** Reads the manifest. */
   public static Base open(ArchiveFile file) throws IOException {
     try {
-      return new Base(file, BackupManifest.decode(Files.readAllBytes(file.path()), file.path()));
+      BackupManifest manifest = BackupManifest.decode(Files.readAllBytes(file.path()), file.path());
+      if (manifest.commitNumber() != file.last() || !manifest.createdAt().equals(file.time())) {
+        throw CommitFile.damaged(file, "holds another base than its name says");
+      }
+      return new Base(file, manifest);
     } catch (IOException e) {
       throw DamagedFileException.unreadable(file.path(), file.path(), e);
     } catch (EngineException e) {
@@ -67,8 +72,9 @@ public record Base(ArchiveFile file, BackupManifest manifest) {
     Path path = find(id);
     try {
       ContentAddressedPiece piece = new ContentAddressedPiece(id.name(), Files.readAllBytes(path));
-      if (!piece.isIntact()) {
-        throw new DamagedFileException(file.path(), path, "does not match its checksum", null);
+      Optional<String> damage = piece.damage();
+      if (damage.isPresent()) {
+        throw new DamagedFileException(file.path(), path, damage.get(), null);
       }
       return piece;
     } catch (IOException e) {

@@ -134,12 +134,18 @@ public final class CommitFile {
             new BufferedInputStream(Files.newInputStream(file.path()), bufferBytes))) {
       requireFormat(file, in);
       long next = file.first();
+      boolean endsAsNamed = false;
       for (int kind = in.read(); kind != 'E'; kind = in.read()) {
         if (kind == 'C') {
           Commit commit = new Commit(in.readLong(), in.readLong(), in.readInt(), in.readInt());
           if (commit.number() != next++ || commit.number() > file.last()) {
             throw misnamed(file);
           }
+          // No checksum covers the name, from which a restore takes the times.
+          endsAsNamed =
+              commit.number() == file.last()
+                  && commit.timeMillis() == file.timeMillis()
+                  && commit.link() == file.link();
           if (!visitor.begin(commit)) {
             return false;
           }
@@ -151,7 +157,7 @@ public final class CommitFile {
           throw damaged(file, "is malformed");
         }
       }
-      if (next != file.last() + 1) {
+      if (!endsAsNamed) {
         throw misnamed(file);
       }
       return true;

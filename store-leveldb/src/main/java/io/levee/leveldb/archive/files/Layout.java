@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -90,7 +91,10 @@ public final class Layout {
   /** The sorted entries of a directory; none if it is a file, or retention has just deleted it. */
   public static List<Path> list(Path directory) throws IOException {
     try {
-      return Files.isRegularFile(directory) ? List.of() : DurableFiles.list(directory);
+      // Listing a pipe would block.
+      return Files.readAttributes(directory, BasicFileAttributes.class).isDirectory()
+          ? DurableFiles.list(directory)
+          : List.of();
     } catch (NoSuchFileException gone) {
       return List.of();
     }

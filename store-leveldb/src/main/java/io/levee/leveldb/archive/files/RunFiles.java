@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -106,9 +107,12 @@ final class RunFiles {
     List<ArchiveFile> files = new ArrayList<>();
     for (Path path : Layout.list(directory)) {
       try {
-        ArchiveFile.parse(path, Files.size(path)).ifPresent(files::add);
+        BasicFileAttributes found = Files.readAttributes(path, BasicFileAttributes.class);
+        if (found.isRegularFile()) { // opening a pipe would block
+          ArchiveFile.parse(path, found.size()).ifPresent(files::add);
+        }
       } catch (NoSuchFileException deletedMeanwhile) {
-        continue;
+        // Retention has removed it, or a tool has renamed it.
       }
     }
     files.sort(ArchiveFile.ORDER);

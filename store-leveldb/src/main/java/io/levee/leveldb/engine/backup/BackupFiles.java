@@ -58,8 +58,9 @@ record BackupFiles(Path directory) {
         throw damaged(file, "has " + Files.size(file) + " bytes instead of " + id.length(), null);
       }
       ContentAddressedPiece piece = new ContentAddressedPiece(id.name(), Files.readAllBytes(file));
-      if (!piece.isIntact()) {
-        throw damaged(file, "does not match its checksum", null);
+      Optional<String> damage = piece.damage();
+      if (damage.isPresent()) {
+        throw damaged(file, damage.get(), null);
       }
       return piece;
     } catch (IOException e) {

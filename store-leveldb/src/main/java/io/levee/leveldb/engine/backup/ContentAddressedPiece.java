@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -62,8 +63,26 @@ public final class ContentAddressedPiece {
     return new PieceId(name, bytes.length);
   }
 
-  public boolean isIntact() {
-    return name.endsWith(checksum(bytes));
+  /** Says what is wrong with the piece, as the predicate of a sentence; empty if it is intact. */
+  public Optional<String> damage() {
+    if (!name.endsWith(checksum(bytes))) {
+      return Optional.of("does not match its checksum");
+    }
+    return hasWholeEntries() ? Optional.empty() : Optional.of("is malformed");
+  }
+
+  /** The readers of an intact piece trust its lengths. */
+  private boolean hasWholeEntries() {
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    int fields = 0;
+    for (; in.remaining() >= Integer.BYTES; fields++) {
+      int length = in.getInt();
+      if (length < 0 || length > in.remaining()) {
+        return false;
+      }
+      in.position(in.position() + length);
+    }
+    return !in.hasRemaining() && fields % 2 == 0;
   }
 
   /** Reports each key and its value, in key order. */

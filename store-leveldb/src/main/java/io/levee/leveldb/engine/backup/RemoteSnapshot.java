@@ -40,7 +40,7 @@ public final class RemoteSnapshot implements Snapshot {
       boolean ended = false;
       for (long number = 0; !ended; number++) {
         byte[] bytes = client.take(number);
-        ended = receive(new DataInputStream(new ByteArrayInputStream(bytes)), receiver);
+        ended = receive(new DataInputStream(new ByteArrayInputStream(bytes)), known, receiver);
       }
     } catch (IOException | IllegalArgumentException e) {
       throw client.failure(e);
@@ -48,17 +48,22 @@ public final class RemoteSnapshot implements Snapshot {
   }
 
   /** Returns whether this part was the last. */
-  private boolean receive(DataInputStream in, Receiver receiver) throws IOException {
+  private boolean receive(DataInputStream in, Set<String> known, Receiver receiver)
+      throws IOException {
     while (in.available() > 0) {
       switch (in.readByte()) {
         case Spool.RESERVE -> receiver.reserve(in.readLong());
         case Spool.BEGIN -> receiver.begin(in.readLong());
-        case Spool.UNCHANGED -> receiver.unchanged(readId(in));
+        case Spool.UNCHANGED -> {
+          PieceId id = readId(in);
+          require(known.contains(id.name()));
+          receiver.unchanged(id);
+        }
         case Spool.CHANGED -> {
           PieceId id = readId(in);
           ContentAddressedPiece piece =
               new ContentAddressedPiece(id.name(), in.readNBytes(id.length()));
-          require(piece.isIntact());
+          require(piece.damage().isEmpty());
           receiver.changed(piece);
         }
         case Spool.END -> {
@@ -79,7 +84,7 @@ public final class RemoteSnapshot implements Snapshot {
     return id;
   }
 
-  private static void require(boolean intact) throws IOException {
+  static void require(boolean intact) throws IOException {
     if (!intact) {
       throw new IOException("a part of its answer is damaged");
     }
