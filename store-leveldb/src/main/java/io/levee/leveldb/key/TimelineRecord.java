@@ -1,5 +1,7 @@
 package io.levee.leveldb.key;
 
+import java.util.stream.LongStream;
+
 /**
  * Places a commit in the store's archive. While the archive is on, every batch begins with this
  * record. Its key follows the store's first keys, so no batch of a copy in key order does.
@@ -14,6 +16,9 @@ public record TimelineRecord(Run run, Commit commit, Progress progress) {
 
   /** The name of its {@link Keys#store} key. */
   public static final String NAME = "timeline";
+
+  /** Fits the 18 digits that a number has in the name of an archive's file. */
+  private static final long MAX_NUMBER = 1L << 59;
 
   /**
    * The commits of one opening of a store.
@@ -75,8 +80,23 @@ public record TimelineRecord(Run run, Commit commit, Progress progress) {
         stored,
         in ->
             new TimelineRecord(
-                new Run(in.u32(), in.u64(), in.u32(), in.u32()),
-                new Commit(in.u64(), in.u64(), in.u32(), in.u32()),
-                new Progress(in.u64(), in.u64(), in.u32(), in.u8() == 1)));
+                    new Run(in.u32(), in.u64(), in.u32(), in.u32()),
+                    new Commit(in.u64(), in.u64(), in.u32(), in.u32()),
+                    new Progress(in.u64(), in.u64(), in.u32(), in.u8() == 1))
+                .checked());
+  }
+
+  private TimelineRecord checked() {
+    if (!LongStream.of(
+                run.firstCommit(),
+                commit.number(),
+                commit.timeMillis(),
+                progress.archivedCommit(),
+                progress.gaps())
+            .allMatch(number -> number >= 0 && number <= MAX_NUMBER)
+        || progress.archivedCommit() > commit.number()) {
+      throw new IllegalArgumentException("impossible values in " + this);
+    }
+    return this;
   }
 }

@@ -150,6 +150,14 @@ final class RecordSamples {
               SubscriptionRecord::fromBytes,
               new SubscriptionRecord(TEXT, TEXT, 1, 2, 3).toBytes(KEY)),
           of(
+              TimelineRecord.class,
+              TimelineRecord::fromBytes,
+              new TimelineRecord(
+                      new TimelineRecord.Run(1, 2, 3, 4),
+                      new TimelineRecord.Commit(9, 6, 7, 8),
+                      new TimelineRecord.Progress(5, 6, 1, true))
+                  .toBytes(KEY)),
+          of(
               TopicProducerRecord.class,
               TopicProducerRecord::fromBytes,
               new TopicProducerRecord(1, 9, List.of(new TopicProducerRecord.Run(2, 3)))

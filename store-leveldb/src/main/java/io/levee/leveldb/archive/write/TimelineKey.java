@@ -3,9 +3,9 @@ package io.levee.leveldb.archive.write;
 import io.levee.engine.Engine;
 import io.levee.leveldb.engine.LogRetention;
 import io.levee.leveldb.key.Keys;
-import io.levee.leveldb.key.Seal;
 import io.levee.leveldb.key.TimelineRecord;
 import io.levee.store.ArchiveStatus;
+import io.levee.store.StoreException;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -22,9 +22,11 @@ public final class TimelineKey {
   }
 
   static Optional<TimelineRecord> decode(byte[] value) {
-    return Seal.isIntact(BYTES, value)
-        ? Optional.of(TimelineRecord.fromBytes(BYTES, value))
-        : Optional.empty();
+    try {
+      return Optional.of(TimelineRecord.fromBytes(BYTES, value));
+    } catch (StoreException damaged) {
+      return Optional.empty();
+    }
   }
 
   static Optional<TimelineRecord> read(Engine engine) {
