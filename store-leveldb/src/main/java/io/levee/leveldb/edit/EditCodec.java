@@ -15,6 +15,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -101,11 +102,23 @@ public final class EditCodec {
    */
   public static void readResult(byte[] result, List<Edit> edits) throws IOException {
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(result));
-    Optional<String> error = optional(in).map(Bytes::toUtf8);
-    boolean unknown = in.readBoolean();
-    for (Edit edit : edits.subList(0, in.readInt())) {
-      edit.count(in.readLong());
-      optional(in).map(Bytes::toUtf8).ifPresent(edit::leave);
+    Optional<String> error;
+    boolean unknown;
+    try {
+      error = optional(in).map(Bytes::toUtf8);
+      unknown = in.readBoolean();
+      int count = in.readInt();
+      if (count < 0 || count > edits.size()) {
+        throw new IOException("it has " + count + " outcomes for " + edits.size() + " operations");
+      }
+      for (Edit edit : edits.subList(0, count)) {
+        edit.count(in.readLong());
+        optional(in).map(Bytes::toUtf8).ifPresent(edit::leave);
+      }
+    } catch (IOException e) {
+      throw new UnknownOutcomeException(
+          "The store's answer is malformed: %s. Use the levee command of the release that runs the store."
+              .formatted(Objects.requireNonNullElse(e.getMessage(), "it is cut short")));
     }
     if (error.isPresent()) {
       throw unknown ? new UnknownOutcomeException(error.get()) : new IOException(error.get());

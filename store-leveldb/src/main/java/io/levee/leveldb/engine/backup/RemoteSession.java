@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +25,21 @@ public final class RemoteSession {
 
   /** All entries from a page's first key up to {@code end}, which is exclusive. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Page(List<Map.Entry<byte[], byte[]>> entries, byte[] end) {}
+  record Page(List<Map.Entry<byte[], byte[]>> entries, byte[] end) {
+
+    /** A scan would never get past a page that ends at its own first key. */
+    boolean ascendsFrom(byte[] first) {
+      byte[] previous = first;
+      for (int i = 0; i < entries.size(); i++) {
+        int order = Arrays.compareUnsigned(previous, entries.get(i).getKey());
+        if (order > 0 || (order == 0 && i > 0)) {
+          return false;
+        }
+        previous = entries.get(i).getKey();
+      }
+      return Arrays.compareUnsigned(previous, end) < 0;
+    }
+  }
 
   private interface Answer<T> {
     T read(DataInputStream in) throws IOException;
@@ -81,7 +96,9 @@ public final class RemoteSession {
           while (in.readBoolean()) {
             entries.add(Map.entry(readBytes(in), readBytes(in)));
           }
-          return new Page(entries, readBytes(in));
+          Page page = new Page(entries, readBytes(in));
+          RemoteSnapshot.require(page.ascendsFrom(needed.first()));
+          return page;
         });
   }
 

@@ -101,7 +101,10 @@ final class SnapshotSender implements Snapshot.Receiver {
     }
     try (InputStream in = Files.newInputStream(spool.request(), NOFOLLOW_LINKS)) {
       byte[] names = in.readNBytes(Spool.MAX_KNOWN_PIECES * REQUEST_LINE_BYTES);
-      return new String(names, ISO_8859_1).lines().collect(Collectors.toSet());
+      return new String(names, ISO_8859_1)
+          .lines()
+          .limit(Spool.MAX_KNOWN_PIECES)
+          .collect(Collectors.toSet());
     }
   }
 
