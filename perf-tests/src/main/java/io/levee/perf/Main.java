@@ -19,6 +19,7 @@ import picocli.CommandLine.ParseResult;
       GenerateCommand.class,
       HeadLatency.class,
       BackupPause.class,
+      ArchiveScenario.class,
       Reclaim.class,
       FlatHeap.class,
       LargeTransaction.class,

@@ -97,6 +97,7 @@ final class RoundRunner {
     if (work.ready() && settles) {
       awaitQuiet();
     }
+    work.leadIn();
     Usage before = Usage.now(jvm.handle(), directory);
     JitTime jit = jvm.jitTime();
     Done done = work.turn(seconds).with(JitTime.PERCENT, jvm.jitTime().percentSince(jit));

@@ -1,5 +1,6 @@
 package io.levee.perf.peer;
 
+import io.levee.activemq.LeveePersistenceAdapter;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.XAConnectionFactory;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import org.apache.activemq.usage.SystemUsage;
 final class ActiveMqBroker implements BrokerPeer {
 
   private final BrokerService broker = new BrokerService();
+  private final PersistenceAdapter store;
   private final RemoteBroker clientSide;
 
   ActiveMqBroker(
@@ -35,6 +37,7 @@ final class ActiveMqBroker implements BrokerPeer {
       QueuePolicy policy,
       List<BrokerPlugin> plugins)
       throws Exception {
+    this.store = store;
     store.setDirectory(directory.resolve("data").toFile());
     broker.setBrokerName(name);
     broker.setDataDirectoryFile(directory.toFile());
@@ -95,7 +98,10 @@ final class ActiveMqBroker implements BrokerPeer {
         usage.getMemoryUsage().getPercentUsage(),
         usage.getStoreUsage().getPercentUsage(),
         duplicates,
-        sizes);
+        sizes,
+        store instanceof LeveePersistenceAdapter levee
+            ? levee.metrics().orElseThrow().status().commitNumber()
+            : 0);
   }
 
   @Override

@@ -14,6 +14,8 @@ import org.apache.activemq.store.memory.MemoryPersistenceAdapter;
 public enum BrokerPeers {
   /** With Levee. */
   LEVEE,
+  /** With Levee, which writes an archive into {@link #archiveIn}. */
+  LEVEE_ARCHIVE,
   /** With KahaDB's defaults. */
   KAHADB,
   /** With KahaDB, without concurrent store and dispatch. */
@@ -92,6 +94,11 @@ public enum BrokerPeers {
     }
   }
 
+  /** Returns the archive of a {@link #LEVEE_ARCHIVE} that was opened in {@code directory}. */
+  public static Path archiveIn(Path directory) {
+    return directory.resolve("archive");
+  }
+
   private List<BrokerPlugin> plugins(Path directory) {
     return this == BARE_JOURNAL
         ? List.of(next -> new BareJournal(next, JournalRing.create(directory)))
@@ -101,6 +108,11 @@ public enum BrokerPeers {
   private PersistenceAdapter store(Path directory) throws SQLException {
     return switch (this) {
       case LEVEE -> new LeveePersistenceAdapter();
+      case LEVEE_ARCHIVE -> {
+        LeveePersistenceAdapter store = new LeveePersistenceAdapter();
+        store.setArchiveDirectory(archiveIn(directory).toString());
+        yield store;
+      }
       case KAHADB -> new KahaDBPersistenceAdapter();
       case KAHADB_SERIAL -> {
         KahaDBPersistenceAdapter store = new KahaDBPersistenceAdapter();

@@ -11,10 +11,12 @@ import java.util.Map;
  * @param storePercent of {@code storeUsage}
  * @param duplicates messages that a cursor has read from the store twice, and dropped
  * @param queueSizes the messages in each queue that is not empty
+ * @param commitNumber Levee's last confirmed commit; 0 for another store
  */
 public record BrokerStatus(
     long blockedSends,
     int memoryPercent,
     int storePercent,
     long duplicates,
-    Map<String, Long> queueSizes) {}
+    Map<String, Long> queueSizes,
+    long commitNumber) {}

@@ -32,6 +32,12 @@ record Contestant(String name, String title, String about, int colour, boolean d
                   0,
                   false),
               new Contestant(
+                  "levee-archive",
+                  "Levee with archive",
+                  "Levee with continuous backup into a directory on the same disk",
+                  2,
+                  true),
+              new Contestant(
                   "baseline",
                   "Levee baseline",
                   "another build of Levee, whose commit is in the environment",

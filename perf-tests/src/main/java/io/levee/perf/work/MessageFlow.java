@@ -14,7 +14,8 @@ import java.util.concurrent.atomic.LongAdder;
  * consumers receive them. An operation is a send. A round ends when every copy has arrived.
  *
  * <p>Settings: {@code threads} that send; {@code together}, the messages in a transaction, none
- * without; {@code messages} in a round, instead of its time.
+ * without; {@code messages} in a round, instead of its time; {@code leadInSeconds} of unmeasured
+ * load before each round, so that the round pays for work that trails the load.
  */
 abstract class MessageFlow extends BrokerWork {
 
@@ -67,6 +68,14 @@ abstract class MessageFlow extends BrokerWork {
   /** The deliveries of all rounds so far. */
   final long received() {
     return received.sum();
+  }
+
+  @Override
+  public final void leadIn() throws Exception {
+    int seconds = setting().get("leadInSeconds", 0);
+    if (seconds > 0) {
+      turn(seconds);
+    }
   }
 
   @Override

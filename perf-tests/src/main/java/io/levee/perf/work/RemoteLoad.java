@@ -51,11 +51,25 @@ public final class RemoteLoad implements AutoCloseable {
 
   /** Sends for {@code seconds}, and then waits until the consumers have received everything. */
   public Done run(double seconds) throws Exception {
+    return run(Plan.seconds(seconds));
+  }
+
+  /** The same at a fixed number of sends or transactions per second. */
+  public Done runAtRate(double seconds, double perSecond) throws Exception {
+    return run(Plan.seconds(seconds).atRate(perSecond));
+  }
+
+  /** The same, but ends early after {@code messages}. */
+  public Done runUpTo(double seconds, long messages) throws Exception {
+    return run(Plan.seconds(seconds).atMost(messages));
+  }
+
+  private Done run(Plan plan) throws Exception {
     if (connections.isEmpty()) {
       connect();
     }
     long begin = System.nanoTime();
-    Done done = Clients.run(producers, Plan.seconds(seconds), shape.bodyBytes());
+    Done done = Clients.run(producers, plan, shape.bodyBytes());
     sent += done.operations();
     if (shape.consumers() > 0) {
       Receiver.await(received, sent);

@@ -17,6 +17,9 @@ public interface Work extends AutoCloseable {
     return false;
   }
 
+  /** Runs unmeasured load, which the next round follows at once. */
+  default void leadIn() throws Exception {}
+
   /**
    * Runs one round of about {@code seconds}.
    *

@@ -15,7 +15,15 @@ class SuitesTest {
   void aSuiteStandsForItsWorkloadsEachOnce() throws IOException {
     assertThat(Suites.expand(List.of("own.json", "xa", "goals-long", "expiry")))
         .containsExactly(
-            "own.json", "xa", "broker", "stored", "durable-topic", "fan-out", "expiry", "latency");
+            "own.json",
+            "xa",
+            "broker",
+            "stored",
+            "durable-topic",
+            "fan-out",
+            "expiry",
+            "latency",
+            "archive");
   }
 
   @Test
