@@ -15,6 +15,7 @@ class RecordedFilesTest {
     for (String folder :
         List.of(
             "api",
+            "archives",
             "backups",
             "broker-clusters",
             "clusters",

@@ -35,6 +35,7 @@ final class ApiStubs {
           "io.levee.dtx.narayana",
           "io.levee.engine",
           "io.levee.leveldb",
+          "io.levee.leveldb.archive",
           "io.levee.leveldb.cluster",
           "io.levee.leveldb.engine",
           "io.levee.micrometer",
