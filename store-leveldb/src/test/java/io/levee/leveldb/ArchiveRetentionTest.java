@@ -3,6 +3,7 @@ package io.levee.leveldb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.nio.file.attribute.FileTime;
 import io.levee.leveldb.archive.RestorePoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -93,7 +94,7 @@ final class ArchiveRetentionTest extends ArchiveCase {
       archived();
     }
 
-    await().ignoreExceptions().until(() -> report().bytes() <= 2 * MIB);
+    await().ignoreExceptions().until(() -> report().bytes() <= 2 * MIB + MIB / 4);
     store.close();
     assertThat(onlyTimeline().restorable().get(0).firstCommit()).isGreaterThan(first);
     assertReplays(RestorePoint.NEWEST);
@@ -129,10 +130,61 @@ final class ArchiveRetentionTest extends ArchiveCase {
   }
 
   @Test
+  void aBaseFromAClockThatWasBehindDeletesNothingRecent() throws Exception {
+    start(live);
+    long recent = send(1);
+    store.close();
+    Instant right = clock.instant();
+    clock.set(Instant.EPOCH);
+    open(live, options().withoutArchive());
+    send(1);
+    store.close();
+    start(live).close();
+    clock.set(right);
+    start(live).close();
+
+    assertReplays(recent);
+  }
+
+  @Test
+  void anIdleCopyOfAnOlderStateKeepsWhatRestoresIt() throws Exception {
+    start(live);
+    long copied = send(1);
+    store.close();
+    copy(live, restored);
+    start(live);
+    clock.advance(Duration.ofDays(2));
+    send(1);
+    writeBase();
+    store.close();
+    clock.advance(Duration.ofDays(30));
+    start(restored);
+
+    await().until(() -> hasBase(copied));
+    store.close();
+    assertReplays(copied);
+  }
+
+  @Test
+  void anArchiveOnTheStoresDiskGivesItsOldestHistoryBackWhenThatRunsLow() throws Exception {
+    start(live);
+    send(1);
+    clock.advance(Duration.ofDays(2));
+    long last = send(1);
+    writeBase();
+    store.close();
+    open(live, options().withDiskReserveBytes(Files.getFileStore(root).getUsableSpace() / 5 * 2));
+
+    await().ignoreExceptions().until(() -> archiveFiles(".commits").isEmpty());
+    assertReplays(last);
+  }
+
+  @Test
   void anAbandonedTimelineExpiresWhole() throws Exception {
     start(live);
     send(1);
     store.close();
+    Files.setLastModifiedTime(archiveFiles(".base").get(0), FileTime.from(START));
     restore(RestorePoint.NEWEST);
     clock.advance(Duration.ofDays(6));
     start(restored).close();

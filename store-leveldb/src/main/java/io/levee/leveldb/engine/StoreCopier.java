@@ -11,6 +11,7 @@ import io.levee.leveldb.engine.directory.TargetChecks;
 import io.levee.store.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -71,10 +72,17 @@ public final class StoreCopier {
 
   private static void load(
       Path staging, EngineOptions options, Consumer<BiConsumer<byte[], byte[]>> entries) {
-    try (Engine engine = LevelDbEngine.open(staging, options).engine()) {
+    try (Engine engine =
+        LevelDbEngine.open(staging, options.withLogRetention(Optional.empty())).engine()) {
       Batch batch = new Batch();
       entries.accept(
           (key, value) -> {
+            if (Checkpoint.isReserved(key)) {
+              throw new EngineException(
+                  Code.CORRUPT,
+                  "The source is damaged: it has a key that is reserved for the engine. Nothing was"
+                      + " copied. Use another backup, or an earlier commit of an archive.");
+            }
             if (value == null) {
               batch.delete(key);
             } else {
