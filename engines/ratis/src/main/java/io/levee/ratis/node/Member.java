@@ -79,7 +79,9 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
     this.digests = new Digests(store, node.threads("verify"));
     this.compactions = new FollowerCompactions(store.engine(), node.threads("compactor"));
     this.followerSpace = new FollowerSpace(node);
-    this.snapshots = new SnapshotSource(store, this::members, holds);
+    this.snapshots =
+        new SnapshotSource(
+            store, this::members, holds, node.storeOptions().engineOptions().logRetention());
     this.purger = new LogPurger(store, files, node.options().logRetentionBytes());
     this.watchdog = new Watchdog(node, this, leaderStores);
     engine.service(EditEndpoint.class).ifPresent(edits -> edits.refuseWith(this::whereToEdit));
