@@ -6,9 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** The listing of one run's directory. */
 final class RunFiles {
@@ -20,6 +23,8 @@ final class RunFiles {
   final List<ArchiveFile> gaps = new ArrayList<>();
   final List<ArchiveFile> damaged = new ArrayList<>();
   final List<Path> pieceDirectories = new ArrayList<>();
+
+  final NavigableSet<Long> baseStarts = new TreeSet<>();
 
   // Of all files, also the damaged ones.
   long lastCommit;
@@ -38,6 +43,7 @@ final class RunFiles {
         (file.kind() == Kind.BASE ? bases : gaps).add(file);
       }
     }
+    bases.forEach(base -> baseStarts.add(base.first()));
     for (Path entry : Layout.list(directory)) {
       if (entry.getFileName().toString().startsWith(Layout.PIECES)) {
         pieceDirectories.add(entry);
@@ -82,11 +88,15 @@ final class RunFiles {
     }
   }
 
-  /** A span ends where a base begins, so that retention deletes whole spans. */
+  /**
+   * A span ends where a base begins, so that retention deletes whole spans, and where the clock was
+   * set back, so that its last time is its highest.
+   */
   private boolean continues(Span span, ArchiveFile file) {
     return file.first() <= span.last() + 1
-        && bases.stream()
-            .noneMatch(base -> span.last() <= base.first() && base.first() < file.last());
+        && (file.last() <= span.last()
+            || (file.timeMillis() >= span.newest().timeMillis()
+                && baseStarts.subSet(span.last(), file.last()).isEmpty()));
   }
 
   /** A listing can miss a file that appears meanwhile, and yet show the one after it. */
@@ -106,9 +116,12 @@ final class RunFiles {
     List<ArchiveFile> files = new ArrayList<>();
     for (Path path : Layout.list(directory)) {
       try {
-        ArchiveFile.parse(path, Files.size(path)).ifPresent(files::add);
+        BasicFileAttributes found = Files.readAttributes(path, BasicFileAttributes.class);
+        if (found.isRegularFile()) { // opening a pipe would block
+          ArchiveFile.parse(path, found.size()).ifPresent(files::add);
+        }
       } catch (NoSuchFileException deletedMeanwhile) {
-        continue;
+        // Retention has removed it, or a tool has renamed it.
       }
     }
     files.sort(ArchiveFile.ORDER);

@@ -70,6 +70,7 @@ public final class CommitRange {
     base = Base.open(Replay.baseOf(timeline, before, faults));
     commits = new CommitReader(timeline, base.file(), faults.unusable());
     faults.sentences().forEach(damage -> warnings.add(damage + " This range did not need it."));
+    Replay.clockWarning(timeline, last, until).ifPresent(warnings::add);
     if (startsAtBase && since.isPresent()) {
       warnings.add(
           ("The range begins with the base backup of commit %d, of %s. It includes messages that"
