@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  levee resend lost.jsonl --queue orders",
-      "  levee export /archive --destination orders --since 4711 | levee resend - --queue orders",
+      "  levee export /archive --destination orders | levee resend - --queue replay",
       "",
       "Exit status:",
       "  0  all messages were sent",
