@@ -94,7 +94,7 @@ class ReportTest {
 
   @Test
   void theDocumentIsWhatTheProgramWouldWrite() throws Exception {
-    Path document = Path.of("../..", "docs", "internals/activemq-conformance.md");
+    Path document = Path.of("results.md");
 
     Report report = new Report(ClassList.load());
     report.read(document);
