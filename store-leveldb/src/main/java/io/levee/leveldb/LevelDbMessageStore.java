@@ -344,7 +344,7 @@ public final class LevelDbMessageStore implements MessageStore {
 
   /**
    * Waits until the archive can restore every commit that was confirmed before the call. {@link
-   * #close} does the same for up to 5 seconds.
+   * #close} waits up to 5 seconds for the last commits, and leaves the rest to the next opening.
    *
    * @return false if the time is up, or the store has closed or failed
    * @throws IllegalStateException if the store writes no archive

@@ -110,6 +110,14 @@ abstract class ArchiveCase extends BackupCase {
     return store.status().commitNumber();
   }
 
+  /** A close alone waits only a few seconds for the archive. */
+  void close() throws InterruptedException {
+    if (store.archiveStatus().isPresent()) {
+      archived();
+    }
+    store.close();
+  }
+
   ArchiveStatus status() {
     return store.archiveStatus().orElseThrow();
   }

@@ -117,7 +117,7 @@ final class ArchiveOutageTest extends ArchiveCase {
   void commitsWithoutTheArchiveBecomeAGapOnTheSameTimeline() throws Exception {
     start(live);
     long before = send(1);
-    store.close();
+    close();
     open(live, options().withoutArchive());
     send(1);
     long after = send(1);

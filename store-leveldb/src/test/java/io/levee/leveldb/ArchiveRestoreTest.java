@@ -43,7 +43,7 @@ final class ArchiveRestoreTest extends ArchiveCase {
     for (int step = 0; step < 50; step++) {
       switch (step % 17 == 16 ? -1 : random.nextInt(8)) {
         case -1 -> {
-          store.close();
+          close();
           open(live, options);
         }
         case 0 -> archived();
@@ -59,7 +59,7 @@ final class ArchiveRestoreTest extends ArchiveCase {
       remember();
     }
     long last = store.status().commitNumber();
-    store.close();
+    close();
 
     for (long commit = first; commit <= last; commit++) {
       assertReplays(commit);
@@ -79,7 +79,7 @@ final class ArchiveRestoreTest extends ArchiveCase {
     archived();
     clock.advance(Duration.ofHours(2));
     long three = send(1);
-    store.close();
+    close();
 
     assertThat(assertReplays(RestorePoint.at(second.minusMillis(1)))).isEqualTo(one);
     assertThat(assertReplays(RestorePoint.at(second.plusSeconds(3_600)))).isEqualTo(two);
@@ -106,7 +106,10 @@ final class ArchiveRestoreTest extends ArchiveCase {
     send(1);
     clock.set(wanted.minusSeconds(3));
     send(1);
-    store.close();
+    archived();
+    clock.advance(Duration.ofMinutes(1));
+    send(1);
+    close();
 
     RestoredState state = restore(RestorePoint.at(wanted));
     assertThat(state.commitNumber()).isEqualTo(before);
@@ -122,7 +125,7 @@ final class ArchiveRestoreTest extends ArchiveCase {
     send(1);
     archived();
     send(1);
-    store.close();
+    close();
     List<Path> files = archiveFiles(".commits");
     Path lost = files.get(files.size() - 2);
     switch (loss) {
@@ -155,7 +158,7 @@ final class ArchiveRestoreTest extends ArchiveCase {
     long last = send(1);
     resume();
     archived();
-    store.close();
+    close();
     List<Path> files = archiveFiles(".commits");
     Path both = files.get(files.size() - 1);
     assertThat(both.getFileName().toString()).startsWith("%012d-%012d".formatted(last - 1, last));
@@ -173,10 +176,10 @@ final class ArchiveRestoreTest extends ArchiveCase {
     start(live);
     clock.advance(Duration.ofDays(2));
     long last = send(3);
-    store.close();
+    close();
     start(live);
     await().until(() -> archiveFiles(".base").size() == 2);
-    store.close();
+    close();
     Path newer = archiveFiles(".base").get(1);
     Path piece = largestIn(newer.resolveSibling("base-%012d".formatted(last)), "");
     flipMiddleByte(piece);
@@ -196,12 +199,12 @@ final class ArchiveRestoreTest extends ArchiveCase {
       send(2);
       archived();
       if (i % 2 == 1) {
-        store.close();
+        close();
         start(live);
       }
     }
     long last = store.status().commitNumber();
-    store.close();
+    close();
     Path source = archive;
     List<Path> files = new ArrayList<>(archiveFiles(""));
     for (int seed = 0; seed < 5; seed++) {
@@ -225,7 +228,7 @@ final class ArchiveRestoreTest extends ArchiveCase {
   void aBaseThatIsReadDuringCommitsIsConsistentFromItsLastOne() throws Exception {
     open(live, OPTIONS);
     send(1_000);
-    store.close();
+    close();
     long[] during = {0};
     CompletableFuture<Void> opened = new CompletableFuture<>();
     engine =
@@ -259,7 +262,7 @@ final class ArchiveRestoreTest extends ArchiveCase {
   @Test
   void aBackupAndAnArchiveAreNotMistakenForEachOther() throws Exception {
     start(live).backupTo(backup);
-    store.close();
+    close();
 
     assertThat(StoreArchive.isArchive(archive)).isTrue();
     assertThat(List.of(backup, live, restored)).noneMatch(StoreArchive::isArchive);

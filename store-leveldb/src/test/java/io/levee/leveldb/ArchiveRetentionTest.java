@@ -20,7 +20,7 @@ final class ArchiveRetentionTest extends ArchiveCase {
   /** Reopens the store, and closes it once it has written a base of its last commit. */
   private void writeBase() throws Exception {
     long last = store.status().commitNumber();
-    store.close();
+    close();
     start(live);
     await().until(() -> hasBase(last));
   }
@@ -50,7 +50,7 @@ final class ArchiveRetentionTest extends ArchiveCase {
     Instant oldest = clock.instant().minus(Duration.ofDays(7));
 
     await().until(() -> firstRestorable() == commits[0]);
-    store.close();
+    close();
     assertThat(assertReplays(RestorePoint.at(oldest))).isEqualTo(commits[0]);
     assertThat(archiveFiles(".commits")).hasSize(3);
     assertThat(onlyTimeline().restorable()).hasSize(1);
@@ -65,7 +65,7 @@ final class ArchiveRetentionTest extends ArchiveCase {
     writeBase();
 
     await().ignoreExceptions().until(() -> archiveFiles(".commits").isEmpty());
-    store.close();
+    close();
     assertThat(archiveFiles(".base")).hasSize(1);
     assertReplays(last);
   }
@@ -74,7 +74,7 @@ final class ArchiveRetentionTest extends ArchiveCase {
   void anIdleStoreWritesNothingEvenWhenItRestarts() throws Exception {
     start(live);
     send(1);
-    store.close();
+    close();
     Map<Path, String> before = files(archive);
     for (int day = 0; day < 3; day++) {
       clock.advance(Duration.ofDays(2));
@@ -95,7 +95,7 @@ final class ArchiveRetentionTest extends ArchiveCase {
     }
 
     await().ignoreExceptions().until(() -> report().bytes() <= 2 * MIB + MIB / 4);
-    store.close();
+    close();
     assertThat(onlyTimeline().restorable().get(0).firstCommit()).isGreaterThan(first);
     assertReplays(RestorePoint.NEWEST);
   }
@@ -105,7 +105,7 @@ final class ArchiveRetentionTest extends ArchiveCase {
     archiveOptions = archiveOptions.withMaxBytes(MIB);
     start(live);
     long last = send(600);
-    store.close();
+    close();
     start(live).close();
 
     assertReplays(last);
@@ -117,14 +117,14 @@ final class ArchiveRetentionTest extends ArchiveCase {
     clock.advance(Duration.ofDays(2));
     long last = send(3);
     writeBase();
-    store.close();
+    close();
     Path manifest = archiveFiles(".base").get(1);
     flipMiddleByte(largestIn(manifest.resolveSibling("base-%012d".formatted(last)), ""));
     clock.advance(Duration.ofDays(30));
     start(live);
 
     await().until(() -> !Files.exists(manifest));
-    store.close();
+    close();
     assertReplays(last);
     assertThat(report().faults()).isEmpty();
   }
@@ -133,12 +133,12 @@ final class ArchiveRetentionTest extends ArchiveCase {
   void aBaseFromAClockThatWasBehindDeletesNothingRecent() throws Exception {
     start(live);
     long recent = send(1);
-    store.close();
+    close();
     Instant right = clock.instant();
     clock.set(Instant.EPOCH);
     open(live, options().withoutArchive());
     send(1);
-    store.close();
+    close();
     start(live).close();
     clock.set(right);
     start(live).close();
@@ -150,18 +150,18 @@ final class ArchiveRetentionTest extends ArchiveCase {
   void anIdleCopyOfAnOlderStateKeepsWhatRestoresIt() throws Exception {
     start(live);
     long copied = send(1);
-    store.close();
+    close();
     copy(live, restored);
     start(live);
     clock.advance(Duration.ofDays(2));
     send(1);
     writeBase();
-    store.close();
+    close();
     clock.advance(Duration.ofDays(30));
     start(restored);
 
     await().until(() -> hasBase(copied));
-    store.close();
+    close();
     assertReplays(copied);
   }
 
@@ -172,8 +172,8 @@ final class ArchiveRetentionTest extends ArchiveCase {
     clock.advance(Duration.ofDays(2));
     long last = send(1);
     writeBase();
-    store.close();
-    open(live, options().withDiskReserveBytes(Files.getFileStore(root).getUsableSpace() / 5 * 2));
+    close();
+    open(live, options().withDiskReserveBytes(Files.getFileStore(root).getUsableSpace() / 4 * 3));
 
     await().ignoreExceptions().until(() -> archiveFiles(".commits").isEmpty());
     assertReplays(last);
@@ -183,9 +183,11 @@ final class ArchiveRetentionTest extends ArchiveCase {
   void anAbandonedTimelineExpiresWhole() throws Exception {
     start(live);
     send(1);
-    store.close();
+    close();
     Files.setLastModifiedTime(archiveFiles(".base").get(0), FileTime.from(START));
     restore(RestorePoint.NEWEST);
+    clock.advance(Duration.ofDays(30));
+    start(restored).close();
     clock.advance(Duration.ofDays(6));
     start(restored).close();
     assertThat(report().timelines()).hasSize(2);

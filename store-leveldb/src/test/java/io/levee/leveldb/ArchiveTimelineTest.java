@@ -1,6 +1,7 @@
 package io.levee.leveldb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.levee.leveldb.archive.ArchiveOptions;
 import io.levee.leveldb.archive.ArchiveReport;
@@ -36,7 +37,7 @@ final class ArchiveTimelineTest extends ArchiveCase {
     long reused = send(2);
     Instant abandoned = clock.instant();
     Map<Bytes, Bytes> old = states.get(reused);
-    store.close();
+    close();
     if (fromArchive) {
       restore(RestorePoint.ofCommit(fork));
     } else {
@@ -46,7 +47,7 @@ final class ArchiveTimelineTest extends ArchiveCase {
     start(restored);
     assertThat(send(3)).isEqualTo(reused);
     assertThat(status().gaps()).isZero();
-    store.close();
+    close();
 
     assertThat(ids()).hasSize(2);
     assertThat(assertReplays(RestorePoint.NEWEST)).isEqualTo(reused);
@@ -62,7 +63,7 @@ final class ArchiveTimelineTest extends ArchiveCase {
   void twoCopiesOfAStoreThatRunAtOnceNeverMix() throws Exception {
     start(live);
     send(1);
-    store.close();
+    close();
     copy(live, restored);
     LevelDbMessageStore original = start(live);
     Map<Bytes, Bytes> ofOriginal = states.get(send(2));
@@ -73,7 +74,7 @@ final class ArchiveTimelineTest extends ArchiveCase {
     send(original, 1);
     assertThat(original.awaitArchived(Duration.ofSeconds(60))).isTrue();
     original.close();
-    store.close();
+    close();
 
     assertThat(ids()).hasSize(2);
     assertRefused(
@@ -91,9 +92,33 @@ final class ArchiveTimelineTest extends ArchiveCase {
   }
 
   @Test
+  void aRollbackToAFileCopyLeavesTheAbandonedCommitsRestorable() throws Exception {
+    start(live);
+    send(1);
+    close();
+    copy(live, restored);
+    start(live);
+    send(1);
+    send(1);
+    long abandoned = send(1);
+    clock.advance(Duration.ofDays(2));
+    send(1);
+    close();
+    start(live);
+    await().until(() -> archiveFiles(".base").size() == 2);
+    close();
+    start(restored);
+    long last = send(2);
+    archived();
+
+    await().ignoreExceptions().untilAsserted(() -> assertReplays(abandoned));
+    await().ignoreExceptions().until(() -> assertReplays(RestorePoint.NEWEST) == last);
+  }
+
+  @Test
   void aFileOfAnotherHistoryIsNotReplayed() throws Exception {
     start(live);
-    store.close();
+    close();
     copy(live, restored);
     Path own = archive;
     archive = root.resolve("other");
@@ -102,7 +127,7 @@ final class ArchiveTimelineTest extends ArchiveCase {
     send(1);
     archived();
     send(1);
-    store.close();
+    close();
     Path foreign = archiveFiles(".commits").get(1);
     archive = own;
     archiveOptions = ArchiveOptions.of(archive);
@@ -110,7 +135,7 @@ final class ArchiveTimelineTest extends ArchiveCase {
     send(1);
     long reachable = archived();
     send(1);
-    store.close();
+    close();
     List<Path> files = archiveFiles(".commits");
     Files.write(files.get(files.size() - 1), Files.readAllBytes(foreign));
 
@@ -127,7 +152,7 @@ final class ArchiveTimelineTest extends ArchiveCase {
     long last = send(5);
     Instant lost = clock.instant();
     Map<Bytes, Bytes> state = states.get(last);
-    store.close();
+    close();
     clock.advance(Duration.ofDays(30));
     start(restored).close();
 

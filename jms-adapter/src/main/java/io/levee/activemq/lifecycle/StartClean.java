@@ -65,10 +65,12 @@ final class StartClean {
 
   private static boolean emptiedInPlace(
       Path storeDirectory, boolean archived, Callable<MessageStore> opening) throws Exception {
+    boolean hasJobs = true;
     try (MessageStore store = opening.call()) {
       List<CollectionInfo> collections = store.collections().list();
+      hasJobs = collections.stream().anyMatch(StoredJobSchedulers::holdsJobs);
       boolean keepsHistory = archived && !MigrationNotes.isIncomplete(store);
-      if (!keepsHistory && collections.stream().noneMatch(StoredJobSchedulers::holdsJobs)) {
+      if (!keepsHistory && !hasJobs) {
         return false;
       }
       endBranches(store);
@@ -77,6 +79,10 @@ final class StartClean {
       return true;
     } catch (IOException | StoreException e) {
       Throwable refusal = e instanceof StoreException ? e : e.getCause();
+      if (!hasJobs && refusal instanceof StoreException full && full.code() == Code.DISK_FULL) {
+        LOG.warn("Deleting the store's files, so its archive ends here: {}", e.getMessage());
+        return false;
+      }
       if (!(refusal instanceof StoreException damage) || damage.code() != Code.CORRUPT) {
         throw new IOException(
             "Cannot delete the messages in "

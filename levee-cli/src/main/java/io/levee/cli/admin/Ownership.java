@@ -12,11 +12,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
@@ -30,10 +35,12 @@ import java.util.stream.Stream;
 public final class Ownership implements Closeable {
 
   private static final long STOP_SECONDS = 3;
+  private static final long REMOTE_SECONDS = 20;
 
   private final Optional<FileOwner> owner;
   private final Instant began = Instant.now();
   private final List<OwnedTree> trees = new CopyOnWriteArrayList<>();
+  private final Map<Path, OwnedTree> remoteTrees = new ConcurrentHashMap<>();
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread worker = Thread.currentThread();
   private final Thread hook = new Thread(this::terminate, "levee-ownership");
@@ -86,6 +93,14 @@ public final class Ownership implements Closeable {
   public Ownership include(Path path) throws IOException {
     if (owner.isPresent()) {
       trees.add(OwnedTree.at(path, began));
+    }
+    return this;
+  }
+
+  /** Like {@link #include}, for a disk that may hang. Handing it over has a time limit. */
+  public Ownership includeRemote(Path path) throws IOException {
+    if (owner.isPresent()) {
+      remoteTrees.put(path, OwnedTree.at(path, began));
     }
     return this;
   }
@@ -161,6 +176,34 @@ public final class Ownership implements Closeable {
   private synchronized void handOver() throws IOException {
     for (OwnedTree tree : trees) {
       tree.giveTo(owner.orElseThrow());
+    }
+    for (Path path : List.copyOf(remoteTrees.keySet())) {
+      handOverRemote(path, remoteTrees.remove(path));
+    }
+  }
+
+  private void handOverRemote(Path path, OwnedTree tree) throws IOException {
+    FutureTask<Path> giving =
+        new FutureTask<>(
+            () -> {
+              tree.giveTo(owner.orElseThrow());
+              return path;
+            });
+    Thread thread = new Thread(giving, "levee-owner");
+    thread.setDaemon(true);
+    thread.start();
+    try {
+      giving.get(REMOTE_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException e) {
+      throw new IOException(e.getCause().getMessage(), e.getCause());
+    } catch (InterruptedException | TimeoutException e) {
+      if (e instanceof InterruptedException) {
+        Thread.currentThread().interrupt();
+      }
+      System.err.println(
+          "levee: "
+              + path
+              + " did not answer in time. Give its new files to the store's owner with chown -R.");
     }
   }
 

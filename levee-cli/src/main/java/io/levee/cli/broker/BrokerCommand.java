@@ -152,7 +152,7 @@ public final class BrokerCommand implements Callable<Integer> {
    * start.
    */
   private void include(Ownership ownership, Path archived) throws InterruptedException {
-    FutureTask<Ownership> look = new FutureTask<>(() -> ownership.include(archived));
+    FutureTask<Ownership> look = new FutureTask<>(() -> ownership.includeRemote(archived));
     Thread thread = new Thread(look, "levee-archive-owner");
     thread.setDaemon(true);
     thread.start();

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
     },
     footer = {
       "",
-      "Stop the broker first: these commands open the store directly.",
+      "To resolve a branch of a running store, add --online.",
       "",
       "Example:",
       "  levee xa list data/levee"

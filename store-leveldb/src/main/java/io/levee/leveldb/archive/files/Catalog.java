@@ -2,6 +2,7 @@ package io.levee.leveldb.archive.files;
 
 import io.levee.leveldb.key.TimelineRecord.Run;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -54,7 +55,21 @@ public final class Catalog {
     return join(store, runs);
   }
 
+  /**
+   * Retention deletes a base before its commits. If one has gone during the listing, some of those
+   * may be left out, and would look like missing files.
+   */
   private static List<RunFiles> runsOf(Path store, Set<Path> unusable) throws IOException {
+    List<RunFiles> runs = listRuns(store, unusable);
+    while (runs.stream()
+        .flatMap(run -> run.bases.stream())
+        .anyMatch(base -> Files.notExists(base.path()))) {
+      runs = listRuns(store, unusable);
+    }
+    return runs;
+  }
+
+  private static List<RunFiles> listRuns(Path store, Set<Path> unusable) throws IOException {
     List<RunFiles> runs = new ArrayList<>();
     for (Path directory : Layout.list(store)) {
       Optional<Run> run = Layout.parseRun(directory);

@@ -82,7 +82,7 @@ final class RunFiles {
         span = span.with(file);
         spans.set(spans.size() - 1, span);
       } else {
-        span = new Span(file.first(), file, file.bytes());
+        span = new Span(file.first(), file.timeMillis(), file, file.bytes());
         spans.add(span);
       }
     }

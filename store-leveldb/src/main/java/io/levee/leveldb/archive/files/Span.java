@@ -9,9 +9,10 @@ import java.util.List;
  * too many files to keep each in memory.
  *
  * @param first the first commit
+ * @param firstTimeMillis the time in the name of the first file
  * @param newest the file with the last commit
  */
-public record Span(long first, ArchiveFile newest, long bytes) {
+public record Span(long first, long firstTimeMillis, ArchiveFile newest, long bytes) {
 
   public long last() {
     return newest.last();
@@ -22,7 +23,8 @@ public record Span(long first, ArchiveFile newest, long bytes) {
   }
 
   Span with(ArchiveFile next) {
-    return new Span(first, next.last() > last() ? next : newest, bytes + next.bytes());
+    return new Span(
+        first, firstTimeMillis, next.last() > last() ? next : newest, bytes + next.bytes());
   }
 
   /** Lists the files again, in commit order. They can overlap after a takeover. */

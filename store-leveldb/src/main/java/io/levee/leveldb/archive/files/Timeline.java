@@ -78,6 +78,14 @@ public final class Timeline {
     return runs.stream().anyMatch(files -> files.run.equals(run));
   }
 
+  /** Whether it has forked off where {@code run} begins. */
+  public boolean isRivalOf(Run run) {
+    Run first = runs.get(0).run;
+    return !contains(run)
+        && first.timeline() == run.timeline()
+        && first.firstCommit() == run.firstCommit();
+  }
+
   /** Whether it has no complete file, and so neither commits nor times. */
   public boolean isEmpty() {
     return runs.stream().allMatch(RunFiles::isEmpty);

@@ -110,7 +110,7 @@ public final class Replay {
             time ->
                 timeline.spans().stream()
                     .anyMatch(
-                        span -> span.first() > commit + 1 && span.newest().timeMillis() <= millis))
+                        span -> span.first() > commit + 1 && span.firstTimeMillis() <= millis))
         .map(
             time ->
                 ("The store's clock was set back: commit %d is later than %s, but some after it are not."

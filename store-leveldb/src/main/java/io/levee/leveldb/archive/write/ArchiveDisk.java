@@ -57,14 +57,19 @@ final class ArchiveDisk {
     }
   }
 
-  /** How much the archive should give back to a store whose disk it shares; mostly 0. */
+  /**
+   * How much the archive should give back to a store whose disk it shares; mostly 0. That begins
+   * just above the level at which the archive pauses.
+   */
   long bytesOwedToStore() throws IOException {
-    long missing = 3 * reserveBytes - store.engine.usableDiskBytes();
-    return missing > 0
-            && Files.isDirectory(directory)
-            && device(directory).equals(device(store.history.directory()))
-        ? missing
-        : 0;
+    long wanted = reserveBytes / 5 * 11;
+    if (store.engine.usableDiskBytes() >= wanted
+        || !Files.isDirectory(directory)
+        || !device(directory).equals(device(store.history.directory()))) {
+      return 0;
+    }
+    // Asked again, because a leader reports the fullest disk of its cluster.
+    return Math.max(0, wanted - Files.getFileStore(directory).getUsableSpace());
   }
 
   /** Two bind mounts of one file system are different file stores. */

@@ -119,12 +119,11 @@ public final class Archiver {
         status.lagMillis() >= LAG_WARNING_MILLIS && commitAtLastWatch > 0; // not at the start
     if (behind && !lagging) {
       log.warn(
-          "The archive in {} is {} s and {} commits behind. The store keeps {} of at most {} bytes for it. Check that disk.",
+          "The archive in {} is {} s and {} commits behind. The store keeps {} bytes of log for it. Check that disk.",
           directory,
           status.lagMillis() / 1000,
           status.lagCommits(),
-          status.backlogBytes(),
-          options.maxBacklogBytes());
+          status.backlogBytes());
     } else if (lagging && !behind) {
       log.info("The archive in {} has caught up.", directory);
     }
@@ -203,7 +202,10 @@ public final class Archiver {
     ArchiveStatus status = status();
     return status.lagCommits() > 0
         ? !commits.error().isEmpty()
-        : !bases.error().isEmpty() || (status.restorable() && waitedNanos >= CLOSE_CHECK_NANOS);
+        : !bases.error().isEmpty()
+            || (status.restorable()
+                && store.progress.skips() == 0
+                && waitedNanos >= CLOSE_CHECK_NANOS);
   }
 
   private void drain() throws InterruptedException {

@@ -9,7 +9,10 @@ import io.levee.leveldb.archive.files.Catalog;
 import io.levee.leveldb.archive.files.DamagedFileException;
 import io.levee.leveldb.archive.files.Span;
 import io.levee.leveldb.archive.files.Timeline;
+import io.levee.leveldb.key.TimelineRecord.Run;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -49,6 +52,7 @@ final class BaseKeeper {
   private boolean checkWanted = true;
   private long checkedAtNanos;
   private long listingNanos;
+  private long lastListingNanos;
   private long bytesAtCheck;
 
   BaseKeeper(
@@ -71,10 +75,15 @@ final class BaseKeeper {
    */
   void step() throws IOException {
     List<IOException> failures = new ArrayList<>();
-    attempt(this::finishBase, failures);
-    if (isCheckDue()) {
-      attempt(() -> check(failures), failures);
+    try {
       attempt(this::finishBase, failures);
+      if (isCheckDue()) {
+        attempt(() -> check(failures), failures);
+        attempt(this::finishBase, failures);
+      }
+    } catch (RuntimeException | Error e) {
+      checkWanted = true; // or the next step would do nothing, and so clear the error
+      throw e;
     }
     if (!failures.isEmpty()) {
       checkWanted = true;
@@ -132,6 +141,9 @@ final class BaseKeeper {
     long doubts = progress.doubts();
     boolean caughtUp = isCaughtUp();
     long archived = progress.archivedCommit();
+    if (Files.isRegularFile(store.archive)) { // some JDKs would list it as an empty archive
+      throw new NotDirectoryException(store.archive.toString());
+    }
     List<Timeline> timelines = Catalog.readStore(disk.directory(), store.stamper.run(), unusable);
     Timeline own =
         timelines.stream()
@@ -139,13 +151,19 @@ final class BaseKeeper {
             .findAny()
             .orElseThrow();
     Optional<ArchiveFile> base = newestBase(own, archived);
-    listingNanos = System.nanoTime() - checkedAtNanos;
+    long took = System.nanoTime() - checkedAtNanos;
+    listingNanos = Math.min(took, lastListingNanos); // one long listing may be a disk that hung
+    lastListingNanos = took;
     if (caughtUp) {
       report(base.isPresent(), own, archived, doubts);
     }
     Optional<Path> pieces = Optional.ofNullable(unfinished).map(BaseWriter::piecesDirectory);
     attempt(() -> pruner.prune(timelines, own, base, pieces), failures);
-    if (caughtUp && unfinished == null && (base.isEmpty() || isOld(base.get(), own))) {
+    if (caughtUp
+        && unfinished == null
+        && (base.isEmpty()
+            || isOld(base.get(), own)
+            || displacesRival(timelines, base.get(), archived))) {
       BaseWriter writer = new BaseWriter(store, disk);
       writer.writePieces();
       unfinished = writer;
@@ -182,6 +200,17 @@ final class BaseKeeper {
     }
   }
 
+  /**
+   * Whether this run takes the timeline's older bases from a rival, as after a rollback to a file
+   * copy. With a base of its own it gives them back.
+   */
+  private boolean displacesRival(List<Timeline> timelines, ArchiveFile base, long archived) {
+    Run run = store.stamper.run();
+    return archived >= run.firstCommit()
+        && !disk.ownRun().equals(base.path().getParent())
+        && timelines.stream().anyMatch(other -> other.isRivalOf(run));
+  }
+
   /** Whether a new base would shorten a restore enough, or let the retention delete something. */
   private boolean isOld(ArchiveFile base, Timeline own) {
     if (base.last() >= Math.min(own.lastCommit(), store.confirmedCommit())) {
@@ -195,7 +224,7 @@ final class BaseKeeper {
     long size = store.engine.approximateSizeBytes(BaseWriter.ALL_KEYS);
     return since >= Math.max(MIN_BYTES_PER_BASE, BASES * size)
         || (options.maxBytes() > 0 && since >= Math.max(options.maxBytes() / BASES, 2 * size))
-        || own.lastTimeMillis() - base.timeMillis() >= options.retentionMillis() / BASES
+        || Math.abs(own.lastTimeMillis() - base.timeMillis()) >= options.retentionMillis() / BASES
         || store.clock.millis() - own.lastTimeMillis() >= options.retentionMillis();
   }
 }

@@ -14,6 +14,7 @@ import io.levee.leveldb.key.Seal;
 import io.levee.leveldb.key.TimelineRecord.Commit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -62,6 +63,7 @@ final class BaseWriter {
 
   /** Writes the pieces. Stops early if the base has become void. */
   void writePieces() throws IOException {
+    boolean isNew = Files.notExists(piecesDirectory()); // or a base may have its pieces there
     try {
       for (boolean ended = false; !ended && !isVoid(); ) {
         store.requireRunning();
@@ -75,7 +77,9 @@ final class BaseWriter {
       store.sync(); // so that the next opening continues from the commit that names the base
     } catch (IOException | RuntimeException e) {
       try {
-        DurableFiles.deleteTree(piecesDirectory()); // on a full disk, the commits need that room
+        if (isNew) {
+          DurableFiles.deleteTree(piecesDirectory()); // on a full disk, the commits need that room
+        }
       } catch (IOException alsoFailed) {
         e.addSuppressed(alsoFailed);
       }

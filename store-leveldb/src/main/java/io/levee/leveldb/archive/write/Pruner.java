@@ -95,9 +95,11 @@ final class Pruner {
             cut.base().time());
       }
     }
+    // Until this timeline began, the last state of an older one was the store's.
+    boolean replaced = newest.isPresent() && (own.firstTimeMillis() <= expired || excess > 0);
     for (Timeline timeline : timelines) {
-      if (!timeline.equals(own) && newest.isPresent() && isAbandoned(timeline, expired)) {
-        verify(own, newest.get());
+      if (!timeline.equals(own) && replaced && isAbandoned(timeline, expired)) {
+        verify(own, newest.orElseThrow());
         deleteBefore(timeline, Long.MAX_VALUE);
         for (Path run : timeline.runDirectories()) {
           DurableFiles.deleteTree(run);

@@ -52,7 +52,8 @@ final class Stamper implements BatchStamps {
   public void stamp(Batch batch, long commitNumber) {
     int previous = latest.link();
     // The timer sets apart even two clones of one process.
-    int link = (int) (((previous ^ run.id()) + System.nanoTime()) * 0x9E37_79B9_7F4A_7C15L >>> 32);
+    int link =
+        (int) ((((previous ^ run.id()) + System.nanoTime()) * 0x9E37_79B9_7F4A_7C15L) >>> 32);
     latest = new Commit(commitNumber, now(), previous, link == previous ? link + 1 : link);
     put(batch, latest);
   }
