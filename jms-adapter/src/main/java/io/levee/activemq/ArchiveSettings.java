@@ -135,7 +135,7 @@ abstract class ArchiveSettings extends ReplicationSettings {
               + " only the commits that it made as the leader. Set directoryArchive to a directory"
               + " that all nodes share.");
     }
-    if (chosen.get().equals(home.normalize())
+    if (home.normalize().startsWith(chosen.get())
         || chosen.get().startsWith(home.normalize().resolve(BrokerLayout.STORE))) {
       throw new IOException(
           "The archive cannot be in %s, which holds the store's own files. Choose another directory, best on another disk."

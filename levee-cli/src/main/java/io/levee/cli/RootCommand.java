@@ -1,5 +1,6 @@
 package io.levee.cli;
 
+import io.levee.cli.client.Target;
 import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.PartialFailureException;
@@ -78,7 +79,8 @@ class RootCommand implements Callable<Integer> {
   int report(Exception e, CommandLine command, ParseResult parsed) {
     String name = command.getCommandSpec().qualifiedName();
     boolean partial = e instanceof PartialFailureException;
-    command.getErr().printf("%s: %s%n", name, partial ? e.getMessage() : ErrorLine.of(e));
+    String line = partial ? e.getMessage() : ErrorLine.of(e);
+    command.getErr().printf("%s: %s%n", name, Target.withoutPasswords(line));
     if (verbose) {
       e.printStackTrace(command.getErr());
     }

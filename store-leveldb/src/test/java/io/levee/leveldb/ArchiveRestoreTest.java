@@ -280,6 +280,10 @@ final class ArchiveRestoreTest extends ArchiveCase {
         Code.DIRECTORY_UNUSABLE,
         "inside the store",
         () -> LevelDbMessageStore.open(live, OPTIONS.withArchive(live.resolve("a/../archive"))));
+    assertRefused(
+        Code.DIRECTORY_UNUSABLE,
+        "contains the store",
+        () -> LevelDbMessageStore.open(live, OPTIONS.withArchive(root)));
     assertThat(live).doesNotExist();
   }
 }

@@ -86,7 +86,7 @@ public final class StoreOpening {
       }
     } catch (EngineException e) {
       throw new IOException(
-          "%1$s is a backup. Run 'levee restore %1$s NEWDIR/store', and set directory to NEWDIR."
+          "%1$s is a backup or an archive. Run 'levee restore %1$s NEWDIR/store', and set directory to NEWDIR."
               .formatted(storeDirectory.getParent()),
           e);
     }

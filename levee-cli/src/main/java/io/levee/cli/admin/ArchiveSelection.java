@@ -96,7 +96,7 @@ public final class ArchiveSelection {
       if (selected.addresses().stream().noneMatch(address -> matches(name, address))) {
         selected.close();
         throw new IOException(
-            "The archive has no destination or log topic %s in %s. Check the name and the range."
+            "The archive has no destination or log topic %s in %s. Check the name, the range and the timeline."
                 .formatted(name, commits(selected)));
       }
     }

@@ -117,7 +117,7 @@ record BackupReport(
         out.println(
             "Their transaction manager may have completed them since. See 'levee xa list'.");
       }
-      out.println("Restart every client before you start a broker on this store.");
+      out.println("Stop every client, and restart it once a broker runs on this store.");
     }
   }
 }

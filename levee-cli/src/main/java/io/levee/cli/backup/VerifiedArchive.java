@@ -76,7 +76,8 @@ record VerifiedArchive(
       out.println();
       faults.forEach(fault -> out.println("Fault: " + Printable.of(fault)));
       out.println(
-          "Complete the copy, or take those files from another one. 'levee restore --until' still"
+          "Complete the copy, or take those files from another one. If a store writes this archive,"
+              + " move a damaged file away, and it writes a new base. 'levee restore --until' still"
               + " reaches what is listed as restorable.");
     }
   }

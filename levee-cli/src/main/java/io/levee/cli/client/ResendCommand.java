@@ -1,6 +1,7 @@
 package io.levee.cli.client;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.PartialFailureException;
@@ -12,8 +13,11 @@ import io.levee.cli.option.Counts;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.command.ActiveMQMessage;
@@ -35,7 +39,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  levee resend lost.jsonl --queue orders",
-      "  levee export /archive --destination orders | levee resend - --queue replay",
+      "  levee resend lost.jsonl --queue replay --expired renew",
       "",
       "Exit status:",
       "  0  all messages were sent",
@@ -44,6 +48,8 @@ import picocli.CommandLine.Parameters;
       "  3  nothing was sent: no broker, or unreadable or invalid input"
     })
 public final class ResendCommand implements Callable<Integer> {
+
+  private static final String LOG = "log://";
 
   /** What to do with a message whose expiration has passed. */
   enum Expired {
@@ -95,6 +101,7 @@ public final class ResendCommand implements Callable<Integer> {
 
   @Mixin private Output output;
 
+  private final Set<String> sources = new HashSet<>();
   private String source;
   private long total;
   private long skipped;
@@ -106,12 +113,30 @@ public final class ResendCommand implements Callable<Integer> {
       ActiveMQConnectionFactory connections = target.connections();
       connections.setAlwaysSyncSend(true); // so that a refused send fails before its commit
       connections.setCopyMessageOnSend(false);
-      try (Connection connection = connections.createConnection();
-          BatchSender sender =
-              new BatchSender(connection, target.destination(), firstLine, output::warn)) {
+      Connection connection = connections.createConnection();
+      try (BatchSender sender =
+          new BatchSender(connection, target.destination(), firstLine, this::advise)) {
         return send(input, sender);
+      } finally {
+        close(connection);
       }
     }
+  }
+
+  /** A failure here must not hide how much was sent. */
+  private void close(Connection connection) {
+    try {
+      connection.close();
+    } catch (JMSException e) {
+      output.warn(Target.withoutPasswords("Cannot close the connection: " + ErrorLine.of(e)));
+    }
+  }
+
+  private void advise(String advice) {
+    output.warn(
+        Files.isRegularFile(file)
+            ? advice
+            : advice + " Give it exactly the same input: a new export can have other lines.");
   }
 
   private void check(ResendInput input) throws IOException, JMSException {
@@ -131,14 +156,27 @@ public final class ResendCommand implements Callable<Integer> {
 
   private void check(ResendInput.Entry entry) throws IOException {
     source = source == null ? entry.source() : source;
+    if (sources.add(entry.source())) {
+      for (String topic : sources) {
+        if (sources.contains(LOG + topic)) {
+          throw new IOException(
+              "The input has the messages of %s twice, once from its log. Export with --destination %s."
+                  .formatted(topic, topic.replaceFirst("^topic://", LOG)));
+        }
+      }
+    }
     if (!merge && !source.equals(entry.source())) {
       throw new IOException(
           ("The input has messages of %s and, on line %d, of %s. Export one with --destination, or"
                   + " add --merge to send them all to one place.")
               .formatted(source, entry.line(), entry.source()));
     }
+    requireUnexpired(entry, System.currentTimeMillis());
+  }
+
+  private void requireUnexpired(ResendInput.Entry entry, long now) throws IOException {
     long expiration = entry.message().headers().getExpiration();
-    if (expired == Expired.REFUSE && expiration > 0 && expiration <= System.currentTimeMillis()) {
+    if (expired == Expired.REFUSE && expiration > 0 && expiration <= now) {
       throw new IOException(
           "The message on line %d expired at %s. Add --expired skip or --expired renew."
               .formatted(entry.line(), Instant.ofEpochMilli(expiration)));
@@ -155,9 +193,9 @@ public final class ResendCommand implements Callable<Integer> {
             bar.progress("Sending", sender.confirmed() + skipped, total);
           });
       sender.commit();
-    } catch (JMSException | IOException e) {
+    } catch (JMSException | IOException | RuntimeException | OutOfMemoryError e) {
       output.print(report(sender, watch, false), out -> {});
-      output.warn(sender.advice());
+      advise(sender.advice());
       String done = Plural.of(sender.confirmed(), "confirmed send");
       throw e instanceof JMSException refusal
           ? PartialFailureException.of(refusal, target.url(), done)
@@ -177,7 +215,9 @@ public final class ResendCommand implements Callable<Integer> {
   private void send(ResendInput.Entry entry, BatchSender sender) throws IOException, JMSException {
     ActiveMQMessage headers = entry.message().headers();
     long expiration = headers.getExpiration();
-    long left = expiration - System.currentTimeMillis();
+    long now = System.currentTimeMillis();
+    requireUnexpired(entry, now);
+    long left = expiration - now;
     if (expiration <= 0 || left > 0) {
       sender.send(entry.line(), entry.message().join(), expiration <= 0 ? 0 : left);
     } else if (expired == Expired.RENEW) {

@@ -47,12 +47,28 @@ public final class Target {
 
   /** For messages, and so without passwords. */
   String url() {
-    return url.replaceAll("(?i)(password=)[^&)]*", "$1***");
+    return withoutPasswords(url);
+  }
+
+  /** Masks the passwords of any broker URL that {@code text} quotes. */
+  public static String withoutPasswords(String text) {
+    return text.replaceAll("(?i)(password=)[^&\\s]*", "$1***")
+        .replaceAll("(://[^/:@\\s]*:)[^/@\\s]*@", "$1***@");
   }
 
   /** Connections whose sends and acknowledgements return when the broker has confirmed them. */
   ActiveMQConnectionFactory connections() {
-    ActiveMQConnectionFactory factory = confirmed(url);
+    ActiveMQConnectionFactory factory;
+    try {
+      factory = confirmed(url);
+    } catch (IllegalArgumentException e) {
+      if (url().equals(url)) {
+        throw e;
+      }
+      // Without the cause, which quotes the URL.
+      throw new IllegalArgumentException(
+          "The broker URL is invalid. Percent-encode its password, or set LEVEE_BROKER_PASSWORD.");
+    }
     if (factory.getUserName() == null) { // unless the URL names a user
       factory.setUserName(System.getenv("LEVEE_BROKER_USER"));
     }

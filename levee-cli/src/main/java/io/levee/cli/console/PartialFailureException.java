@@ -41,7 +41,7 @@ public final class PartialFailureException extends Exception {
    *
    * @param done what was committed before the failure, in words
    */
-  public static PartialFailureException of(Exception failure, String done) {
+  public static PartialFailureException of(Throwable failure, String done) {
     return new PartialFailureException(
         done + " before this error: " + ErrorLine.of(failure), failure);
   }

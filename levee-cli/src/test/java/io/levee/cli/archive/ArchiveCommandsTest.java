@@ -164,6 +164,13 @@ final class ArchiveCommandsTest extends ArchivedStoreCase {
     Result newest = succeed("browse", archive, "orders");
     assertThat(newest.text()).contains("body: shared", "body: new").doesNotContain("body: old");
     assertThat(newest.err()).anyMatch(line -> line.matches("Timeline " + old + ".* was not read."));
+    assertThat(fail(Exit.FAILED, "browse", archive, "orders", "--since", "2001-01-01T00:00:00Z"))
+        .contains("Several timelines", old);
+    assertThat(
+            succeed("restore", archive, root.resolve("late"), "--until", "2100-01-01T00:00:00Z")
+                .err())
+        .anyMatch(line -> line.contains("Timeline " + old))
+        .anyMatch(line -> line.contains("before 2100-01-01"));
   }
 
   @Test

@@ -173,6 +173,30 @@ final class ResendTest {
   }
 
   @Test
+  void aTopicAndItsLogAreNotMerged() throws Exception {
+    Session session = broker.running.connect("jms.clientID=z").createSession();
+    session.createDurableSubscriber(new ActiveMQTopic("news"), "audit");
+    session.createProducer(new ActiveMQTopic("news")).send(session.createTextMessage("n"));
+
+    assertThat(resend(export("topic://news"), "--merge").err())
+        .singleElement()
+        .asString()
+        .contains("twice", "--destination log://news");
+  }
+
+  @Test
+  void noErrorShowsAPassword() throws Exception {
+    Path file = write("{'destination': 'q', 'body': 'x'}");
+    String url = broker.running.url();
+    for (String bad : List.of(url + "?jms.password=se^cret", url + "?password=se)cret")) {
+      Levee.Result result = Levee.run("resend", file, "--queue", "q", "--url", bad);
+
+      assertThat(result.status()).isEqualTo(3);
+      assertThat(result.err().toString()).doesNotContain("cret");
+    }
+  }
+
+  @Test
   void nothingIsSentUnlessEveryLineCanBe() throws Exception {
     String good = "{'destination':'a','body':'good','properties':{'AMQ_SCHEDULED_DELAY':9000000}}";
     String expired = "{'destination':'a','body':'old','timestamp':1000,'expiration':86401000}";

@@ -74,7 +74,7 @@ public final class CommitRange {
     if (startsAtBase && since.isPresent()) {
       warnings.add(
           ("The range begins with the base backup of commit %d, of %s. It includes messages that"
-                  + " were stored then, but none that had left earlier.")
+                  + " were first sent within the range and still stored then, but none that had left earlier.")
               .formatted(before, oldest.time()));
     }
   }
@@ -98,9 +98,12 @@ public final class CommitRange {
       try {
         List<Timeline> all = Catalog.read(archive, faults.unusable());
         Timeline timeline = TimelineChoice.of(archive, all, until);
+        if (until.timeline().isEmpty()) {
+          since.ifPresent(start -> TimelineChoice.requireOnly(archive, all, timeline, start));
+        }
         CommitRange range = new CommitRange(timeline, since, until, faults, progress);
-        if (range.startsAtBase && until.timeline().isEmpty()) {
-          all.stream().limit(all.indexOf(timeline)).forEach(range::warnOfEarlier);
+        if (range.startsAtBase) {
+          range.warnings.addAll(TimelineChoice.warnings(all, timeline, until));
         }
         try {
           return target.write(range);
@@ -111,12 +114,6 @@ public final class CommitRange {
         Replay.note(e, faults);
       }
     }
-  }
-
-  private void warnOfEarlier(Timeline other) {
-    warnings.add(
-        "Timeline %s, which ends at %s, was not read."
-            .formatted(other.id(), Instant.ofEpochMilli(other.lastTimeMillis())));
   }
 
   /** The oldest base from which {@code commit} can be reached. */

@@ -64,11 +64,11 @@ public final class Replay {
     Faults faults = new Faults();
     while (true) {
       try {
-        Timeline timeline =
-            TimelineChoice.of(archive, Catalog.read(archive, faults.unusable()), point);
+        List<Timeline> all = Catalog.read(archive, faults.unusable());
+        Timeline timeline = TimelineChoice.of(archive, all, point);
         long commit = commitOf(timeline, point, faults);
         Base base = Base.open(baseOf(timeline, commit, faults));
-        return new Replay(timeline, base, commit, faults, progress).writeTo(target, point);
+        return new Replay(timeline, base, commit, faults, progress).writeTo(target, point, all);
       } catch (DamagedFileException e) {
         note(e, faults);
       }
@@ -83,8 +83,16 @@ public final class Replay {
     }
   }
 
-  private RestoredState writeTo(Target target, RestorePoint point) throws IOException {
-    List<String> warnings = new ArrayList<>();
+  private RestoredState writeTo(Target target, RestorePoint point, List<Timeline> all)
+      throws IOException {
+    List<String> warnings = new ArrayList<>(TimelineChoice.warnings(all, timeline, point));
+    if (point.time().isPresent()
+        && commit == timeline.lastCommit()
+        && TimelineChoice.millisOf(point) > timeline.lastTimeMillis()) {
+      warnings.add(
+          "The timeline ends at %s, before %s. Any later commits are not in this archive."
+              .formatted(Instant.ofEpochMilli(timeline.lastTimeMillis()), point.time().get()));
+    }
     faults.sentences().forEach(damage -> warnings.add(damage + " The restore did not need it."));
     clockWarning(timeline, commit, point).ifPresent(warnings::add);
     try {

@@ -34,7 +34,39 @@ public final class TimelineChoice {
     if (fitting.size() == 1) {
       return fitting.get(0);
     }
-    throw new EngineException(
+    throw refusal(archive, all, fitting);
+  }
+
+  /** Refuses a range that begins at {@code since}, while another timeline was still written. */
+  static void requireOnly(Path archive, List<Timeline> all, Timeline chosen, RestorePoint since) {
+    long millis = millisOf(since);
+    List<Timeline> fitting =
+        all.stream()
+            .filter(
+                line ->
+                    line.equals(chosen)
+                        || (line.lastTimeMillis() >= millis
+                            && line.firstTimeMillis() < chosen.firstTimeMillis()))
+            .toList();
+    if (fitting.size() > 1) {
+      throw refusal(archive, all, fitting);
+    }
+  }
+
+  /** Names the timelines that were not read, although the point did not exclude them by id. */
+  static List<String> warnings(List<Timeline> all, Timeline chosen, RestorePoint point) {
+    return all.stream()
+        .filter(line -> point.timeline().isEmpty() && !line.equals(chosen))
+        .map(
+            line ->
+                "Timeline %s, which ends with commit %d at %s, was not read."
+                    .formatted(
+                        line.id(), line.lastCommit(), Instant.ofEpochMilli(line.lastTimeMillis())))
+        .toList();
+  }
+
+  private static EngineException refusal(Path archive, List<Timeline> all, List<Timeline> fitting) {
+    return new EngineException(
         EngineException.Code.DIRECTORY,
         fitting.isEmpty()
             ? "No timeline in %s matches. It has %s.".formatted(archive, describe(all))

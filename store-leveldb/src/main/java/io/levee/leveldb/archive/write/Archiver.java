@@ -72,17 +72,16 @@ public final class Archiver {
     storeId = FormatRecord.fromBytes(key, engine.get(key).orElseThrow()).storeId();
   }
 
-  /** Refuses an archive in the store's directory, without touching the archive's disk. */
+  /** Refuses an archive in or above the store's directory, without touching the archive's disk. */
   public static void requireOutside(Path store, ArchiveOptions options) {
-    if (options
-        .directory()
-        .toAbsolutePath()
-        .normalize()
-        .startsWith(store.toAbsolutePath().normalize())) {
+    Path archive = options.directory().toAbsolutePath().normalize();
+    Path home = store.toAbsolutePath().normalize();
+    if (archive.startsWith(home) || home.startsWith(archive)) {
       throw new StoreException(
           StoreException.Code.DIRECTORY_UNUSABLE,
-          "The archive %s is inside the store in %s. Choose a directory outside it."
-              .formatted(options.directory(), store));
+          "The archive %s %s the store in %s. Give it a directory of its own."
+              .formatted(
+                  options.directory(), archive.startsWith(home) ? "is inside" : "contains", store));
     }
   }
 
