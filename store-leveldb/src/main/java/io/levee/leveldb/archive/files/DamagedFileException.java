@@ -1,5 +1,6 @@
 package io.levee.leveldb.archive.files;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
@@ -25,6 +26,12 @@ public final class DamagedFileException extends IOException {
     String what =
         cause instanceof NoSuchFileException ? "is missing" : "cannot be read (" + cause + ")";
     return new DamagedFileException(unusable, file, what, cause);
+  }
+
+  /** Whether the disk refused the read, so that the file itself may be intact. */
+  public boolean isReadError() {
+    return getCause() instanceof IOException cause
+        && !(cause instanceof NoSuchFileException || cause instanceof EOFException);
   }
 
   /** The commit file, or the manifest of the base, that cannot be used. */

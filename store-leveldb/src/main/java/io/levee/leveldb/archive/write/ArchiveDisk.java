@@ -57,6 +57,18 @@ final class ArchiveDisk {
     }
   }
 
+  /** Whether a file can be written and synced now. */
+  boolean isWorking() {
+    try (NewFile probe = create("probe")) {
+      probe.write(0);
+      probe.file.sync();
+      return true;
+    } catch (IOException e) {
+      ArchivedStore.log.debug("The archive's disk does not take a write.", e);
+      return false;
+    }
+  }
+
   /**
    * How much the archive should give back to a store whose disk it shares; mostly 0. That begins
    * just above the level at which the archive pauses.

@@ -49,6 +49,7 @@ final class BaseKeeper {
   private final Set<Path> unusable = new HashSet<>();
   private final Pruner pruner;
   private BaseWriter unfinished; // null if there is none
+  private Path unreadable; // at the last read error; null if the whole disk failed
   private boolean checkWanted = true;
   private long checkedAtNanos;
   private long listingNanos;
@@ -96,13 +97,25 @@ final class BaseKeeper {
     try {
       part.run();
     } catch (IOException e) {
-      if (e instanceof DamagedFileException damage && unusable.add(damage.unusable())) {
+      if (e instanceof DamagedFileException damage
+          && isLasting(damage)
+          && unusable.add(damage.unusable())) {
         log.warn("The archive in {} is damaged: {}", store.archive, e.getMessage());
         checkWanted = true;
       } else {
         failures.add(e);
       }
     }
+  }
+
+  /** A read error condemns a file only if it repeats on a disk that otherwise works. */
+  private boolean isLasting(DamagedFileException damage) {
+    if (!damage.isReadError()) {
+      return true;
+    }
+    Path before = unreadable;
+    unreadable = disk.isWorking() ? damage.unusable() : null;
+    return unreadable != null && unreadable.equals(before);
   }
 
   private void finishBase() throws IOException {

@@ -162,6 +162,12 @@ final class Pruner {
 
   /** Bases first, and then oldest first, so that what remains after a crash has no hole. */
   private void deleteBefore(Timeline timeline, long commit) throws IOException {
+    for (ArchiveFile loss : timeline.losses()) {
+      if (loss.kind() == ArchiveFile.Kind.BASE && loss.last() <= commit) {
+        Files.deleteIfExists(loss.path()); // its pieces go as a leftover
+        DurableFiles.syncIfPossible(loss.path().getParent());
+      }
+    }
     for (ArchiveFile base : timeline.bases()) {
       if (base.first() < commit) {
         store.requireRunning();
@@ -181,7 +187,7 @@ final class Pruner {
     }
     for (ArchiveFile loss : timeline.losses()) {
       if (loss.last() <= commit) {
-        Files.deleteIfExists(loss.path()); // the pieces of a damaged base go as a leftover
+        Files.deleteIfExists(loss.path());
         disk.deleteIfEmpty(loss.path().getParent());
       }
     }
