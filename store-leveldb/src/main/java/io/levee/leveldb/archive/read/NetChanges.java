@@ -13,7 +13,9 @@ import java.util.function.BiConsumer;
  */
 final class NetChanges implements CommitFile.Visitor {
 
-  private static final long WINDOW_BYTES = 16 << 20;
+  /** A larger window only makes the garbage collector copy a backlog. */
+  private static final long WINDOW_BYTES = 1 << 20;
+
   private static final int ENTRY_OVERHEAD_BYTES = 112;
 
   private static final class Key {
