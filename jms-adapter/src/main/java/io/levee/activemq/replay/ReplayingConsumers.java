@@ -88,8 +88,8 @@ final class ReplayingConsumers {
   }
 
   /**
-   * Forgets the position of a consumer that lost its connection and does not come back in time,
-   * which begins anew each time that it loses it.
+   * Forgets the position of a consumer that lost its connection and does not come back in time.
+   * Each lost connection restarts that time.
    */
   void awaitBack(MessageLog log, ActiveMQDestination topic, String consumer) {
     Lost lost = new Lost(topic, consumer);
