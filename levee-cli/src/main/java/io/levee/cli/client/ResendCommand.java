@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Sends the JMS messages of an export to a running broker, in order and with new message IDs.",
       "The properties levee_original_id and levee_original_timestamp keep the old ID and time."
-          + " Nothing is sent unless the whole input is valid."
+          + " Each ID is sent once, and nothing is sent unless the whole input is valid."
     },
     mixinStandardHelpOptions = true,
     footer = {
@@ -62,7 +62,8 @@ public final class ResendCommand implements Callable<Integer> {
    * The JSON result.
    *
    * @param messages how many sends the broker has confirmed
-   * @param expired how many messages were skipped
+   * @param expired how many messages were skipped as expired
+   * @param repeated how many were skipped because an earlier line has their ID
    * @param nextLine the value for {@code --from-line}; null if the run is complete
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -70,6 +71,7 @@ public final class ResendCommand implements Callable<Integer> {
       String destination,
       long messages,
       long expired,
+      long repeated,
       double seconds,
       boolean complete,
       Long nextLine) {}
@@ -105,6 +107,7 @@ public final class ResendCommand implements Callable<Integer> {
   private String source;
   private long total;
   private long skipped;
+  private long repeated;
 
   @Override
   public Integer call() throws IOException, JMSException, PartialFailureException {
@@ -171,7 +174,9 @@ public final class ResendCommand implements Callable<Integer> {
                   + " add --merge to send them all to one place.")
               .formatted(source, entry.line(), entry.source()));
     }
-    requireUnexpired(entry, System.currentTimeMillis());
+    if (!entry.repeated()) {
+      requireUnexpired(entry, System.currentTimeMillis());
+    }
   }
 
   private void requireUnexpired(ResendInput.Entry entry, long now) throws IOException {
@@ -189,8 +194,12 @@ public final class ResendCommand implements Callable<Integer> {
       input.forEach(
           firstLine,
           entry -> {
-            send(entry, sender);
-            bar.progress("Sending", sender.confirmed() + skipped, total);
+            if (entry.repeated()) {
+              repeated++;
+            } else {
+              send(entry, sender);
+            }
+            bar.progress("Sending", sender.confirmed() + skipped + repeated, total);
           });
       sender.commit();
     } catch (JMSException | IOException | RuntimeException | OutOfMemoryError e) {
@@ -203,6 +212,9 @@ public final class ResendCommand implements Callable<Integer> {
     }
     if (skipped > 0) {
       output.warn("Skipped " + Plural.of(skipped, "expired message") + ".");
+    }
+    if (repeated > 0) {
+      output.warn("Skipped " + Plural.of(repeated, "message") + " whose ID is on an earlier line.");
     }
     Report report = report(sender, watch, true);
     String summary =
@@ -234,6 +246,7 @@ public final class ResendCommand implements Callable<Integer> {
         target.destination().getQualifiedName(),
         sender.confirmed(),
         skipped,
+        repeated,
         watch.seconds(),
         complete,
         complete ? null : sender.nextLine());

@@ -1,5 +1,7 @@
 package io.levee.cli.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.levee.cli.message.JmsMessage;
 import io.levee.cli.transfer.format.Address;
 import io.levee.cli.transfer.format.Fields;
@@ -22,11 +24,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -38,8 +42,9 @@ final class ResendInput implements Closeable {
    * A message as it is sent again.
    *
    * @param source the destination that its record names
+   * @param repeated whether an earlier line has the same message ID
    */
-  record Entry(long line, String source, JmsMessage message) {}
+  record Entry(long line, String source, JmsMessage message, boolean repeated) {}
 
   /** Receives the messages in the order of their lines. */
   interface Visitor {
@@ -117,20 +122,32 @@ final class ResendInput implements Closeable {
   /** Visits the messages from {@code firstLine} on. Returns false if there is no record at all. */
   boolean forEach(long firstLine, Visitor visitor) throws IOException, JMSException {
     JmsFields codec = new JmsFields();
+    Set<UUID> ids = new HashSet<>();
     boolean any = false;
     InputStream in = Channels.newInputStream(file.position(0));
     try (RecordSequence lines = new RecordSequence(new RecordReader(in, temporary), new Totals())) {
       for (Optional<Line> line = lines.next(); line.isPresent(); line = lines.next()) {
         any = true;
-        if (line.get().number() >= firstLine && !DECLARATIONS.contains(line.get().type())) {
-          visitor.visit(entry(line.get(), codec));
+        if (!DECLARATIONS.contains(line.get().type())) {
+          // Also before the first line, because the interrupted run has sent those messages.
+          boolean repeated = idHash(line.get()).filter(id -> !ids.add(id)).isPresent();
+          if (line.get().number() >= firstLine) {
+            visitor.visit(entry(line.get(), codec, repeated));
+          }
         }
       }
     }
     return any;
   }
 
-  private static Entry entry(Line line, JmsFields codec) throws IOException {
+  /** A hash needs less heap than the ID. An ID that is not a string is refused later. */
+  private static Optional<UUID> idHash(Line line) {
+    return line.fields()
+        .peek("id")
+        .map(id -> UUID.nameUUIDFromBytes(id.json().toString().getBytes(UTF_8)));
+  }
+
+  private static Entry entry(Line line, JmsFields codec, boolean repeated) throws IOException {
     Fields fields = line.fields();
     try {
       if (line.type() != RecordType.MESSAGE
@@ -158,7 +175,7 @@ final class ResendInput implements Closeable {
             origin.forEach(properties::putIfAbsent); // a message can be resent twice
           });
       forgetDelivery(message.headers());
-      return new Entry(line.number(), address.toString(), message);
+      return new Entry(line.number(), address.toString(), message, repeated);
     } catch (IllegalArgumentException e) {
       throw new InvalidLine(line.number(), e);
     }

@@ -12,6 +12,7 @@ import jakarta.jms.DeliveryMode;
 import jakarta.jms.MapMessage;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,8 +26,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.BrokerPlugin;
+import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.ActiveMQObjectMessage;
+import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.util.ByteSequence;
 import org.junit.jupiter.api.AfterEach;
@@ -182,6 +186,35 @@ final class ResendTest {
         .singleElement()
         .asString()
         .contains("twice", "--destination log://news");
+  }
+
+  @Test
+  void aMessageThatLeftItsQueueAndCameBackIsResentOnce() throws Exception {
+    ActiveMQQueue orders = new ActiveMQQueue("orders");
+    ActiveMQQueue parked = new ActiveMQQueue("parked");
+    MessageProducer producer = broker.session.createProducer(orders);
+    producer.send(broker.session.createTextMessage("returns"));
+    moveAll(orders, parked);
+    producer.send(broker.session.createTextMessage("stays"));
+    moveAll(parked, orders);
+    Path file = export("orders");
+    List<String> lines = Files.readAllLines(file);
+    assertThat(lines).filteredOn(line -> line.contains("returns")).hasSize(2);
+
+    Levee.Result whole = resend(file, "--json");
+    assertThat(whole.err()).containsExactly("Skipped 1 message whose ID is on an earlier line.");
+    assertThat(new ObjectMapper().readTree(whole.text()).get("repeated").asInt()).isEqualTo(1);
+    assertThat(broker.drainTexts("q")).containsExactly("returns", "stays");
+
+    long secondMessage = lines.stream().takeWhile(line -> !line.contains("stays")).count() + 1;
+    assertThat(resend(file, "--from-line", secondMessage).status()).isZero();
+    assertThat(broker.drainTexts("q")).as("a continued run").containsExactly("stays");
+  }
+
+  private void moveAll(ActiveMQQueue from, ActiveMQQueue to) throws Exception {
+    BrokerService service = broker.running.service();
+    Queue queue = (Queue) service.getRegionBroker().getDestinationMap().get(from);
+    assertThat(queue.moveMatchingMessagesTo(service.getAdminConnectionContext(), "", to)).isOne();
   }
 
   @Test
