@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.LongPredicate;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.command.ActiveMQMessage;
 import picocli.CommandLine.Command;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Sends the JMS messages of an export to a running broker, in order and with new message IDs.",
       "The properties levee_original_id and levee_original_timestamp keep the old ID and time."
-          + " Each ID is sent once, and nothing is sent unless the whole input is valid."
+          + " Nothing is sent unless the whole input is valid."
     },
     mixinStandardHelpOptions = true,
     footer = {
@@ -95,6 +96,11 @@ public final class ResendCommand implements Callable<Integer> {
   private boolean merge;
 
   @Option(
+      names = "--keep-repeats",
+      description = "Also send a message whose source and ID are on an earlier line.")
+  private boolean keepRepeats;
+
+  @Option(
       names = "--from-line",
       paramLabel = "N",
       converter = Counts.class,
@@ -111,7 +117,12 @@ public final class ResendCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, JMSException, PartialFailureException {
-    try (ResendInput input = new ResendInput(file)) {
+    long start = System.currentTimeMillis();
+    // A skipped message must not hide a later copy that no longer expires, as a dead letter's.
+    LongPredicate sentOnce =
+        expiration ->
+            !keepRepeats && (expired != Expired.SKIP || expiration <= 0 || expiration > start);
+    try (ResendInput input = new ResendInput(file, sentOnce)) {
       check(input);
       ActiveMQConnectionFactory connections = target.connections();
       connections.setAlwaysSyncSend(true); // so that a refused send fails before its commit
@@ -214,7 +225,7 @@ public final class ResendCommand implements Callable<Integer> {
       output.warn("Skipped " + Plural.of(skipped, "expired message") + ".");
     }
     if (repeated > 0) {
-      output.warn("Skipped " + Plural.of(repeated, "message") + " whose ID is on an earlier line.");
+      output.warn("Skipped " + Plural.of(repeated, "message") + " with the ID of an earlier line.");
     }
     Report report = report(sender, watch, true);
     String summary =

@@ -9,6 +9,7 @@ import io.levee.cli.transfer.format.JmsFields;
 import io.levee.cli.transfer.format.RecordReader;
 import io.levee.cli.transfer.format.RecordType;
 import io.levee.cli.transfer.format.Totals;
+import io.levee.cli.transfer.format.Value;
 import io.levee.cli.transfer.load.InvalidLine;
 import io.levee.cli.transfer.load.RecordSequence;
 import io.levee.cli.transfer.load.RecordSequence.Line;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.LongPredicate;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -42,7 +44,7 @@ final class ResendInput implements Closeable {
    * A message as it is sent again.
    *
    * @param source the destination that its record names
-   * @param repeated whether an earlier line has the same message ID
+   * @param repeated whether an earlier line has the same source and message ID
    */
   record Entry(long line, String source, JmsMessage message, boolean repeated) {}
 
@@ -90,9 +92,15 @@ final class ResendInput implements Closeable {
 
   private final Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
   private final FileChannel file;
+  private final LongPredicate sentOnce;
 
-  /** Standard input, which is {@code -}, and a pipe are first copied to a temporary file. */
-  ResendInput(Path path) throws IOException {
+  /**
+   * Standard input, which is {@code -}, and a pipe are first copied to a temporary file.
+   *
+   * @param sentOnce whether a message with this expiration makes later ones with its ID repeats
+   */
+  ResendInput(Path path, LongPredicate sentOnce) throws IOException {
+    this.sentOnce = sentOnce;
     boolean standard = path.equals(FileBodySource.STANDARD_INPUT);
     if (!standard && (!Files.isReadable(path) || Files.isDirectory(path))) {
       throw new IOException(
@@ -130,7 +138,7 @@ final class ResendInput implements Closeable {
         any = true;
         if (!DECLARATIONS.contains(line.get().type())) {
           // Also before the first line, because the interrupted run has sent those messages.
-          boolean repeated = idHash(line.get()).filter(id -> !ids.add(id)).isPresent();
+          boolean repeated = isRepeated(line.get(), ids);
           if (line.get().number() >= firstLine) {
             visitor.visit(entry(line.get(), codec, repeated));
           }
@@ -140,11 +148,23 @@ final class ResendInput implements Closeable {
     return any;
   }
 
-  /** A hash needs less heap than the ID. An ID that is not a string is refused later. */
-  private static Optional<UUID> idHash(Line line) {
-    return line.fields()
-        .peek("id")
-        .map(id -> UUID.nameUUIDFromBytes(id.json().toString().getBytes(UTF_8)));
+  /** {@code ids} holds hashes, which need less heap than the IDs. */
+  private boolean isRepeated(Line line, Set<UUID> ids) throws InvalidLine {
+    Fields fields = line.fields();
+    if (!fields.has("id") || !fields.has("destination")) {
+      return false;
+    }
+    try {
+      String name =
+          fields.peek("destination").orElseThrow().text()
+              + '\n'
+              + fields.peek("id").orElseThrow().text();
+      UUID id = UUID.nameUUIDFromBytes(name.getBytes(UTF_8));
+      long expiration = fields.peek("expiration").map(Value::time).orElse(0L);
+      return sentOnce.test(expiration) ? !ids.add(id) : ids.contains(id);
+    } catch (IllegalArgumentException e) {
+      throw new InvalidLine(line.number(), e);
+    }
   }
 
   private static Entry entry(Line line, JmsFields codec, boolean repeated) throws IOException {

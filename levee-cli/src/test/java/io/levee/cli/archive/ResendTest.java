@@ -202,13 +202,26 @@ final class ResendTest {
     assertThat(lines).filteredOn(line -> line.contains("returns")).hasSize(2);
 
     Levee.Result whole = resend(file, "--json");
-    assertThat(whole.err()).containsExactly("Skipped 1 message whose ID is on an earlier line.");
+    assertThat(whole.err()).containsExactly("Skipped 1 message with the ID of an earlier line.");
     assertThat(new ObjectMapper().readTree(whole.text()).get("repeated").asInt()).isEqualTo(1);
     assertThat(broker.drainTexts("q")).containsExactly("returns", "stays");
 
     long secondMessage = lines.stream().takeWhile(line -> !line.contains("stays")).count() + 1;
     assertThat(resend(file, "--from-line", secondMessage).status()).isZero();
     assertThat(broker.drainTexts("q")).as("a continued run").containsExactly("stays");
+  }
+
+  @Test
+  void copiesThatShareAnIdAreAllSentIfTheyAreNoRepeats() throws Exception {
+    String copy = "{'destination':'%s','id':'ID:host-1-1-1:1:1:1:1','body':'%s','expiration':%d}";
+    String first = copy.formatted("a", "first", 0);
+
+    resend(write(first, copy.formatted("b", "other source", 0)), "--merge");
+    resend(write(first, copy.formatted("a", "kept", 0)), "--keep-repeats");
+    resend(write(copy.formatted("a", "expired", 1000), first), "--expired", "skip");
+
+    assertThat(broker.drainTexts("q"))
+        .containsExactly("first", "other source", "first", "kept", "first");
   }
 
   private void moveAll(ActiveMQQueue from, ActiveMQQueue to) throws Exception {
