@@ -4,6 +4,7 @@ import io.levee.leveldb.BackupInfo;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreBackup;
 import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.perf.peer.Payload;
 import io.levee.perf.sample.SampleStore;
 import io.levee.perf.work.StoredFiles;
@@ -63,7 +64,7 @@ final class BackupPause extends Scenario {
     SampleStore.write(broker, new SampleStore.Shape(messages, bodyBytes, 4, 0, 1_000), n -> {});
     print("Synced commits of %d threads beside %,d stored messages:", writers, messages);
     try (LevelDbMessageStore store =
-        LevelDbMessageStore.openExisting(broker.resolve("store"), StoreOptions.DEFAULT)) {
+        LevelDbMessageStore.openExisting(BrokerLayout.storeIn(broker), StoreOptions.DEFAULT)) {
       store.declare(QUEUE);
       metric("no_backup_longest_commit", during(store, "no_backup", this::idle), "ms");
       judge(store, "other_process_full", () -> fork(broker, backup));

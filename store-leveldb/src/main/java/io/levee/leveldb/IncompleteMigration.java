@@ -19,7 +19,6 @@ import java.util.Set;
  */
 final class IncompleteMigration {
 
-  private static final String COLLECTION = "activemq.copy";
   private static final Bytes STATE = Bytes.utf8("state");
   private static final Bytes BEGUN = Bytes.utf8("begun");
 
@@ -50,7 +49,9 @@ final class IncompleteMigration {
       }
     } else if (key[0] == KeyFamily.COLLECTION.tag()
         && collectionsWithNote.contains(Keys.idOf(key))
-        && CollectionRecord.fromBytes(key, value).name().equals(COLLECTION)) {
+        && CollectionRecord.fromBytes(key, value)
+            .name()
+            .equals(BrokerLayout.MIGRATION_COLLECTION)) {
       throw refusal();
     }
   }

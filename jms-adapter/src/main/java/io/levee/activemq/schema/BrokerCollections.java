@@ -1,5 +1,6 @@
 package io.levee.activemq.schema;
 
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import java.util.Optional;
 import java.util.Set;
 
@@ -7,7 +8,7 @@ import java.util.Set;
 public final class BrokerCollections {
 
   /** The {@link MigrationNotes} and each {@link NoLocalNote}. */
-  public static final String MIGRATION = "activemq.copy";
+  public static final String MIGRATION = BrokerLayout.MIGRATION_COLLECTION;
 
   /** The limit of the broker's sequence numbers. */
   public static final String SEQUENCE = "activemq.sequence";

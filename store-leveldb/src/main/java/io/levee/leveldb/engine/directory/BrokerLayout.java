@@ -27,6 +27,9 @@ public final class BrokerLayout {
   /** The name of an incomplete migration's store while the broker deletes it. */
   public static final String PARTIAL_STORE = STORE + ".partial";
 
+  /** The store's collection in which a migration notes its progress. */
+  public static final String MIGRATION_COLLECTION = "activemq.copy";
+
   private BrokerLayout() {}
 
   /** Returns the store in a broker's {@code directory}, or else {@code directory} itself. */
