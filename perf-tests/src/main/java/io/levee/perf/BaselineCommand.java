@@ -20,7 +20,10 @@ import picocli.CommandLine.Parameters;
 /** Runs the workload {@code baseline.json} on this build and on that of an earlier commit. */
 @Command(
     name = "baseline",
-    description = "Compares this build with a built checkout of an earlier commit. Linux only.",
+    description = {
+      "Compares this build with a built checkout of an earlier commit. Linux only.",
+      "The targets assume that the other build has storage format 1, as 211d4ec does."
+    },
     mixinStandardHelpOptions = true)
 final class BaselineCommand implements Callable<Integer> {
   private static final String SMALL_HEAP_TRIAL = "backlog";

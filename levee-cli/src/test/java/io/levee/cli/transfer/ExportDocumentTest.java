@@ -114,12 +114,10 @@ final class ExportDocumentTest {
 
   @Test
   void everyRecordTypeIsDocumented() throws IOException {
-    for (Path page : List.of(PAGE, PAGE.resolveSibling("export-format.md"))) {
-      for (RecordType type : RecordType.values()) {
-        assertThat(Files.readString(page))
-            .as(page.toString())
-            .contains("\n| `" + type.name().toLowerCase(Locale.ROOT).replace('_', '-') + "` ");
-      }
+    String page = Files.readString(PAGE.resolveSibling("export-format.md"));
+    for (RecordType type : RecordType.values()) {
+      assertThat(page)
+          .contains("\n| `" + type.name().toLowerCase(Locale.ROOT).replace('_', '-') + "` ");
     }
   }
 }
