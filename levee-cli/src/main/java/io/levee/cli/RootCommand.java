@@ -5,6 +5,7 @@ import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.PartialFailureException;
 import io.levee.cli.option.DecodedArguments;
+import jakarta.jms.JMSSecurityException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.logging.Level;
@@ -80,6 +81,9 @@ class RootCommand implements Callable<Integer> {
     String name = command.getCommandSpec().qualifiedName();
     boolean partial = e instanceof PartialFailureException;
     String line = partial ? e.getMessage() : ErrorLine.of(e);
+    if (e instanceof JMSSecurityException) {
+      line += " To log in, set LEVEE_BROKER_USER and LEVEE_BROKER_PASSWORD.";
+    }
     command.getErr().printf("%s: %s%n", name, Target.withoutPasswords(line));
     if (verbose) {
       e.printStackTrace(command.getErr());

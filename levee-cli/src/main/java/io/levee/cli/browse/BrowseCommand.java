@@ -170,7 +170,7 @@ public final class BrowseCommand implements Callable<Integer> {
 
   private Set<String> list(MessageSource source, Bookmark start, Inspection inspection)
       throws IOException {
-    try (Listing listing = new Listing(output, source, inspection.snapshot())) {
+    try (Listing listing = new Listing(output, source, inspection)) {
       Set<String> missing =
           selection.forEach(
               selection.partsOf(source),

@@ -2,6 +2,7 @@ package io.levee.cli.browse;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.cli.admin.SnapshotInfo;
+import io.levee.cli.admin.Inspection;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.Printable;
@@ -24,16 +25,18 @@ final class Listing implements ProgressListener, AutoCloseable {
   private final PrintWriter out;
   private final MessageSource source;
   private final Optional<SnapshotInfo> snapshot;
+  private final boolean archived;
   private ProgressBar bar;
   private int reportsSinceMessage;
   private long count;
   private boolean truncated;
 
-  Listing(Output output, MessageSource source, Optional<SnapshotInfo> snapshot) {
+  Listing(Output output, MessageSource source, Inspection inspection) {
     this.output = output;
     this.out = output.out();
     this.source = source;
-    this.snapshot = snapshot;
+    this.snapshot = inspection.snapshot();
+    this.archived = inspection.selection().isPresent();
   }
 
   long count() {
@@ -73,7 +76,7 @@ final class Listing implements ProgressListener, AutoCloseable {
             "%s shown; %s has %s."
                 .formatted(
                     Plural.of(count, "message"),
-                    source.name(),
+                    archived ? "the archive's selection of " + source.name() : source.name(),
                     Plural.of(source.count(), "message"))));
     long retries = countOf(source.retries());
     if (retries > 0) {

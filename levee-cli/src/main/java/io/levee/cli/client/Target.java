@@ -16,7 +16,8 @@ public final class Target {
       defaultValue = "tcp://127.0.0.1:61616",
       description =
           "Broker URL (default: ${DEFAULT-VALUE}). To log in, set LEVEE_BROKER_USER and"
-              + " LEVEE_BROKER_PASSWORD. For ssl://, set javax.net.ssl.trustStore in LEVEE_JAVA_OPTS.")
+              + " LEVEE_BROKER_PASSWORD. For ssl://, set javax.net.ssl.trustStore and"
+              + " javax.net.ssl.trustStorePassword in LEVEE_JAVA_OPTS.")
   private String url;
 
   @ArgGroup(multiplicity = "1")

@@ -86,6 +86,8 @@ final class ArchiveSelectionTest extends ArchivedStoreCase {
     assertThat(between("orders", consumed, erased)).containsExactly("still there");
     assertThat(between("orders", consumed, consumed, "--removed")).containsExactly("older");
     assertThat(between("orders", erased, erased, "--removed")).isEmpty();
+    assertThat(succeed("browse", archive, "orders", "--removed").text())
+        .contains("the archive's selection of queue://orders has 3 messages.");
     assertThat(json("browse", archive, "orders", "--removed").findValuesAsText("removedAt"))
         .containsExactly(consumed.toString(), purged.toString(), purged.toString());
 

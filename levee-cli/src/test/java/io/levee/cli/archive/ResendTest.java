@@ -27,11 +27,13 @@ import java.util.stream.Stream;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.ActiveMQObjectMessage;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
+import org.apache.activemq.command.ConnectionInfo;
 import org.apache.activemq.util.ByteSequence;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,6 +65,15 @@ final class ResendTest {
                       "not for " + exchange.getConnectionContext().getUserName());
                 }
                 super.send(exchange, message);
+              }
+
+              @Override
+              public void addConnection(ConnectionContext context, ConnectionInfo info)
+                  throws Exception {
+                if ("stranger".equals(info.getUserName())) {
+                  throw new SecurityException("Unknown user.");
+                }
+                super.addConnection(context, info);
               }
             };
     TopicLogPolicy logged = new TopicLogPolicy();
@@ -228,6 +239,17 @@ final class ResendTest {
     BrokerService service = broker.running.service();
     Queue queue = (Queue) service.getRegionBroker().getDestinationMap().get(from);
     assertThat(queue.moveMatchingMessagesTo(service.getAdminConnectionContext(), "", to)).isOne();
+  }
+
+  @Test
+  void aRefusedLoginNamesTheVariables() throws Exception {
+    Path file = write("{'destination': 'q', 'body': 'x'}");
+    String url = broker.running.url() + "?jms.userName=stranger";
+
+    assertThat(Levee.run("resend", file, "--queue", "q", "--url", url).err())
+        .singleElement()
+        .asString()
+        .contains("Unknown user. To log in, set LEVEE_BROKER_USER");
   }
 
   @Test
