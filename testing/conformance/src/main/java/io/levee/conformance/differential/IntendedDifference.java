@@ -1,5 +1,7 @@
 package io.levee.conformance.differential;
 
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -20,7 +22,20 @@ enum IntendedDifference {
   AMBIGUOUS_DISCARD(Trace.RECEIVED_BEFORE_RECONNECT, Trace.STALE_DISCARD),
   REORDERED_ACKNOWLEDGEMENT("", Trace.RANGE_AFTER_RECONNECT),
   OVERLAPPING_BRANCHES("", Trace.OVERLAP),
-  REPLAY_OF_ENDED_BRANCH("", Trace.STALE_REPLAY);
+  REPLAY_OF_ENDED_BRANCH("", Trace.STALE_REPLAY),
+  REPEAT_AFTER_EXPIRY("", Trace.SWEEP) {
+    @Override
+    boolean explains(Trace reference, Trace candidate, int step) {
+      List<String> withRepeats = reference.at(step);
+      List<String> once = withRepeats.stream().distinct().sorted().toList();
+      return super.explains(reference, candidate, step)
+          && once.size() < withRepeats.size()
+          && withRepeats.stream()
+              .filter(line -> Collections.frequency(withRepeats, line) > 1)
+              .allMatch(line -> line.contains(" received topic://"))
+          && once.equals(candidate.at(step).stream().sorted().toList());
+    }
+  };
 
   private final String error;
   private final String condition;
@@ -40,7 +55,7 @@ enum IntendedDifference {
   }
 
   /** A refusal must occur in the step that differs. A difference in stored state shows later. */
-  private boolean explains(Trace reference, Trace candidate, int step) {
+  boolean explains(Trace reference, Trace candidate, int step) {
     return error.isEmpty()
         ? IntStream.range(0, step)
             .anyMatch(earlier -> reference.notesAt(earlier).contains(condition))

@@ -158,6 +158,7 @@ interface Step {
   record ExpirySweep() implements Step {
     @Override
     public void apply(Execution run) throws Exception {
+      run.trace().note(Trace.SWEEP);
       run.broker().expireMessages();
     }
   }

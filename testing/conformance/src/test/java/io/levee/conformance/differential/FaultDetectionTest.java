@@ -88,6 +88,28 @@ class FaultDetectionTest {
         .isEmpty();
   }
 
+  @Test
+  void onlyKahaDbsRepeatsAfterAnExpirySweepAreIntended() {
+    Trace repeats = received(Trace.SWEEP, 1, 2, 1, 2, 3);
+
+    assertThat(IntendedDifference.explaining(repeats, received("", 1, 2, 3), 1))
+        .contains(IntendedDifference.REPEAT_AFTER_EXPIRY);
+    assertThat(IntendedDifference.explaining(repeats, received("", 1, 2), 1)).isEmpty();
+    assertThat(IntendedDifference.explaining(repeats, received("", 1, 2, 1, 3), 1)).isEmpty();
+    assertThat(IntendedDifference.explaining(received("", 1, 1), received("", 1), 1)).isEmpty();
+    assertThat(IntendedDifference.explaining(received(Trace.SWEEP, 1, 2), received("", 2, 1), 1))
+        .isEmpty();
+  }
+
+  private static Trace received(String earlierNote, int... messages) {
+    Trace trace = noted(earlierNote);
+    trace.beginStep();
+    for (int message : messages) {
+      trace.observe("client0 received topic://t.a #" + message);
+    }
+    return trace;
+  }
+
   private static Trace noted(String note) {
     Trace trace = new Trace();
     trace.beginStep();
