@@ -114,14 +114,19 @@ public final class ArchiveCopyCampaign extends SwarmCampaign {
           rclone()
               .arguments("--bwlimit", "2M", "--transfers", Integer.toString(random.nextInt(1, 5)))
               .arguments("--check-first", "--order-by", ORDERS.get(random.nextInt(ORDERS.size())))
-              // In place, a file has its final name before it is complete.
-              .arguments("--inplace=" + random.nextBoolean());
+              // In place, a file has its final name before it is complete. Before 1.63, rclone
+              // always writes so, and refuses the flag but not the variable.
+              .environment("RCLONE_INPLACE", Boolean.toString(random.nextBoolean()));
       seed().transcript().add("== " + rclone);
-      try (ChildProcess copier = rclone.outputTo(seed().newPath("rclone.log")).start()) {
+      Path log = seed().newPath("rclone.log");
+      try (ChildProcess copier = rclone.outputTo(log).start()) {
         for (int i = 0; files(copy) < enough && !copier.endsWithin(PAUSE); i++) {
           if (i < MAX_TRANSACTIONS) {
             run.commitOne();
           }
+        }
+        if (!copier.isAlive() && Files.readString(log).contains("Usage:")) {
+          throw new IOException("rclone refused its options, and so copied nothing. See " + log);
         }
         seed().count("rclone", copier.isAlive() ? "cut-off" : "ended-first");
       }
