@@ -1,8 +1,8 @@
 package io.levee.cli.browse;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.levee.cli.admin.SnapshotInfo;
 import io.levee.cli.admin.Inspection;
+import io.levee.cli.admin.SnapshotInfo;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.Printable;
