@@ -39,6 +39,7 @@ import org.apache.activemq.command.TransactionId;
  */
 final class TransactionFilter extends BrokerFilter {
 
+  private final StoreHandle handle;
   private final Clients clients;
   private final XaOutcomes outcomes;
   private final ReplayedTransactions replays;
@@ -51,6 +52,7 @@ final class TransactionFilter extends BrokerFilter {
   TransactionFilter(
       Broker next, StoreHandle handle, Clients clients, BooleanSupplier strictXaSends) {
     super(next);
+    this.handle = handle;
     this.clients = clients;
     outcomes = new XaOutcomes(next, handle);
     replays = new ReplayedTransactions(next, clients);
@@ -107,6 +109,7 @@ final class TransactionFilter extends BrokerFilter {
       outcomes.inTurn(ack.getTransactionId(), () -> applyAcknowledgement(consumer, ack));
     } else {
       applyAcknowledgement(consumer, ack);
+      handle.current().ifPresent(stores -> stores.memory().acknowledged(ack));
     }
   }
 

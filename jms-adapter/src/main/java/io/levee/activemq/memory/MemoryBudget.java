@@ -1,6 +1,7 @@
 package io.levee.activemq.memory;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -9,6 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.usage.MemoryUsage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,8 +34,8 @@ public final class MemoryBudget {
     PRIORITY(70),
     /** It is dispatched next. */
     DISPATCH(85),
-    /** It is beyond its queue's share, for a consumer that may wait for it before it commits. */
-    TRANSACTION(95),
+    /** It is beyond its queue's share, for a consumer that may need it to complete a batch. */
+    BATCH(95),
     /** It is for a consumer that has nothing, while others hold its queue's share. */
     STARVED(97);
 
@@ -72,6 +75,7 @@ public final class MemoryBudget {
 
   private final Set<Queue> queues = ConcurrentHashMap.newKeySet();
   private final Set<QueueMemory> refused = ConcurrentHashMap.newKeySet();
+  private final Map<ActiveMQDestination, Integer> largestBatches = new ConcurrentHashMap<>();
   private final AtomicBoolean retryScheduled = new AtomicBoolean();
   private final AtomicInteger subscriptions = new AtomicInteger();
   private final AtomicInteger backlogs = new AtomicInteger();
@@ -84,11 +88,26 @@ public final class MemoryBudget {
 
   void add(Queue queue) {
     queues.add(queue);
+    largestBatches.putIfAbsent(queue.getActiveMQDestination(), 1);
     backlogs.incrementAndGet(); // until the next count
   }
 
   void remove(Queue queue) {
     queues.remove(queue);
+    largestBatches.remove(queue.getActiveMQDestination());
+  }
+
+  /** Records an acknowledgement that the broker has accepted outside a transaction. */
+  public void acknowledged(MessageAck ack) {
+    if (ack.getMessageCount() > 1 && ack.isStandardAck() && ack.getDestination() != null) {
+      largestBatches.computeIfPresent(
+          ack.getDestination(), (queue, largest) -> Math.max(largest, ack.getMessageCount()));
+    }
+  }
+
+  /** The most messages that a consumer of the queue has acknowledged at once. */
+  int largestBatch(Queue queue) {
+    return largestBatches.getOrDefault(queue.getActiveMQDestination(), 1);
   }
 
   /** Wakes a queue when it has room again. ActiveMQ does not, if others free the memory. */
@@ -125,7 +144,8 @@ public final class MemoryBudget {
       warnedAt = System.nanoTime();
       LOG.warn(
           "The broker's memoryUsage is at {} %, so queues read only their share of messages from the store."
-              + " Raise memoryUsage, or lower the prefetch of slow consumers.",
+              + " Raise memoryUsage, or lower the prefetch of slow consumers."
+              + " A cursorMemoryHighWaterMark above 70 exempts a queue.",
           queue.getMemoryUsage().getParent().getPercentUsage());
     }
   }

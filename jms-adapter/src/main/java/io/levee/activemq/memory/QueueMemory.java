@@ -23,7 +23,7 @@ public final class QueueMemory {
   private final Queue queue;
   private final MemoryBudget budget;
 
-  /** Bytes that do not count against the share: those of stalled consumers or open transactions. */
+  /** Bytes that do not count against the share: those of stalled consumers or open batches. */
   private final AtomicLong heldByOthers = new AtomicLong();
 
   private QueueMemory(Queue queue, MemoryBudget budget) {
@@ -85,14 +85,16 @@ public final class QueueMemory {
   }
 
   private boolean needsFurtherShare(Subscription consumer) {
-    if (consumer.getDispatchedQueueSize() == 0) {
-      return true;
-    }
+    return consumer.getDispatchedQueueSize() == 0
+        || (allows(Use.BATCH) && !consumer.isFull() && mayAwaitRestOfBatch(consumer));
+  }
+
+  /** A client does not announce {@code CLIENT_ACKNOWLEDGE}, so earlier batches are the sign. */
+  private boolean mayAwaitRestOfBatch(Subscription consumer) {
     ConnectionState connection = consumer.getContext().getConnectionState();
-    return allows(Use.TRANSACTION)
-        && !consumer.isFull()
-        && connection != null
-        && !connection.getTransactionStates().isEmpty();
+    return consumer.getDispatchedQueueSize() < budget.largestBatch(queue)
+        || consumer.getConsumerInfo().isOptimizedAcknowledge()
+        || (connection != null && !connection.getTransactionStates().isEmpty());
   }
 
   /**

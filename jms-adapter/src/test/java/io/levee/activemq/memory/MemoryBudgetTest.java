@@ -18,6 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
+import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
@@ -121,12 +122,7 @@ final class MemoryBudgetTest extends FaultCase {
   @CsvSource({"0, 6", "8, 4"})
   void aTransactionMayConsumeMoreThanItsQueuesShare(int uncommitted, int batch) throws Exception {
     startBroker();
-    Session stalled = connect("stalled").createSession(Session.AUTO_ACKNOWLEDGE);
-    for (ActiveMQQueue queue : queues(2)) {
-      publish(queue, 0, 42);
-      stalled.createConsumer(queue);
-      await(() -> region(queue).getDestinationStatistics().getInflight().getCount() == 42);
-    }
+    stallConsumers();
     publish(QUEUE, 0, 12);
     for (int number = 0; number < uncommitted; number++) {
       send(new ActiveMQQueue("q0"), number, 0);
@@ -140,6 +136,57 @@ final class MemoryBudgetTest extends FaultCase {
     }
 
     assertThat(memoryPercent()).isBetween(80 + uncommitted, 86 + uncommitted);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aClientKeepsAcknowledgingBatchesAboveItsQueuesShare(boolean replaced) throws Exception {
+    startBroker();
+    Session batches = connect("batches").createSession(Session.CLIENT_ACKNOWLEDGE);
+    MessageConsumer consumer = batches.createConsumer(QUEUE);
+    publish(QUEUE, 0, 8);
+    acknowledgeBatch(consumer, 0, 8);
+    await(() -> region(QUEUE).getMemoryUsage().getUsage() == 0);
+    List<MessageConsumer> stalled = stallConsumers();
+    if (replaced) {
+      consumer.close();
+      consumer = batches.createConsumer(QUEUE);
+    }
+
+    publish(QUEUE, 8, 32);
+
+    for (int first = 8; first < 32; first += 8) {
+      acknowledgeBatch(consumer, first, first + 8);
+    }
+    assertResume(stalled);
+  }
+
+  @Test
+  void optimizedAcknowledgementsNeedNotFitTheQueuesShare() throws Exception {
+    startBroker();
+    List<MessageConsumer> stalled = stallConsumers();
+    publish(QUEUE, 0, 24);
+    ActiveMQConnection connection = (ActiveMQConnection) connect("batches");
+    connection.setOptimizeAcknowledge(true);
+    connection.setOptimizeAcknowledgeTimeOut(0);
+    connection.getPrefetchPolicy().setQueuePrefetch(12); // acknowledges 8 at a time
+
+    expect(connection.createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(QUEUE), 0, 24);
+
+    assertResume(stalled);
+  }
+
+  @Test
+  void aRaisedHighWaterMarkServesAFirstBatchOfAnySize() throws Exception {
+    policy.setCursorMemoryHighWaterMark(71);
+    startBroker();
+    List<MessageConsumer> stalled = stallConsumers();
+    publish(QUEUE, 0, 16);
+
+    acknowledgeBatch(
+        connect("batches").createSession(Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE), 0, 16);
+
+    assertResume(stalled);
   }
 
   @Test
@@ -375,6 +422,34 @@ final class MemoryBudgetTest extends FaultCase {
     broker.getDestinationPolicy().setDefaultEntry(policy);
     start();
     sender = connect("sender").createSession(Session.SESSION_TRANSACTED);
+  }
+
+  /** Leaves the memory just below the level at which queues get shares. */
+  private List<MessageConsumer> stallConsumers() throws Exception {
+    Session stalled = connect("stalled").createSession(Session.AUTO_ACKNOWLEDGE);
+    List<MessageConsumer> consumers = new ArrayList<>();
+    for (ActiveMQQueue queue : queues(2)) {
+      publish(queue, 0, 42);
+      consumers.add(stalled.createConsumer(queue));
+      await(() -> region(queue).getDestinationStatistics().getInflight().getCount() == 42);
+    }
+    return consumers;
+  }
+
+  private void assertResume(List<MessageConsumer> stalled) throws Exception {
+    for (MessageConsumer consumer : stalled) {
+      expect(consumer, 0, 42);
+    }
+    assertNothingIsLeft();
+  }
+
+  private static void acknowledgeBatch(MessageConsumer consumer, int from, int to)
+      throws JMSException {
+    expect(consumer, from, to - 1);
+    BytesMessage last = (BytesMessage) consumer.receive(60_000);
+    assertThat(last).isNotNull();
+    assertThat(last.readInt()).isEqualTo(to - 1);
+    last.acknowledge();
   }
 
   private void restart() throws Exception {
