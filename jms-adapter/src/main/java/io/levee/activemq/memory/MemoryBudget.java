@@ -35,7 +35,9 @@ public final class MemoryBudget {
     /** It is dispatched next. */
     DISPATCH(85),
     /** It is beyond its queue's share, for a consumer that may need it to complete a batch. */
-    BATCH(95),
+    BATCH(90),
+    /** The same in an open transaction, which also shows that the client has begun its batch. */
+    TRANSACTION(95),
     /** It is for a consumer that has nothing, while others hold its queue's share. */
     STARVED(97);
 
@@ -144,8 +146,7 @@ public final class MemoryBudget {
       warnedAt = System.nanoTime();
       LOG.warn(
           "The broker's memoryUsage is at {} %, so queues read only their share of messages from the store."
-              + " Raise memoryUsage, or lower the prefetch of slow consumers."
-              + " A cursorMemoryHighWaterMark above 70 exempts a queue.",
+              + " Raise memoryUsage, or lower the prefetch of slow consumers.",
           queue.getMemoryUsage().getParent().getPercentUsage());
     }
   }

@@ -85,16 +85,20 @@ public final class QueueMemory {
   }
 
   private boolean needsFurtherShare(Subscription consumer) {
-    return consumer.getDispatchedQueueSize() == 0
-        || (allows(Use.BATCH) && !consumer.isFull() && mayAwaitRestOfBatch(consumer));
-  }
-
-  /** A client does not announce {@code CLIENT_ACKNOWLEDGE}, so earlier batches are the sign. */
-  private boolean mayAwaitRestOfBatch(Subscription consumer) {
+    if (consumer.getDispatchedQueueSize() == 0) {
+      return true;
+    }
+    if (consumer.isFull()) {
+      return false;
+    }
     ConnectionState connection = consumer.getContext().getConnectionState();
-    return consumer.getDispatchedQueueSize() < budget.largestBatch(queue)
-        || consumer.getConsumerInfo().isOptimizedAcknowledge()
-        || (connection != null && !connection.getTransactionStates().isEmpty());
+    if (connection != null && !connection.getTransactionStates().isEmpty()) {
+      return allows(Use.TRANSACTION);
+    }
+    // A client does not announce CLIENT_ACKNOWLEDGE, so earlier batches are the only sign of it.
+    return allows(Use.BATCH)
+        && (consumer.getDispatchedQueueSize() < budget.largestBatch(queue)
+            || consumer.getConsumerInfo().isOptimizedAcknowledge());
   }
 
   /**

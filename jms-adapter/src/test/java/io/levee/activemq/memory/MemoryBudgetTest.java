@@ -177,9 +177,33 @@ final class MemoryBudgetTest extends FaultCase {
   }
 
   @Test
-  void aRaisedHighWaterMarkServesAFirstBatchOfAnySize() throws Exception {
-    policy.setCursorMemoryHighWaterMark(71);
+  void aStalledBatchConsumerLeavesRoomForATransaction() throws Exception {
     startBroker();
+    List<MessageConsumer> stalled = stallConsumers();
+    ActiveMQQueue backlog = new ActiveMQQueue("backlog");
+    publish(backlog, 0, 30);
+    publish(QUEUE, 0, 3);
+    ActiveMQConnection connection = (ActiveMQConnection) connect("optimized");
+    connection.setOptimizeAcknowledge(true);
+    connection.createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(backlog);
+    await(() -> log.has("queues read only their share"));
+    assertThat(memoryPercent()).isBetween(90, 92);
+
+    Session batches = connect("batches").createSession(Session.SESSION_TRANSACTED);
+    expect(batches.createConsumer(QUEUE), 0, 3);
+    batches.commit();
+
+    connection.close();
+    assertDelivers(backlog, 0, 30);
+    assertResume(stalled);
+  }
+
+  @Test
+  void aRaisedHighWaterMarkServesAFirstBatchAboveTheShare() throws Exception {
+    startBroker();
+    PolicyEntry exempt = new PolicyEntry();
+    exempt.setCursorMemoryHighWaterMark(71);
+    broker.getDestinationPolicy().put(QUEUE, exempt);
     List<MessageConsumer> stalled = stallConsumers();
     publish(QUEUE, 0, 16);
 
