@@ -19,7 +19,6 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.function.LongPredicate;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.command.ActiveMQMessage;
 import picocli.CommandLine.Command;
@@ -117,12 +116,7 @@ public final class ResendCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, JMSException, PartialFailureException {
-    long start = System.currentTimeMillis();
-    // A skipped message must not hide a later copy that no longer expires, as a dead letter's.
-    LongPredicate sentOnce =
-        expiration ->
-            !keepRepeats && (expired != Expired.SKIP || expiration <= 0 || expiration > start);
-    try (ResendInput input = new ResendInput(file, sentOnce)) {
+    try (ResendInput input = new ResendInput(file, keepRepeats, expired == Expired.SKIP)) {
       check(input);
       ActiveMQConnectionFactory connections = target.connections();
       connections.setAlwaysSyncSend(true); // so that a refused send fails before its commit
@@ -186,13 +180,13 @@ public final class ResendCommand implements Callable<Integer> {
               .formatted(source, entry.line(), entry.source()));
     }
     if (!entry.repeated()) {
-      requireUnexpired(entry, System.currentTimeMillis());
+      requireUnexpired(entry);
     }
   }
 
-  private void requireUnexpired(ResendInput.Entry entry, long now) throws IOException {
+  private void requireUnexpired(ResendInput.Entry entry) throws IOException {
     long expiration = entry.message().headers().getExpiration();
-    if (expired == Expired.REFUSE && expiration > 0 && expiration <= now) {
+    if (expired == Expired.REFUSE && expiration > 0 && expiration <= entry.readAt()) {
       throw new IOException(
           "The message on line %d expired at %s. Add --expired skip or --expired renew."
               .formatted(entry.line(), Instant.ofEpochMilli(expiration)));
@@ -238,9 +232,8 @@ public final class ResendCommand implements Callable<Integer> {
   private void send(ResendInput.Entry entry, BatchSender sender) throws IOException, JMSException {
     ActiveMQMessage headers = entry.message().headers();
     long expiration = headers.getExpiration();
-    long now = System.currentTimeMillis();
-    requireUnexpired(entry, now);
-    long left = expiration - now;
+    requireUnexpired(entry);
+    long left = expiration - entry.readAt();
     if (expiration <= 0 || left > 0) {
       sender.send(entry.line(), entry.message().join(), expiration <= 0 ? 0 : left);
     } else if (expired == Expired.RENEW) {

@@ -32,7 +32,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.LongPredicate;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -45,8 +44,9 @@ final class ResendInput implements Closeable {
    *
    * @param source the destination that its record names
    * @param repeated whether an earlier line has the same source and message ID
+   * @param readAt the time that decides whether it has expired, in epoch milliseconds
    */
-  record Entry(long line, String source, JmsMessage message, boolean repeated) {}
+  record Entry(long line, String source, JmsMessage message, boolean repeated, long readAt) {}
 
   /** Receives the messages in the order of their lines. */
   interface Visitor {
@@ -92,15 +92,17 @@ final class ResendInput implements Closeable {
 
   private final Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
   private final FileChannel file;
-  private final LongPredicate sentOnce;
+  private final boolean keepRepeats;
+  private final boolean skipsExpired;
 
   /**
    * Standard input, which is {@code -}, and a pipe are first copied to a temporary file.
    *
-   * @param sentOnce whether a message with this expiration makes later ones with its ID repeats
+   * @param skipsExpired whether the caller skips a message that has expired when it is read
    */
-  ResendInput(Path path, LongPredicate sentOnce) throws IOException {
-    this.sentOnce = sentOnce;
+  ResendInput(Path path, boolean keepRepeats, boolean skipsExpired) throws IOException {
+    this.keepRepeats = keepRepeats;
+    this.skipsExpired = skipsExpired;
     boolean standard = path.equals(FileBodySource.STANDARD_INPUT);
     if (!standard && (!Files.isReadable(path) || Files.isDirectory(path))) {
       throw new IOException(
@@ -137,10 +139,11 @@ final class ResendInput implements Closeable {
       for (Optional<Line> line = lines.next(); line.isPresent(); line = lines.next()) {
         any = true;
         if (!DECLARATIONS.contains(line.get().type())) {
+          long now = System.currentTimeMillis();
           // Also before the first line, because the interrupted run has sent those messages.
-          boolean repeated = isRepeated(line.get(), ids);
+          boolean repeated = !keepRepeats && isRepeated(line.get(), ids, now);
           if (line.get().number() >= firstLine) {
-            visitor.visit(entry(line.get(), codec, repeated));
+            visitor.visit(entry(line.get(), codec, repeated, now));
           }
         }
       }
@@ -149,7 +152,7 @@ final class ResendInput implements Closeable {
   }
 
   /** {@code ids} holds hashes, which need less heap than the IDs. */
-  private boolean isRepeated(Line line, Set<UUID> ids) throws InvalidLine {
+  private boolean isRepeated(Line line, Set<UUID> ids, long now) throws InvalidLine {
     Fields fields = line.fields();
     if (!fields.has("id") || !fields.has("destination")) {
       return false;
@@ -161,13 +164,16 @@ final class ResendInput implements Closeable {
               + fields.peek("id").orElseThrow().text();
       UUID id = UUID.nameUUIDFromBytes(name.getBytes(UTF_8));
       long expiration = fields.peek("expiration").map(Value::time).orElse(0L);
-      return sentOnce.test(expiration) ? !ids.add(id) : ids.contains(id);
+      // A skipped message must not hide a later copy that no longer expires, as a dead letter's.
+      boolean skipped = skipsExpired && expiration > 0 && expiration <= now;
+      return skipped ? ids.contains(id) : !ids.add(id);
     } catch (IllegalArgumentException e) {
       throw new InvalidLine(line.number(), e);
     }
   }
 
-  private static Entry entry(Line line, JmsFields codec, boolean repeated) throws IOException {
+  private static Entry entry(Line line, JmsFields codec, boolean repeated, long now)
+      throws IOException {
     Fields fields = line.fields();
     try {
       if (line.type() != RecordType.MESSAGE
@@ -195,7 +201,7 @@ final class ResendInput implements Closeable {
             origin.forEach(properties::putIfAbsent); // a message can be resent twice
           });
       forgetDelivery(message.headers());
-      return new Entry(line.number(), address.toString(), message, repeated);
+      return new Entry(line.number(), address.toString(), message, repeated, now);
     } catch (IllegalArgumentException e) {
       throw new InvalidLine(line.number(), e);
     }

@@ -1,6 +1,7 @@
 package io.levee.cli.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.activemq.TopicLogPlugin;
@@ -50,6 +51,7 @@ final class ResendTest {
   @TempDir private Path root;
   private ArchivedBroker broker;
   private volatile String refusedCorrelationId = "";
+  private volatile long sendsBlockedUntil;
 
   @BeforeEach
   void start() throws Exception {
@@ -63,6 +65,9 @@ final class ResendTest {
                 if (refusedCorrelationId.equals(message.getCorrelationId())) {
                   throw new SecurityException(
                       "not for " + exchange.getConnectionContext().getUserName());
+                }
+                if (sendsBlockedUntil > 0) {
+                  await().until(() -> System.currentTimeMillis() > sendsBlockedUntil);
                 }
                 super.send(exchange, message);
               }
@@ -233,6 +238,21 @@ final class ResendTest {
 
     assertThat(broker.drainTexts("q"))
         .containsExactly("first", "other source", "first", "kept", "first");
+  }
+
+  @Test
+  void aCopyThatExpiresDuringTheRunDoesNotHideALaterOne() throws Exception {
+    String copy = "{'destination':'a','id':'ID:host-1-1-1:1:1:1:1','body':'%s','expiration':%d}";
+    sendsBlockedUntil = System.currentTimeMillis() + 3_000;
+    Path file =
+        write(
+            "{'destination':'a','body':'slow'}",
+            copy.formatted("expiring", sendsBlockedUntil),
+            copy.formatted("lasting", 0));
+
+    assertThat(resend(file, "--expired", "skip").err())
+        .containsExactly("Skipped 1 expired message.");
+    assertThat(broker.drainTexts("q")).containsExactly("slow", "lasting");
   }
 
   private void moveAll(ActiveMQQueue from, ActiveMQQueue to) throws Exception {
