@@ -136,7 +136,7 @@ public class ContestsTest {
     Files.writeString(
         workload,
         """
-        // A workload of somebody's own.
+        // A user-defined workload.
         {"title": "own", "rounds": 1, "seconds": 0.1, "warmUpSeconds": 0.1, "restSeconds": 0,
          "reusedWarmUpSeconds": 0.1,
          "trials": [{"name": "store", "work": "store-sends", "contestants": ["raw-log"],

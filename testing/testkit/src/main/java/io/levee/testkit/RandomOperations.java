@@ -127,14 +127,14 @@ public final class RandomOperations {
       mayFail = true;
       fixture.failNextWrite(random.nextBoolean());
     }
-    Optional<String> answer = answerOfStore(step);
+    Optional<String> result = resultOfStore(step);
     if (fails) {
       fixture.failNoWrite();
     }
-    String expected = answer(step, model, position -> position);
-    note(step.text() + " → " + answer.orElse("failed") + (fails ? " (armed)" : ""));
-    if (answer.isPresent()) {
-      assertThat(answer.get()).as(step.text()).isEqualTo(expected);
+    String expected = resultOf(step, model, position -> position);
+    note(step.text() + " → " + result.orElse("failed") + (fails ? " (armed)" : ""));
+    if (result.isPresent()) {
+      assertThat(result.get()).as(step.text()).isEqualTo(expected);
       remember(step, expected, before);
       learnIds();
       if (step.unfinished() || isCompacting()) {
@@ -147,9 +147,9 @@ public final class RandomOperations {
   }
 
   /** What the store answers, or nothing when it failed as it was made to. */
-  private Optional<String> answerOfStore(RandomStep step) {
+  private Optional<String> resultOfStore(RandomStep step) {
     try {
-      return Optional.of(answer(step, store, this::placeInStore));
+      return Optional.of(resultOf(step, store, this::placeInStore));
     } catch (StoreException e) {
       if (e.code() == Code.STORE_FAILED && mayFail) {
         return Optional.empty();
@@ -158,7 +158,7 @@ public final class RandomOperations {
     }
   }
 
-  private static String answer(RandomStep step, MessageStore of, UnaryOperator<Position> places) {
+  private static String resultOf(RandomStep step, MessageStore of, UnaryOperator<Position> places) {
     try {
       return step.action().on(of, places);
     } catch (StoreException e) {
@@ -169,8 +169,8 @@ public final class RandomOperations {
     }
   }
 
-  private void remember(RandomStep step, String answer, StoreModel before) {
-    if (step.durable().test(answer)) {
+  private void remember(RandomStep step, String result, StoreModel before) {
+    if (step.durable().test(result)) {
       notDurable.clear();
     } else {
       notDurable.add(before);

@@ -130,7 +130,7 @@ public final class RandomLogs {
     String topic = anyOf(NAMES, random);
     String reader = anyOf(READERS, random);
     if (random.nextInt(4) == 0) {
-      Seek to = place();
+      Seek to = randomSeek();
       return new Operation(
           to + " in log " + topic + " for " + reader,
           false,
@@ -211,7 +211,7 @@ public final class RandomLogs {
     String reader = anyOf(READERS, random);
     int limit = 1 + random.nextInt(5);
     String collection = anyOf(RandomVocabulary.COLLECTIONS, random);
-    Optional<Seek> from = random.nextInt(5) == 0 ? Optional.of(place()) : Optional.empty();
+    Optional<Seek> from = random.nextInt(5) == 0 ? Optional.of(randomSeek()) : Optional.empty();
     return new RandomStep(
         "read %d of log %s for %s from %s into %s"
             .formatted(limit, topic, reader, from, collection),
@@ -219,7 +219,7 @@ public final class RandomLogs {
         (store, at) ->
             store.transact(
                 tx -> {
-                  from.ifPresent(place -> tx.seek(topic, reader, place));
+                  from.ifPresent(seek -> tx.seek(topic, reader, seek));
                   TopicPage page = tx.read(topic, reader, limit);
                   tx.put(collection, Bytes.utf8("read"), Bytes.utf8(page.next().toString()));
                   return "lapsed " + page.lapsed() + ", read " + page.messages().size();
@@ -320,14 +320,14 @@ public final class RandomLogs {
         });
   }
 
-  private Seek place() {
+  private Seek randomSeek() {
     return random.nextBoolean() ? Seek.fromEnd(random.nextInt(5)) : Seek.after(5);
   }
 
   private RandomStep seek(String topic) {
     String reader = anyOf(READERS, random);
     boolean removes = random.nextInt(3) == 0;
-    Seek to = place();
+    Seek to = randomSeek();
     return new RandomStep(
         (removes ? "remove " : to + " for ") + reader + " of log " + topic,
         answer -> !answer.startsWith(RandomStep.REFUSED) && !answer.equals("removed false"),
