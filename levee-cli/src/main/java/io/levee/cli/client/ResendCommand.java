@@ -149,15 +149,22 @@ public final class ResendCommand implements Callable<Integer> {
 
   private void check(ResendInput input) throws IOException, JMSException {
     try (ProgressBar bar = output.progressBar()) {
-      boolean any =
+      long lastLine =
           input.forEach(
               firstLine,
               entry -> {
                 check(entry);
                 bar.progress("Checking messages", ++total, 0);
               });
-      if (!any) {
+      if (lastLine == 0) {
         throw new IOException("The input has no records.");
+      }
+      // A run that is interrupted after its last commit names the line after the last one.
+      if (firstLine > lastLine + 1) {
+        throw new IOException(
+            ("--from-line %d is past the last record, which is on line %d. Use the input of the"
+                    + " interrupted run, and the line that it printed.")
+                .formatted(firstLine, lastLine));
       }
     }
   }

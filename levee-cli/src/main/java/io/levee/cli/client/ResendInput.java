@@ -129,15 +129,15 @@ final class ResendInput implements Closeable {
     }
   }
 
-  /** Visits the messages from {@code firstLine} on. Returns false if there is no record at all. */
-  boolean forEach(long firstLine, Visitor visitor) throws IOException, JMSException {
+  /** Visits the messages from {@code firstLine} on. Returns the last record's line, or 0. */
+  long forEach(long firstLine, Visitor visitor) throws IOException, JMSException {
     JmsFields codec = new JmsFields();
     Set<UUID> ids = new HashSet<>();
-    boolean any = false;
+    long lastLine = 0;
     InputStream in = Channels.newInputStream(file.position(0));
     try (RecordSequence lines = new RecordSequence(new RecordReader(in, temporary), new Totals())) {
       for (Optional<Line> line = lines.next(); line.isPresent(); line = lines.next()) {
-        any = true;
+        lastLine = line.get().number();
         if (!DECLARATIONS.contains(line.get().type())) {
           long now = System.currentTimeMillis();
           // Also before the first line, because the interrupted run has sent those messages.
@@ -148,7 +148,7 @@ final class ResendInput implements Closeable {
         }
       }
     }
-    return any;
+    return lastLine;
   }
 
   /** {@code ids} holds hashes, which need less heap than the IDs. */

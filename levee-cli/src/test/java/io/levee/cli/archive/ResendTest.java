@@ -228,6 +228,21 @@ final class ResendTest {
   }
 
   @Test
+  void aFirstLinePastTheEndIsRefused() throws Exception {
+    Path file = write("{'destination':'a','body':'1'}", "{'destination':'a','body':'2'}");
+
+    Levee.Result refused = resend(file, "--from-line", 4);
+    assertThat(refused.status()).isEqualTo(Exit.FAILED);
+    assertThat(refused.err()).singleElement().asString().contains("--from-line 4", "on line 2");
+
+    assertThat(resend(file, "--from-line", 3).status())
+        .as("a run that was interrupted after its last commit")
+        .isZero();
+    assertThat(resend(file, "--from-line", 2).status()).isZero();
+    assertThat(broker.drainTexts("q")).containsExactly("2");
+  }
+
+  @Test
   void copiesThatShareAnIdAreAllSentIfTheyAreNoRepeats() throws Exception {
     String copy = "{'destination':'%s','id':'ID:host-1-1-1:1:1:1:1','body':'%s','expiration':%d}";
     String first = copy.formatted("a", "first", 0);
