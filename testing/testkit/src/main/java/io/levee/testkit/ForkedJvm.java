@@ -22,6 +22,9 @@ public final class ForkedJvm implements AutoCloseable {
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
   private static final Pattern MEMORY_OPTION = Pattern.compile("-XX:[+-]Use\\w+GC\\b|-Xmx");
 
+  /** The JVM prints this without a line break, so another thread's line can follow it. */
+  private static final Pattern DYING_THREADS = Pattern.compile("^(Exception in thread \".*?\" )+");
+
   private final ChildProcess process;
   private final List<String> seen = new ArrayList<>();
 
@@ -83,6 +86,10 @@ public final class ForkedJvm implements AutoCloseable {
       seen.add(line);
       if (wanted.test(line)) {
         return line;
+      }
+      String rest = DYING_THREADS.matcher(line).replaceFirst("");
+      if (wanted.test(rest)) {
+        return rest;
       }
     }
     throw new AssertionError("the process ended without a line that " + description + ": " + all());
