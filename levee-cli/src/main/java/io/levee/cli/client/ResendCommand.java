@@ -63,7 +63,7 @@ public final class ResendCommand implements Callable<Integer> {
    *
    * @param messages how many sends the broker has confirmed
    * @param expired how many messages were skipped as expired
-   * @param repeated how many were skipped because an earlier line has their ID
+   * @param repeated how many were skipped because another line has their ID
    * @param nextLine the value for {@code --from-line}; null if the run is complete
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -96,7 +96,7 @@ public final class ResendCommand implements Callable<Integer> {
 
   @Option(
       names = "--keep-repeats",
-      description = "Also send a message whose source and ID are on an earlier line.")
+      description = "Send all messages that share a source and ID, not just one.")
   private boolean keepRepeats;
 
   @Option(
@@ -110,13 +110,14 @@ public final class ResendCommand implements Callable<Integer> {
 
   private final Set<String> sources = new HashSet<>();
   private String source;
+  private boolean anyExpired;
   private long total;
   private long skipped;
   private long repeated;
 
   @Override
   public Integer call() throws IOException, JMSException, PartialFailureException {
-    try (ResendInput input = new ResendInput(file, keepRepeats, expired == Expired.SKIP)) {
+    try (ResendInput input = new ResendInput(file, keepRepeats)) {
       check(input);
       ActiveMQConnectionFactory connections = target.connections();
       connections.setAlwaysSyncSend(true); // so that a refused send fails before its commit
@@ -166,6 +167,9 @@ public final class ResendCommand implements Callable<Integer> {
                     + " interrupted run, and the line that it printed.")
                 .formatted(firstLine, lastLine));
       }
+      if (anyExpired && expired == Expired.REFUSE) { // only now are the chosen copies known
+        input.forEach(firstLine, this::requireUnexpired);
+      }
     }
   }
 
@@ -186,14 +190,12 @@ public final class ResendCommand implements Callable<Integer> {
                   + " add --merge to send them all to one place.")
               .formatted(source, entry.line(), entry.source()));
     }
-    if (!entry.repeated()) {
-      requireUnexpired(entry);
-    }
+    anyExpired |= entry.isExpired();
   }
 
   private void requireUnexpired(ResendInput.Entry entry) throws IOException {
     long expiration = entry.message().headers().getExpiration();
-    if (expired == Expired.REFUSE && expiration > 0 && expiration <= entry.readAt()) {
+    if (expired == Expired.REFUSE && !entry.repeated() && entry.isExpired()) {
       throw new IOException(
           "The message on line %d expired at %s. Add --expired skip or --expired renew."
               .formatted(entry.line(), Instant.ofEpochMilli(expiration)));
@@ -206,7 +208,9 @@ public final class ResendCommand implements Callable<Integer> {
       input.forEach(
           firstLine,
           entry -> {
-            if (entry.repeated()) {
+            if (expired == Expired.SKIP && entry.isExpired()) {
+              skipped++;
+            } else if (entry.repeated()) {
               repeated++;
             } else {
               send(entry, sender);
@@ -226,7 +230,7 @@ public final class ResendCommand implements Callable<Integer> {
       output.warn("Skipped " + Plural.of(skipped, "expired message") + ".");
     }
     if (repeated > 0) {
-      output.warn("Skipped " + Plural.of(repeated, "message") + " with the ID of an earlier line.");
+      output.warn("Skipped " + Plural.of(repeated, "message") + " with the ID of another line.");
     }
     Report report = report(sender, watch, true);
     String summary =
@@ -235,20 +239,18 @@ public final class ResendCommand implements Callable<Integer> {
     return Exit.DONE;
   }
 
-  /** A message that has not expired keeps its expiration. */
+  /** A message that has not expired keeps its expiration. Any other is refused or renewed. */
   private void send(ResendInput.Entry entry, BatchSender sender) throws IOException, JMSException {
     ActiveMQMessage headers = entry.message().headers();
     long expiration = headers.getExpiration();
     requireUnexpired(entry);
-    long left = expiration - entry.readAt();
-    if (expiration <= 0 || left > 0) {
-      sender.send(entry.line(), entry.message().join(), expiration <= 0 ? 0 : left);
-    } else if (expired == Expired.RENEW) {
+    if (!entry.isExpired()) {
+      long left = expiration <= 0 ? 0 : expiration - entry.readAt();
+      sender.send(entry.line(), entry.message().join(), left);
+    } else {
       // Without a timestamp the time to live is unknown, and the message gets none.
       long original = headers.getTimestamp() > 0 ? expiration - headers.getTimestamp() : 0;
       sender.send(entry.line(), entry.message().join(), Math.max(0, original));
-    } else {
-      skipped++;
     }
   }
 

@@ -25,7 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.EnumSet;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,17 +36,29 @@ import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQQueue;
 
-/** The JMS messages of an export, which can be read twice: to check them, and to send them. */
+/** The JMS messages of an export, which can be read again: to check them, and to send them. */
 final class ResendInput implements Closeable {
 
   /**
    * A message as it is sent again.
    *
    * @param source the destination that its record names
-   * @param repeated whether an earlier line has the same source and message ID
+   * @param repeated whether another line with the same source and message ID is sent instead
    * @param readAt the time that decides whether it has expired, in epoch milliseconds
    */
-  record Entry(long line, String source, JmsMessage message, boolean repeated, long readAt) {}
+  record Entry(long line, String source, JmsMessage message, boolean repeated, long readAt) {
+    boolean isExpired() {
+      long expiration = message.headers().getExpiration();
+      return expiration > 0 && expiration <= readAt;
+    }
+  }
+
+  /** One of the lines that share a source and message ID. */
+  private record Copy(long line, long expiresAt) {
+    Copy longerLived(Copy other) {
+      return other.expiresAt > expiresAt ? other : this;
+    }
+  }
 
   /** Receives the messages in the order of their lines. */
   interface Visitor {
@@ -93,16 +105,13 @@ final class ResendInput implements Closeable {
   private final Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
   private final FileChannel file;
   private final boolean keepRepeats;
-  private final boolean skipsExpired;
 
-  /**
-   * Standard input, which is {@code -}, and a pipe are first copied to a temporary file.
-   *
-   * @param skipsExpired whether the caller skips a message that has expired when it is read
-   */
-  ResendInput(Path path, boolean keepRepeats, boolean skipsExpired) throws IOException {
+  /** The keys are hashes, which need less heap than the IDs. */
+  private final Map<UUID, Copy> chosen = new HashMap<>();
+
+  /** Standard input, which is {@code -}, and a pipe are first copied to a temporary file. */
+  ResendInput(Path path, boolean keepRepeats) throws IOException {
     this.keepRepeats = keepRepeats;
-    this.skipsExpired = skipsExpired;
     boolean standard = path.equals(FileBodySource.STANDARD_INPUT);
     if (!standard && (!Files.isReadable(path) || Files.isDirectory(path))) {
       throw new IOException(
@@ -129,10 +138,12 @@ final class ResendInput implements Closeable {
     }
   }
 
-  /** Visits the messages from {@code firstLine} on. Returns the last record's line, or 0. */
+  /**
+   * Visits the messages from {@code firstLine} on. Returns the last record's line, or 0. The first
+   * pass cannot yet mark a message as repeated by a later line.
+   */
   long forEach(long firstLine, Visitor visitor) throws IOException, JMSException {
     JmsFields codec = new JmsFields();
-    Set<UUID> ids = new HashSet<>();
     long lastLine = 0;
     InputStream in = Channels.newInputStream(file.position(0));
     try (RecordSequence lines = new RecordSequence(new RecordReader(in, temporary), new Totals())) {
@@ -141,7 +152,7 @@ final class ResendInput implements Closeable {
         if (!DECLARATIONS.contains(line.get().type())) {
           long now = System.currentTimeMillis();
           // Also before the first line, because the interrupted run has sent those messages.
-          boolean repeated = !keepRepeats && isRepeated(line.get(), ids, now);
+          boolean repeated = !keepRepeats && isRepeated(line.get());
           if (line.get().number() >= firstLine) {
             visitor.visit(entry(line.get(), codec, repeated, now));
           }
@@ -151,8 +162,11 @@ final class ResendInput implements Closeable {
     return lastLine;
   }
 
-  /** {@code ids} holds hashes, which need less heap than the IDs. */
-  private boolean isRepeated(Line line, Set<UUID> ids, long now) throws InvalidLine {
+  /**
+   * Chooses the first of the copies that expire last. Neither the clock nor {@code --expired} may
+   * decide, or a continued run could choose another copy than the interrupted one did.
+   */
+  private boolean isRepeated(Line line) throws InvalidLine {
     Fields fields = line.fields();
     if (!fields.has("id") || !fields.has("destination")) {
       return false;
@@ -164,9 +178,8 @@ final class ResendInput implements Closeable {
               + fields.peek("id").orElseThrow().text();
       UUID id = UUID.nameUUIDFromBytes(name.getBytes(UTF_8));
       long expiration = fields.peek("expiration").map(Value::time).orElse(0L);
-      // A skipped message must not hide a later copy that no longer expires, as a dead letter's.
-      boolean skipped = skipsExpired && expiration > 0 && expiration <= now;
-      return skipped ? ids.contains(id) : !ids.add(id);
+      Copy copy = new Copy(line.number(), expiration > 0 ? expiration : Long.MAX_VALUE);
+      return chosen.merge(id, copy, Copy::longerLived).line() != line.number();
     } catch (IllegalArgumentException e) {
       throw new InvalidLine(line.number(), e);
     }

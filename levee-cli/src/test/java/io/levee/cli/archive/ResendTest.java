@@ -20,6 +20,8 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -41,6 +43,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code levee resend} against a real broker. */
 @Tag("slow")
@@ -218,7 +222,7 @@ final class ResendTest {
     assertThat(lines).filteredOn(line -> line.contains("returns")).hasSize(2);
 
     Levee.Result whole = resend(file, "--json");
-    assertThat(whole.err()).containsExactly("Skipped 1 message with the ID of an earlier line.");
+    assertThat(whole.err()).containsExactly("Skipped 1 message with the ID of another line.");
     assertThat(new ObjectMapper().readTree(whole.text()).get("repeated").asInt()).isEqualTo(1);
     assertThat(broker.drainTexts("q")).containsExactly("returns", "stays");
 
@@ -268,6 +272,59 @@ final class ResendTest {
     assertThat(resend(file, "--expired", "skip").err())
         .containsExactly("Skipped 1 expired message.");
     assertThat(broker.drainTexts("q")).containsExactly("slow", "lasting");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"renew,skip", "skip,renew", "skip,refuse", "skip,skip"})
+  void aContinuedRunSendsOneCopyWhateverItDoesWithExpiredMessages(String first, String second)
+      throws Exception {
+    Path file = copiesAroundACommit(1000);
+    int nextLine = resendUntilRefused(file, first);
+
+    assertThat(resend(file, "--expired", second, "--from-line", nextLine).status()).isZero();
+
+    assertThat(broker.drainTexts("q")).hasSize(102).containsOnlyOnce("copy");
+  }
+
+  @Test
+  void aContinuedRunSendsOneCopyIfAnotherHasExpiredMeanwhile() throws Exception {
+    long expiration = System.currentTimeMillis() + 3_000;
+    Path file = copiesAroundACommit(expiration);
+    int nextLine = resendUntilRefused(file, "skip");
+    List<String> received = new ArrayList<>(broker.drainTexts("q"));
+    await().until(() -> System.currentTimeMillis() > expiration);
+
+    assertThat(resend(file, "--expired", "skip", "--from-line", nextLine).status()).isZero();
+
+    received.addAll(broker.drainTexts("q"));
+    assertThat(received).hasSize(102).containsOnlyOnce("copy");
+  }
+
+  @Test
+  void anExpiredCopyIsNotRefusedIfAnotherStillLives() throws Exception {
+    assertThat(resend(copiesAroundACommit(1000)).status()).isZero();
+
+    assertThat(broker.drainTexts("q")).hasSize(102).containsOnlyOnce("copy");
+  }
+
+  /** The second copy does not expire, like a dead letter that was retried. */
+  private Path copiesAroundACommit(long firstExpiration) throws Exception {
+    String copy = "{'destination':'a','id':'ID:host-1-1-1:1:1:1:1','body':'copy','expiration':%d}";
+    List<String> lines = new ArrayList<>();
+    lines.add(copy.formatted(firstExpiration));
+    lines.addAll(Collections.nCopies(100, "{'destination':'a','body':'other'}"));
+    lines.add("{'destination':'a','body':'other','correlationId':'refused'}");
+    lines.add(copy.formatted(0));
+    return write(lines.toArray(String[]::new));
+  }
+
+  /** Returns the line that continues the run. */
+  private int resendUntilRefused(Path file, String expired) throws Exception {
+    refusedCorrelationId = "refused";
+    Levee.Result refused = resend(file, "--expired", expired, "--json");
+    refusedCorrelationId = "";
+    assertThat(refused.status()).isEqualTo(Exit.BAD);
+    return new ObjectMapper().readTree(refused.text()).get("nextLine").asInt();
   }
 
   private void moveAll(ActiveMQQueue from, ActiveMQQueue to) throws Exception {
