@@ -36,7 +36,7 @@ public final class MemoryBudget {
     DISPATCH(85),
     /** It is beyond its queue's share, for a consumer that may need it to complete a batch. */
     BATCH(90),
-    /** The same in an open transaction, which also shows that the client has begun its batch. */
+    /** The same while the consumer's connection has an open transaction. */
     TRANSACTION(95),
     /** It is for a consumer that has nothing, while others hold its queue's share. */
     STARVED(97);
