@@ -25,11 +25,12 @@ import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** No broker thread keeps waiting for a commit that failed while the heap was full. */
+/** A full heap leaves no broker thread waiting for a failed commit, and ends none of Levee's. */
 @Tag("slow")
 final class FullHeapTest {
 
@@ -56,6 +57,10 @@ final class FullHeapTest {
       assertThat(jvm.awaitLine("outcome: ")).isEqualTo(outcome);
     }
 
+    assertWorkResumes();
+  }
+
+  private void assertWorkResumes() throws Exception {
     BrokerService broker = start(directory);
     try (Connection connection = connect(broker)) {
       Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
@@ -116,7 +121,42 @@ final class FullHeapTest {
     }
   }
 
+  @Test
+  void backgroundThreadsOutliveAFullHeap() throws Exception {
+    try (ForkedJvm jvm =
+        ForkedJvm.start(List.of("-Xmx48m", "-XX:+UseG1GC"), IdleLeak.class, directory.toString())) {
+      assertThat(jvm.awaitLine("threads: ")).contains("levee-usage-watch", "JobScheduler:JMS");
+    }
+
+    assertWorkResumes();
+  }
+
+  /** Keeps the heap of an idle broker full for a few ticks of each thread. */
+  static final class IdleLeak {
+    public static void main(String[] args) throws Exception {
+      BrokerService broker = create(Path.of(args[0]));
+      broker.setSchedulerSupport(true);
+      broker.start();
+      send(connect(broker).createSession(Session.AUTO_ACKNOWLEDGE), QUEUE, "confirmed");
+      Thread.sleep(1500); // each thread loads its classes in its first tick
+      try {
+        FullHeap.fill();
+      } catch (OutOfMemoryError full) {
+        Thread.sleep(2500);
+        FullHeap.free();
+      }
+      Thread.sleep(500); // lets a dying thread end
+      System.out.println("threads: " + Thread.getAllStackTraces().keySet());
+    }
+  }
+
   private static BrokerService start(Path directory) throws Exception {
+    BrokerService broker = create(directory);
+    broker.start();
+    return broker;
+  }
+
+  private static BrokerService create(Path directory) throws Exception {
     BrokerService broker = new BrokerService();
     broker.setBrokerName("full-heap");
     broker.setUseJmx(false);
@@ -125,7 +165,6 @@ final class FullHeapTest {
     TopicLogPlugin plugin = new TopicLogPlugin();
     plugin.setPolicies(List.of(ReplayCase.policy(LOG_TOPIC.getPhysicalName())));
     broker.setPlugins(new BrokerPlugin[] {plugin});
-    broker.start();
     return broker;
   }
 

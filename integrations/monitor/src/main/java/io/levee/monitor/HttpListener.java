@@ -1,5 +1,6 @@
 package io.levee.monitor;
 
+import io.levee.store.worker.OomSafeLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -84,20 +85,26 @@ final class HttpListener implements AutoCloseable {
   private void run() {
     try (server;
         selector) {
-      while (!closed) {
-        try {
-          serve();
-        } catch (IOException | RuntimeException | OutOfMemoryError e) {
-          // The process may be out of file descriptors or heap, and may get them back.
-          problems.accept(e);
-          LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS));
-        }
-      }
+      new OomSafeLoop(
+              this::serveUntilClosed, warning -> problems.accept(new OutOfMemoryError(warning)))
+          .run();
       List.copyOf(connections).forEach(this::drop);
     } catch (IOException e) {
       problems.accept(e);
     } finally {
       ended.complete(null);
+    }
+  }
+
+  private void serveUntilClosed() {
+    while (!closed) {
+      try {
+        serve();
+      } catch (IOException | RuntimeException | OutOfMemoryError e) {
+        // The process may be out of file descriptors or heap, and may get them back.
+        problems.accept(e);
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS));
+      }
     }
   }
 

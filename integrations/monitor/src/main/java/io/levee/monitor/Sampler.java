@@ -1,5 +1,6 @@
 package io.levee.monitor;
 
+import io.levee.store.worker.OomSafeLoop;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +24,10 @@ final class Sampler<T> implements AutoCloseable {
       Consumer<Throwable> problems) {
     this.interval = interval;
     latest = first;
-    Thread thread = new Thread(() -> run(read, problems), "levee-monitor-" + name);
+    Runnable loop =
+        new OomSafeLoop(
+            () -> run(read, problems), warning -> problems.accept(new OutOfMemoryError(warning)));
+    Thread thread = new Thread(loop, "levee-monitor-" + name);
     thread.setDaemon(true);
     thread.start();
   }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.testkit.FullHeap;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class HttpListenerTest {
 
@@ -39,10 +41,18 @@ final class HttpListenerTest {
                 switch (path) {
                   case "/large" -> LARGE;
                   case "/error" -> throw new OutOfMemoryError("test");
+                  case "/full" -> throw new FullHeap.Indescribable();
                   default -> Response.text("200 OK", path);
                 },
-            problems::add,
+            this::report,
             nanos::get);
+  }
+
+  private void report(Throwable problem) {
+    if (problem instanceof FullHeap.Indescribable full) {
+      throw full;
+    }
+    problems.add(problem);
   }
 
   @AfterEach
@@ -161,9 +171,10 @@ final class HttpListenerTest {
         .isLessThan(16 << 20);
   }
 
-  @Test
-  void survivesAnErrorAndReportsIt() throws IOException {
-    assertThat(reply(send("GET /error HTTP/1.1\r\n\r\n"))).isEmpty();
+  @ParameterizedTest
+  @ValueSource(strings = {"/error", "/full"})
+  void survivesAnErrorAndReportsIt(String path) throws IOException {
+    assertThat(reply(send("GET " + path + " HTTP/1.1\r\n\r\n"))).isEmpty();
 
     assertThat(http.get("/live").status()).isEqualTo(200);
     assertThat(problems).singleElement().isInstanceOf(OutOfMemoryError.class);

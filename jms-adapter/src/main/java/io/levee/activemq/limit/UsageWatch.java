@@ -4,6 +4,7 @@ import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.temporary.TemporaryLists;
 import io.levee.store.FlowControlReason;
 import io.levee.store.StoreStatus;
+import io.levee.store.worker.OomSafeLoop;
 import java.io.File;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -88,7 +89,7 @@ public final class UsageWatch {
   /** Starts watching, once the store is open. */
   public void start() {
     reasons = Optional.of(Set.of());
-    Thread thread = new Thread(this::run, "levee-usage-watch");
+    Thread thread = new Thread(new OomSafeLoop(this::run, LOG::warn), "levee-usage-watch");
     thread.setDaemon(true);
     thread.start();
   }

@@ -4,6 +4,7 @@ import io.levee.activemq.schema.DueJob;
 import io.levee.activemq.schema.JobKey;
 import io.levee.store.ItemRequest;
 import io.levee.store.Page;
+import io.levee.store.worker.OomSafeLoop;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * retried ({@link TriedJobs}), as is one that was being fired when the broker died. A job for a
  * full destination waits without blocking the thread ({@link WaitingJobs}).
  */
-final class JobDispatcher implements Runnable {
+final class JobDispatcher {
 
   private static final Logger LOG = LoggerFactory.getLogger(JobDispatcher.class);
 
@@ -44,7 +45,7 @@ final class JobDispatcher implements Runnable {
   JobDispatcher(String name, JobTable table, Consumer<DueJob> listeners) {
     this.table = table;
     this.listeners = listeners;
-    this.thread = new Thread(this, "JobScheduler:" + name);
+    this.thread = new Thread(new OomSafeLoop(this::run, LOG::warn), "JobScheduler:" + name);
     thread.setDaemon(true);
   }
 
@@ -68,8 +69,7 @@ final class JobDispatcher implements Runnable {
     }
   }
 
-  @Override
-  public void run() {
+  private void run() {
     try {
       while (!stopped) {
         fireOrPause();

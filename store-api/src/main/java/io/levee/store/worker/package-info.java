@@ -1,4 +1,4 @@
-/** The worker threads, lease timing and log that queue consumers and topic consumers share. */
+/** The worker threads, lease timing and log that consumers and background tasks share. */
 @Internal
 package io.levee.store.worker;
 

@@ -4,6 +4,7 @@ import io.levee.engine.EngineException;
 import io.levee.leveldb.damage.FirstFailure;
 import io.levee.leveldb.measure.StoreLog;
 import io.levee.store.StoreException;
+import io.levee.store.worker.OomSafeLoop;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -15,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * ordinary transactions, so a crash leaves a committed state. A failed chore is retried at the next
  * interval.
  */
-public final class Housekeeper implements Runnable {
+public final class Housekeeper {
 
   /** One background task. */
   @FunctionalInterface
@@ -32,8 +33,6 @@ public final class Housekeeper implements Runnable {
 
   /** The time limit of one chore per interval. */
   private static final long MAX_WORK_NANOS = 5_000_000_000L;
-
-  private static final long FULL_HEAP_MILLIS = 100;
 
   private static final Logger log = LoggerFactory.getLogger(StoreLog.NAME);
 
@@ -52,7 +51,7 @@ public final class Housekeeper implements Runnable {
     this.intervalMillis = intervalMillis;
     this.storeFailed = storeFailed;
     this.chores = chores;
-    this.thread = new Thread(this, "levee-housekeeper");
+    this.thread = new Thread(new OomSafeLoop(this::runAtIntervals, log::warn), "levee-housekeeper");
     thread.setDaemon(true);
   }
 
@@ -106,25 +105,6 @@ public final class Housekeeper implements Runnable {
       idle = true;
     } finally {
       working.unlock();
-    }
-  }
-
-  @Override
-  public void run() {
-    boolean resumed = false;
-    while (true) {
-      try {
-        if (resumed) {
-          Thread.sleep(FULL_HEAP_MILLIS);
-          log.warn("Housekeeping continues after the JVM ran out of memory.");
-        }
-        runAtIntervals();
-        return;
-      } catch (OutOfMemoryError e) { // even waiting and logging need heap
-        resumed = true;
-      } catch (InterruptedException e) {
-        return;
-      }
     }
   }
 

@@ -11,6 +11,7 @@ import io.levee.store.StoreException.Code;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaRole;
 import io.levee.store.cluster.ReplicaStatus;
+import io.levee.store.worker.OomSafeLoop;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -82,7 +83,7 @@ final class NodeLoop {
     }
     node.threads("replica").execute(this::run);
     if (node.options().cluster().tls().isPresent()) {
-      node.threads("tls-reload").execute(this::reloadCertificates);
+      node.threads("tls-reload").execute(new OomSafeLoop(this::reloadCertificates, log::warn));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.levee.ratis.node;
 
 import io.levee.ratis.security.Reconnect;
+import io.levee.store.worker.OomSafeLoop;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -73,6 +74,14 @@ final class PeerWatchdog {
 
   private void run() {
     try {
+      new OomSafeLoop(this::checkAtIntervals, log::warn).run();
+    } finally {
+      threads.shutdown();
+    }
+  }
+
+  private void checkAtIntervals() {
+    try {
       while (!server.getLifeCycleState().isClosingOrClosed()) {
         try {
           checkAll(server.getDivision(group));
@@ -84,8 +93,6 @@ final class PeerWatchdog {
     } catch (InterruptedException e) {
       log.warn("Interrupted. Restart node {} if a member changes its address.", server.getId(), e);
       Thread.currentThread().interrupt();
-    } finally {
-      threads.shutdown();
     }
   }
 

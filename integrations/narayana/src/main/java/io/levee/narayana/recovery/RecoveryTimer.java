@@ -1,6 +1,7 @@
 package io.levee.narayana.recovery;
 
 import io.levee.store.worker.ConsumerLog;
+import io.levee.store.worker.OomSafeLoop;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -24,7 +25,7 @@ final class RecoveryTimer {
   /** While {@code task} returns true, it runs at least every two seconds. */
   RecoveryTimer(String name, BooleanSupplier task) {
     this.task = task;
-    thread = new Thread(this::run, name);
+    thread = new Thread(new OomSafeLoop(this::run, ConsumerLog::warn), name);
     thread.setDaemon(true);
   }
 
@@ -59,8 +60,9 @@ final class RecoveryTimer {
         urgent = task.getAsBoolean();
       } catch (RuntimeException | Error e) {
         ConsumerLog.error("XA recovery has failed, and tries again.", e);
+      } finally {
+        backOff(urgent);
       }
-      backOff(urgent);
     }
   }
 
