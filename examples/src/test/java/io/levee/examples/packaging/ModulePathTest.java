@@ -7,6 +7,8 @@ import io.levee.testkit.process.Launcher;
 import io.levee.testkit.process.Platform;
 import java.io.File;
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor;
+import java.lang.module.ModuleFinder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -49,6 +51,20 @@ final class ModulePathTest {
       """;
 
   @TempDir Path directory;
+
+  @Test
+  void theBrokersModulesMayUseTheWorkerPackage() {
+    Path[] api =
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+            .map(Path::of)
+            .filter(entry -> entry.getFileName().toString().startsWith("levee-store-api"))
+            .toArray(Path[]::new);
+
+    assertThat(ModuleFinder.of(api).find("io.levee.store").orElseThrow().descriptor().exports())
+        .filteredOn(export -> export.source().equals("io.levee.store.worker"))
+        .flatExtracting(ModuleDescriptor.Exports::targets)
+        .contains("io.levee.activemq", "io.levee.monitor");
+  }
 
   @Test
   void requiringTheStoreIsEnoughForBothIndexes() throws IOException, InterruptedException {
