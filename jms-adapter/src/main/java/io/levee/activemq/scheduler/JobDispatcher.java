@@ -31,8 +31,11 @@ final class JobDispatcher {
   private final Consumer<DueJob> listeners;
   private final Thread thread;
   private final TriedJobs tried = new TriedJobs();
-  private final WaitingJobs waiting = new WaitingJobs();
+  private WaitingJobs waiting = new WaitingJobs();
   private boolean begun;
+
+  /** The job whose message is sent while nothing else records that, or null. Needs no heap. */
+  private JobKey unfinished;
 
   private volatile boolean stopped;
   private volatile boolean abandoned;
@@ -84,6 +87,7 @@ final class JobDispatcher {
       long againAtMillis = fireWhatIsDue();
       table.earliest().await(System.currentTimeMillis(), againAtMillis);
     } catch (IOException | RuntimeException | Error e) { // a want of memory passes, too
+      begun = false;
       if (!stopped) {
         LOG.warn("Cannot read the scheduled jobs, will retry: {}", e.toString());
         LOG.debug("Cannot read the scheduled jobs", e);
@@ -92,11 +96,22 @@ final class JobDispatcher {
     }
   }
 
+  /** Starts from the stored jobs, because a failure can leave the state in memory half updated. */
+  private void begin() throws IOException {
+    if (unfinished != null) {
+      tried.add(unfinished, true, System.currentTimeMillis());
+      unfinished = null;
+    }
+    waiting = new WaitingJobs();
+    table.earliest().add(0);
+    table.forgetRemoved();
+    begun = true;
+  }
+
   /** Answers when to look again. */
   private long fireWhatIsDue() throws IOException {
     if (!begun) {
-      table.forgetRemoved();
-      begun = true;
+      begin();
     }
     long nowMillis = System.currentTimeMillis();
     for (JobKey key : tried.toTryAgain(nowMillis, PAGE)) {
@@ -161,6 +176,7 @@ final class JobDispatcher {
         return;
       }
       sent = true;
+      unfinished = due.key();
       waiting.remove(due.key());
       if (!abandoned) { // or else the listener was interrupted, and its message may be nowhere
         end(due);
@@ -179,6 +195,7 @@ final class JobDispatcher {
       }
       LOG.debug("Scheduled job {} failed, will retry", due.job().id(), e);
     }
+    unfinished = null;
   }
 
   /** Returns false if the job has to wait for its destination. */

@@ -1,0 +1,100 @@
+package io.levee.activemq.scheduler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.levee.activemq.access.StoreAccess;
+import io.levee.activemq.schema.DueJob;
+import io.levee.activemq.schema.StoredJob;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.Bytes;
+import io.levee.store.CommitDurability;
+import io.levee.store.MessageStore;
+import io.levee.testkit.FullHeap;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("slow")
+final class JobDispatcherTest {
+
+  private final List<String> sent = new CopyOnWriteArrayList<>();
+  private boolean destinationIsFull = true;
+
+  @TempDir private Path directory;
+
+  /** The first job waits for room, and then repeats once. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+  void eachJobFiresOnceWhereverTheHeapRunsOut(int failingCall) throws Exception {
+    try (MessageStore store =
+        LevelDbMessageStore.open(directory, StoreOptions.DEFAULT.withDiskReserveBytes(0))) {
+      FailingAccess access = new FailingAccess(store, failingCall);
+      JobTable table = new JobTable(access, "jobs");
+      schedule(table, "a", 1);
+      schedule(table, "b", 0);
+      JobDispatcher dispatcher = new JobDispatcher("test", table, this::send);
+
+      dispatcher.start();
+      try {
+        await()
+            .pollInSameThread()
+            .atMost(Duration.ofMinutes(1))
+            .until(() -> table.first(0).isEmpty());
+      } finally {
+        dispatcher.stop();
+      }
+
+      assertThat(access.callsLeft).isNotPositive();
+      assertThat(sent).containsExactly("a0", "b0", "a1");
+    }
+  }
+
+  private static void schedule(JobTable table, String id, int repeat) throws IOException {
+    StoredJob job = new StoredJob(id, "", 0, 1, 10, repeat, 0, Bytes.EMPTY);
+    table.add(job, 1, Optional.empty(), CommitDurability.BUFFERED);
+  }
+
+  private void send(DueJob due) {
+    JobDelivery delivery = FiredJob.current().orElseThrow().delivery();
+    if (!delivery.tryBegin("orders")) {
+      return;
+    }
+    if (destinationIsFull) {
+      destinationIsFull = false;
+      delivery.waitBriefly();
+    } else {
+      sent.add(due.job().id() + due.job().fired());
+    }
+  }
+
+  /** Runs out of heap once, after one of the dispatcher's calls has taken effect. */
+  private static final class FailingAccess implements StoreAccess {
+    private final Thread test = Thread.currentThread();
+    private final MessageStore store;
+    private int callsLeft;
+
+    FailingAccess(MessageStore store, int failingCall) {
+      this.store = store;
+      callsLeft = failingCall;
+    }
+
+    @Override
+    public <T> T call(Function<MessageStore, T> operation) {
+      T result = operation.apply(store);
+      if (Thread.currentThread() != test && --callsLeft == 0) {
+        throw new FullHeap.Indescribable();
+      }
+      return result;
+    }
+  }
+}
