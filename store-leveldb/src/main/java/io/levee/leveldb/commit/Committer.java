@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +48,7 @@ import org.slf4j.LoggerFactory;
 public final class Committer implements Runnable {
 
   private static final Logger log = LoggerFactory.getLogger(StoreLog.NAME);
+  private static final long LOG_RETRY_NANOS = 100_000_000;
 
   /** The longest that a group waits while a backlog of due messages is written. */
   private static final long MAX_DUE_NANOS = 200_000_000L;
@@ -64,6 +66,7 @@ public final class Committer implements Runnable {
   private final FailStop failStop;
   private final ExecutorService syncThreads = Executors.newCachedThreadPool(Committer::syncThread);
   private final Thread thread;
+  private volatile boolean stopping;
   private final ReentrantLock writerLock = new ReentrantLock();
   private long untilFlushNanos = Long.MAX_VALUE; // used by the writer thread only
 
@@ -163,6 +166,7 @@ public final class Committer implements Runnable {
 
   /** Rejects new commits, and returns when the queued ones have completed. */
   public void stop() {
+    stopping = true;
     queue.end(closed());
     visible.listener().ifPresent(QueueListener::storeStopped);
     boolean interrupted = false;
@@ -212,7 +216,15 @@ public final class Committer implements Runnable {
     } catch (RuntimeException | Error e) {
       failWhatIsLeft(e);
     } finally {
+      awaitLoggedFailure();
       syncThreads.shutdown();
+    }
+  }
+
+  /** Gives up at a close, whose caller may be the one that keeps the heap full. */
+  private void awaitLoggedFailure() {
+    while (!failStop.tryFinishLogging() && !stopping) {
+      LockSupport.parkNanos(LOG_RETRY_NANOS);
     }
   }
 

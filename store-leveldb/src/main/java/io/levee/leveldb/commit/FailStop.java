@@ -25,6 +25,8 @@ final class FailStop {
   private final CommitQueue queue;
   private final Visible visible;
   private volatile StoreException failure;
+  private volatile boolean logged;
+  private volatile boolean logLackedHeap;
 
   FailStop(CommitQueue queue, Visible visible) {
     this.queue = queue;
@@ -78,16 +80,28 @@ final class FailStop {
     return true;
   }
 
+  /** Repeats a log call that ran out of heap. Returns false while a failure is not logged yet. */
+  boolean tryFinishLogging() {
+    if (logLackedHeap && !logged) {
+      logFailure();
+    }
+    return failure == null || logged;
+  }
+
   private void logFailure() {
     try {
       // A takeover is routine in a cluster, and its stack would say nothing about the cause.
-      if (failure.code() == Code.TAKEN_OVER || failure.getCause() == null) {
+      if (failure.code() == Code.TAKEN_OVER || failure.getCause() == null || logLackedHeap) {
         log.error("The store has stopped: {}", failure.getMessage());
       } else {
         Throwable cause = failure.getCause();
         log.error("The store has stopped: {} {}", cause.getMessage(), REOPEN, cause);
       }
+      logged = true;
+    } catch (OutOfMemoryError e) {
+      logLackedHeap = true;
     } catch (RuntimeException | Error e) {
+      logged = true; // another attempt would fail too
       failure.addSuppressed(e);
     }
   }

@@ -1,6 +1,7 @@
 package io.levee.leveldb.commit;
 
 import static io.levee.store.CommitDurability.SYNC;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -27,6 +28,7 @@ import io.levee.store.topic.TopicOptions;
 import io.levee.testkit.ForkedJvm;
 import io.levee.testkit.FullHeap;
 import io.levee.testkit.process.Platform;
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +36,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
@@ -109,6 +112,50 @@ final class ExhaustedHeapTest {
           .anyMatch(line -> line.contains("The store has stopped"));
     }
     assertWorkResumes();
+  }
+
+  @Tag("slow")
+  @Test
+  void aFailureIsLoggedOnceThereIsHeapForIt() throws Exception {
+    List<String> options = List.of("-Dorg.slf4j.simpleLogger.log." + StoreLog.NAME + "=error");
+    try (ForkedJvm jvm = ForkedJvm.start(options, FailingLog.class, directory.toString())) {
+      assertThat(jvm.readAll())
+          .contains("STORE_FAILED", "closed")
+          .filteredOn(line -> line.contains("The store has stopped"))
+          .hasSize(1);
+    }
+    assertWorkResumes();
+  }
+
+  /** Logging runs out of heap three times. */
+  static final class FailingLog {
+    public static void main(String[] args) {
+      AtomicReference<Runnable> sync = new AtomicReference<>(() -> {});
+      AtomicInteger attempts = new AtomicInteger();
+      try (MessageStore store = open(Path.of(args[0]), false, sync)) {
+        System.setErr(
+            new PrintStream(System.err, true, UTF_8) {
+              @Override
+              public void println(String line) {
+                if (attempts.incrementAndGet() <= 3) {
+                  throw new OutOfMemoryError("no heap for the log");
+                }
+                super.println(line);
+              }
+            });
+        sync.set(
+            () -> {
+              throw new OutOfMemoryError("no heap for the commit");
+            });
+        try {
+          send(store).commit();
+        } catch (StoreException e) {
+          System.out.println(e.code());
+        }
+        await().atMost(1, MINUTES).until(() -> attempts.get() > 3);
+      }
+      System.out.println("closed");
+    }
   }
 
   @Tag("slow")
