@@ -168,7 +168,12 @@ public final class ResendCommand implements Callable<Integer> {
                 .formatted(firstLine, lastLine));
       }
       if (anyExpired && expired == Expired.REFUSE) { // only now are the chosen copies known
-        input.forEach(firstLine, this::requireUnexpired);
+        input.forEach(
+            firstLine,
+            entry -> {
+              requireUnexpired(entry);
+              bar.progress("Checking expirations", entry.line(), lastLine);
+            });
       }
     }
   }
