@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A full heap leaves no broker thread waiting for a failed commit, and ends none of Levee's. */
+/** A full heap leaves no broker thread waiting for a failed commit, and ends no background loop. */
 @Tag("slow")
 final class FullHeapTest {
 
@@ -125,7 +125,11 @@ final class FullHeapTest {
   void backgroundThreadsOutliveAFullHeap() throws Exception {
     try (ForkedJvm jvm =
         ForkedJvm.start(List.of("-Xmx48m", "-XX:+UseG1GC"), IdleLeak.class, directory.toString())) {
-      assertThat(jvm.awaitLine("threads: ")).contains("levee-usage-watch", "JobScheduler:JMS");
+      String threads = jvm.awaitLine("threads: ");
+      assertThat(threads).contains("levee-usage-watch", "JobScheduler:JMS");
+      for (String task : List.of("commits", "bases", "watch")) { // they end with their store
+        assertThat(threads).containsAnyOf("levee-archive-" + task, "failed=true");
+      }
     }
 
     assertWorkResumes();
@@ -136,8 +140,20 @@ final class FullHeapTest {
     public static void main(String[] args) throws Exception {
       BrokerService broker = create(Path.of(args[0]));
       broker.setSchedulerSupport(true);
+      LeveePersistenceAdapter adapter = (LeveePersistenceAdapter) broker.getPersistenceAdapter();
+      adapter.setArchiveDirectory(Path.of(args[0], "archive").toString());
+      // A checkpoint on the full heap stops the store. The keep-alive would then stop the broker.
+      adapter.setLockKeepAlivePeriod(0);
       broker.start();
       send(connect(broker).createSession(Session.AUTO_ACKNOWLEDGE), QUEUE, "confirmed");
+      await()
+          .atMost(1, MINUTES)
+          .until(
+              () ->
+                  adapter
+                      .archiveStatus()
+                      .filter(status -> status.restorable() && status.lagCommits() == 0)
+                      .isPresent());
       Thread.sleep(1500); // each thread loads its classes in its first tick
       try {
         FullHeap.fill();
@@ -146,7 +162,9 @@ final class FullHeapTest {
         FullHeap.free();
       }
       Thread.sleep(500); // lets a dying thread end
-      System.out.println("threads: " + Thread.getAllStackTraces().keySet());
+      String threads = Thread.getAllStackTraces().keySet().toString();
+      boolean failed = !adapter.handle().gate().unguarded().status().failure().isEmpty();
+      System.out.println("threads: " + threads + " failed=" + failed);
     }
   }
 

@@ -5,6 +5,7 @@ import io.levee.ratis.control.ControlException;
 import io.levee.ratis.control.NodeReport;
 import io.levee.ratis.control.Survey;
 import io.levee.store.cluster.Peer;
+import io.levee.store.worker.OomSafeLoop;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
@@ -48,7 +49,8 @@ final class LogHoldRenewal {
     if (released.getCount() == 0) {
       CountDownLatch end = new CountDownLatch(1);
       released = end;
-      node.threads("log-hold").execute(() -> renew(cluster, peers, end));
+      node.threads("log-hold")
+          .execute(new OomSafeLoop(() -> renew(cluster, peers, end), log::warn));
     }
   }
 

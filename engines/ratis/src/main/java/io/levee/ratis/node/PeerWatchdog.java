@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
@@ -116,7 +117,7 @@ final class PeerWatchdog {
   private final class Watch {
     private final RaftPeer peer;
     private long silentSince = System.nanoTime();
-    private CompletableFuture<Void> lookup = CompletableFuture.completedFuture(null);
+    private Future<?> lookup = CompletableFuture.completedFuture(null);
     private Set<String> addresses = Set.of();
     private boolean lookupFailed;
 
@@ -135,7 +136,7 @@ final class PeerWatchdog {
       }
       // A lookup can block for long, and must not delay the other members.
       if (lookup.isDone()) {
-        lookup = CompletableFuture.runAsync(this::resolve, threads);
+        lookup = threads.submit(this::resolve);
       }
     }
 

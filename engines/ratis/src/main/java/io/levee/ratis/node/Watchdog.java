@@ -2,6 +2,7 @@ package io.levee.ratis.node;
 
 import io.levee.ratis.control.ControlException;
 import io.levee.store.cluster.ReplicaRole;
+import io.levee.store.worker.OomSafeLoop;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ final class Watchdog {
   void start(Path probeFile) throws IOException {
     RandomAccessFile probe = new RandomAccessFile(probeFile.toFile(), "rw");
     node.threads("disk-probe").execute(() -> probe(probe));
-    node.threads("watchdog").execute(this::watch);
+    node.threads("watchdog").execute(new OomSafeLoop(this::watch, log::warn));
   }
 
   /** How long a probe or a committed entry has waited for the disk without progress. */
@@ -53,18 +54,22 @@ final class Watchdog {
     return nanos == NOT_WAITING ? 0 : System.nanoTime() - nanos;
   }
 
-  /** Applied entries show that the disk works, so only an idle node syncs the probe. */
   private void probe(RandomAccessFile file) {
     try (file) {
-      for (long seen = -1; !stopsWithin(PROBE_MILLIS); seen = member.raft().lastRead()) {
-        if (member.raft().lastRead() == seen || probeSinceNanos != NOT_WAITING) {
-          sync(file);
-        }
-      }
+      new OomSafeLoop(() -> syncWhileIdle(file), log::warn).run();
     } catch (IOException e) {
       log.warn("Node {} could not close its disk probe.", node.self().id(), e);
     } finally {
       probeClosed.countDown();
+    }
+  }
+
+  /** Applied entries show that the disk works, so only an idle node syncs the probe. */
+  private void syncWhileIdle(RandomAccessFile file) {
+    for (long seen = -1; !stopsWithin(PROBE_MILLIS); seen = member.raft().lastRead()) {
+      if (member.raft().lastRead() == seen || probeSinceNanos != NOT_WAITING) {
+        sync(file);
+      }
     }
   }
 

@@ -5,6 +5,7 @@ import static io.levee.leveldb.archive.write.ArchivedStore.log;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.commit.EngineErrors;
 import io.levee.store.StoreException;
+import io.levee.store.worker.OomSafeLoop;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
@@ -72,19 +73,23 @@ final class ArchiveTask {
 
   private void run() {
     try {
-      boolean goOn = true;
-      while (goOn && store.isRunning()) {
-        long began = System.nanoTime();
-        try {
-          goOn = tryStep();
-        } catch (OutOfMemoryError e) {
-          error = "the heap is full"; // and has no room to log that
-        }
-        long took = System.nanoTime() - began;
-        pause(goOn ? pauseAfter(took) : 0);
-      }
+      new OomSafeLoop(this::repeatStep, log::warn).run();
     } finally {
       ended.countDown();
+    }
+  }
+
+  private void repeatStep() {
+    boolean goOn = true;
+    while (goOn && store.isRunning()) {
+      long began = System.nanoTime();
+      try {
+        goOn = tryStep();
+      } catch (OutOfMemoryError e) {
+        error = "the heap is full"; // and has no room to log that
+      }
+      long took = System.nanoTime() - began;
+      pause(goOn ? pauseAfter(took) : 0);
     }
   }
 
