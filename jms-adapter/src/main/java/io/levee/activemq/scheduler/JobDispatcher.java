@@ -31,7 +31,7 @@ final class JobDispatcher {
   private final Consumer<DueJob> listeners;
   private final Thread thread;
   private final TriedJobs tried = new TriedJobs();
-  private WaitingJobs waiting = new WaitingJobs();
+  private final WaitingJobs waiting = new WaitingJobs();
   private boolean begun;
 
   /** The job whose message is sent while nothing else records that, or null. Needs no heap. */
@@ -96,13 +96,13 @@ final class JobDispatcher {
     }
   }
 
-  /** Starts from the stored jobs, because a failure can leave the state in memory half updated. */
+  /** Rereads the stored jobs, because a failure can leave the state in memory half updated. */
   private void begin() throws IOException {
     if (unfinished != null) {
       tried.add(unfinished, true, System.currentTimeMillis());
       unfinished = null;
     }
-    waiting = new WaitingJobs();
+    waiting.removeHalfAdded();
     table.earliest().add(0);
     table.forgetRemoved();
     begun = true;

@@ -50,6 +50,12 @@ final class WaitingJobs {
     destinations.put(job, destination);
   }
 
+  /** Undoes an {@link #add} that ran out of heap. */
+  void removeHalfAdded() {
+    lines.values().forEach(line -> line.jobs.retainAll(destinations.keySet()));
+    lines.values().removeIf(line -> line.jobs.isEmpty());
+  }
+
   /** Holds the line of {@code destination} until {@code admitted} completes. */
   void pause(String destination, CompletableFuture<Boolean> admitted) {
     lines.get(destination).admitted = admitted;

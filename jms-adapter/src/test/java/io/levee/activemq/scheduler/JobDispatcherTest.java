@@ -18,8 +18,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,28 +37,56 @@ final class JobDispatcherTest {
 
   /** The first job waits for room, and then repeats once. */
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-  void eachJobFiresOnceWhereverTheHeapRunsOut(int failingCall) throws Exception {
-    try (MessageStore store =
-        LevelDbMessageStore.open(directory, StoreOptions.DEFAULT.withDiskReserveBytes(0))) {
-      FailingAccess access = new FailingAccess(store, failingCall);
-      JobTable table = new JobTable(access, "jobs");
-      schedule(table, "a", 1);
-      schedule(table, "b", 0);
-      JobDispatcher dispatcher = new JobDispatcher("test", table, this::send);
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16})
+  void eachJobFiresOnceIfAStoreCallRunsOutOfHeap(int failingCall) throws Exception {
+    try (MessageStore store = open()) {
+      FailingAccess access = new FailingAccess(store, new FullHeap.Indescribable());
+      access.callsLeft = failingCall;
 
-      dispatcher.start();
-      try {
-        await()
-            .pollInSameThread()
-            .atMost(Duration.ofMinutes(1))
-            .until(() -> table.first(0).isEmpty());
-      } finally {
-        dispatcher.stop();
-      }
+      fireAll(access, this::send);
 
       assertThat(access.callsLeft).isNotPositive();
       assertThat(sent).containsExactly("a0", "b0", "a1");
+    }
+  }
+
+  @Test
+  void aRetriedJobDoesNotOvertakeAWaitingOneAfterAFailure() throws Exception {
+    try (MessageStore store = open()) {
+      FailingAccess access = new FailingAccess(store, new OutOfMemoryError("test"));
+      AtomicBoolean refused = new AtomicBoolean();
+
+      fireAll(
+          access,
+          due -> {
+            if (due.job().id().equals("b") && !refused.getAndSet(true)) {
+              access.callsLeft = 1;
+              throw new IllegalStateException("refused");
+            }
+            send(due);
+          });
+
+      assertThat(sent).startsWith("a0").containsExactlyInAnyOrder("a0", "b0", "a1");
+    }
+  }
+
+  private MessageStore open() {
+    return LevelDbMessageStore.open(directory, StoreOptions.DEFAULT.withDiskReserveBytes(0));
+  }
+
+  private static void fireAll(StoreAccess access, Consumer<DueJob> listener) throws Exception {
+    JobTable table = new JobTable(access, "jobs");
+    schedule(table, "a", 1);
+    schedule(table, "b", 0);
+    JobDispatcher dispatcher = new JobDispatcher("test", table, listener);
+    dispatcher.start();
+    try {
+      await()
+          .pollInSameThread()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> table.first(0).isEmpty());
+    } finally {
+      dispatcher.stop();
     }
   }
 
@@ -81,18 +112,19 @@ final class JobDispatcherTest {
   private static final class FailingAccess implements StoreAccess {
     private final Thread test = Thread.currentThread();
     private final MessageStore store;
+    private final OutOfMemoryError failure;
     private int callsLeft;
 
-    FailingAccess(MessageStore store, int failingCall) {
+    FailingAccess(MessageStore store, OutOfMemoryError failure) {
       this.store = store;
-      callsLeft = failingCall;
+      this.failure = failure;
     }
 
     @Override
     public <T> T call(Function<MessageStore, T> operation) {
       T result = operation.apply(store);
       if (Thread.currentThread() != test && --callsLeft == 0) {
-        throw new FullHeap.Indescribable();
+        throw failure;
       }
       return result;
     }
