@@ -223,9 +223,10 @@ public final class Committer implements Runnable {
 
   /** Gives up at a close, whose caller may be the one that keeps the heap full. */
   private void awaitLoggedFailure() {
-    while (!failStop.tryFinishLogging() && !stopping) {
+    while (!stopping && !failStop.tryFinishLogging()) {
       LockSupport.parkNanos(LOG_RETRY_NANOS);
     }
+    failStop.tryFinishLogging(); // or it may just have freed it
   }
 
   /**
