@@ -24,6 +24,7 @@ import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
+import org.apache.activemq.util.DefaultIOExceptionHandler;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -142,8 +143,11 @@ final class FullHeapTest {
       broker.setSchedulerSupport(true);
       LeveePersistenceAdapter adapter = (LeveePersistenceAdapter) broker.getPersistenceAdapter();
       adapter.setArchiveDirectory(Path.of(args[0], "archive").toString());
-      // A checkpoint on the full heap stops the store. The keep-alive would then stop the broker.
+      // A checkpoint on the full heap stops the store. That must not stop the broker's threads.
       adapter.setLockKeepAlivePeriod(0);
+      DefaultIOExceptionHandler handler = new DefaultIOExceptionHandler();
+      handler.setIgnoreAllErrors(true);
+      broker.setIoExceptionHandler(handler);
       broker.start();
       send(connect(broker).createSession(Session.AUTO_ACKNOWLEDGE), QUEUE, "confirmed");
       await()

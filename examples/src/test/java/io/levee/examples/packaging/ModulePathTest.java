@@ -63,7 +63,7 @@ final class ModulePathTest {
     assertThat(ModuleFinder.of(api).find("io.levee.store").orElseThrow().descriptor().exports())
         .filteredOn(export -> export.source().equals("io.levee.store.worker"))
         .flatExtracting(ModuleDescriptor.Exports::targets)
-        .contains("io.levee.activemq", "io.levee.monitor");
+        .contains("io.levee.activemq", "io.levee.monitor", "io.levee.ratis");
   }
 
   @Test
