@@ -63,11 +63,21 @@ final class TransactionFilter extends BrokerFilter {
     ranges = new AcknowledgedRanges(next, clients, overlaps);
   }
 
+  /** A replayed join can arrive while another connection prepares or completes the branch. */
   @Override
   public void beginTransaction(ConnectionContext context, TransactionId id) throws Exception {
+    if (context.isReconnect()) {
+      outcomes.inTurn(id, () -> begin(context, id));
+    } else {
+      begin(context, id);
+    }
+  }
+
+  private Void begin(ConnectionContext context, TransactionId id) throws Exception {
     outcomes.requireUnused(id);
     next.beginTransaction(context, id);
     replays.begun(context, id);
+    return null;
   }
 
   @Override
@@ -185,7 +195,11 @@ final class TransactionFilter extends BrokerFilter {
       throws Exception {
     outcomes.commitInStore(context, id, onePhase);
     List<TransactionPart> parts = replays.close(id);
-    requireWhole(context, id, parts);
+    try {
+      requireWhole(context, id, parts);
+    } catch (XAException e) {
+      throw onePhase || !id.isXATransaction() ? e : XaOutcomes.notPrepared(id, e);
+    }
     try {
       next.commitTransaction(context, id, onePhase);
     } catch (XAException e) {

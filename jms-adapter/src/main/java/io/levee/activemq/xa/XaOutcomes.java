@@ -69,6 +69,18 @@ public final class XaOutcomes {
   }
 
   /**
+   * The error for a two-phase commit that found only an incomplete, unprepared branch. A connection
+   * that had joined a branch replays it even after its commit. Reporting the rollback of that
+   * replay would make the transaction manager roll back its other resources.
+   */
+  public static XAException notPrepared(TransactionId id, XAException refusal) {
+    XAException unknown =
+        error(XAException.XAER_NOTA, id + " is not prepared here. It may have completed already.");
+    unknown.addSuppressed(refusal);
+    return unknown;
+  }
+
+  /**
    * Removes the connection's state of the branch. Otherwise the connection would answer a repeated
    * prepare by itself, and report the branch as prepared.
    */

@@ -1,10 +1,14 @@
 package io.levee.activemq.failover;
 
+import static io.levee.activemq.XaBrokerCase.codeOf;
 import static io.levee.activemq.XaBrokerCase.xid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.levee.activemq.AdapterInternals;
 import io.levee.activemq.FailoverCase;
+import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.xa.XaOutcomes;
 import io.levee.dtx.BranchTurns;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
@@ -14,15 +18,18 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.PrefetchSubscription;
+import org.apache.activemq.command.XATransactionId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** However a branch of two connections ends, neither connection's state keeps it. */
 final class JoinedBranchesTest extends FailoverCase {
@@ -94,6 +101,69 @@ final class JoinedBranchesTest extends FailoverCase {
       assertThat(stateOf(client).open).isEmpty();
       assertThat(stateOf(client).refused).isEmpty();
     }
+  }
+
+  /** The joiner never learns the outcome, so its replay begins the branch again. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRepeatedCommitIsConfirmedWhicheverConnectionReplaysFirst(boolean ownerFirst)
+      throws Exception {
+    shareABranch(true);
+    owner.prepare(1);
+    new XaClient(this, url()).commit(1); // for the owner, as if the reply had been lost
+    reconnect((ownerFirst ? owner : joiner).connection);
+    reconnect((ownerFirst ? joiner : owner).connection);
+
+    owner.commit(1);
+
+    assertCommittedOnceAndWorkResumes();
+  }
+
+  @Test
+  void recoveryIsNotToldThatACommittedBranchRolledBack() throws Exception {
+    shareABranch(true);
+    owner.prepareAndCommit(1);
+    reconnect(joiner.connection);
+    XaClient recovery = new XaClient(this, url());
+
+    assertThat(codeOf(() -> recovery.commit(1))).isEqualTo(XAException.XAER_NOTA);
+
+    assertCommittedOnceAndWorkResumes();
+  }
+
+  @Test
+  void aReplayedJoinWaitsForARunningStepOfItsBranch() throws Exception {
+    shareABranch(true);
+    owner.prepare(1);
+    FutureTask<Void> replay =
+        new FutureTask<>(() -> assertDoesNotThrow(() -> reconnect(joiner.connection)), null);
+    LeveePersistenceAdapter adapter = (LeveePersistenceAdapter) broker.getPersistenceAdapter();
+
+    new XaOutcomes(broker.getBroker(), AdapterInternals.handle(adapter))
+        .inTurn(
+            new XATransactionId(xid(1)),
+            () -> {
+              new Thread(replay).start();
+              eventually(() -> replay.isDone() || threadsAreIn(BranchTurns.class, "take", 2));
+              assertThat(replay).isNotDone();
+              return null;
+            });
+    replay.get();
+    owner.commit(1);
+
+    assertCommittedOnceAndWorkResumes();
+  }
+
+  private void assertCommittedOnceAndWorkResumes() throws Exception {
+    assertThat(stateOf(joiner).open).isEmpty();
+    owner.sendAndEnd(2, "owner");
+    owner.prepareAndCommit(2);
+    joiner.sendAndEnd(3, "joiner");
+    joiner.prepareAndCommit(3);
+    MessageConsumer consumer = connect().createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(B);
+    assertThat(receive(consumer, 4))
+        .containsExactly("first half", "second half", "owner", "joiner");
+    assertThat(stored(DEAD_LETTERS)).isZero();
   }
 
   /** The owner is the connection whose start arrives first, so it can be a pool's. */
