@@ -95,7 +95,9 @@ final class FailStop {
         log.error("The store has stopped: {}", failure.getMessage());
       } else {
         Throwable cause = failure.getCause();
-        log.error("The store has stopped: {} {}", cause.getMessage(), REOPEN, cause);
+        String reason = String.valueOf(cause.getMessage());
+        String sentence = reason.endsWith(".") ? reason : reason + ".";
+        log.error("The store has stopped: {} {}", sentence, REOPEN, cause);
       }
       logged = true;
     } catch (OutOfMemoryError e) {
