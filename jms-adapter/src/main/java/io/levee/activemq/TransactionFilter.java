@@ -12,6 +12,7 @@ import io.levee.activemq.quota.StoreQuotas;
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.xa.OverlappingAcks;
 import io.levee.activemq.xa.XaOutcomes;
+import io.levee.dtx.BranchTurns;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -83,6 +84,17 @@ final class TransactionFilter extends BrokerFilter {
   @Override
   public void send(ProducerBrokerExchange producer, Message message) throws Exception {
     Client client = clients.of(producer.getConnectionContext());
+    try {
+      applySend(client, producer, message);
+    } catch (XAException e) {
+      if (!ReplayedTransactions.isReplayOfCompleted(client, message, e)) {
+        throw e;
+      }
+    }
+  }
+
+  private void applySend(Client client, ProducerBrokerExchange producer, Message message)
+      throws Exception {
     if (client != null) {
       if (client.hasReconnected() && !replays.admit(client, producer, message)) {
         return;
@@ -182,9 +194,8 @@ final class TransactionFilter extends BrokerFilter {
       throws Exception {
     ReplayedOutcomes replay = ReplayedOutcomes.take(clients.of(context), id);
     try {
-      outcomes.inTurn(id, () -> commit(context, id, onePhase));
+      complete(id, () -> commit(context, id, onePhase));
     } catch (XAException e) {
-      replays.closeIfUnknown(id, e);
       if (onePhase || !replay.confirmsCommit(e)) {
         throw e;
       }
@@ -195,11 +206,12 @@ final class TransactionFilter extends BrokerFilter {
       throws Exception {
     outcomes.commitInStore(context, id, onePhase);
     List<TransactionPart> parts = replays.close(id);
-    try {
-      requireWhole(context, id, parts);
-    } catch (XAException e) {
-      throw onePhase || !id.isXATransaction() ? e : XaOutcomes.notPrepared(id, e);
+    boolean lacksPrepare = !onePhase && id.isXATransaction() && !outcomes.isPrepared(context, id);
+    if (lacksPrepare && ReplayedTransactions.mayBeReplay(parts)) {
+      rollBack(context, id, parts);
+      throw XaOutcomes.notPrepared(id);
     }
+    requireWhole(context, id, parts);
     try {
       next.commitTransaction(context, id, onePhase);
     } catch (XAException e) {
@@ -212,7 +224,7 @@ final class TransactionFilter extends BrokerFilter {
   public void rollbackTransaction(ConnectionContext context, TransactionId id) throws Exception {
     ReplayedOutcomes replay = ReplayedOutcomes.take(clients.of(context), id);
     try {
-      outcomes.inTurn(
+      complete(
           id,
           () -> {
             outcomes.rollBackInStore(context, id);
@@ -220,11 +232,25 @@ final class TransactionFilter extends BrokerFilter {
             return null;
           });
     } catch (XAException e) {
-      replays.closeIfUnknown(id, e);
       if (!replay.confirmsRollback(e)) {
         throw e;
       }
     }
+  }
+
+  /** Forgets an unknown branch within its turn, because a waiting replay can begin it again. */
+  private void complete(TransactionId id, BranchTurns.Step<Void, Exception> outcome)
+      throws Exception {
+    outcomes.inTurn(
+        id,
+        () -> {
+          try {
+            return outcome.run();
+          } catch (XAException e) {
+            replays.closeIfUnknown(id, e);
+            throw e;
+          }
+        });
   }
 
   /** Rolls back and throws if a reconnect lost an operation, or if one was refused. */

@@ -49,6 +49,7 @@ final class FailoverClient implements TransportListener {
   private boolean mayBeReplaying;
   private boolean hasBegun;
   private TransactionId lastBegun;
+  private boolean lastBegunIsFenced;
   private volatile boolean disconnected;
   private TransactionId lastPrepared;
 
@@ -133,6 +134,7 @@ final class FailoverClient implements TransportListener {
     boolean begins = info.getType() == TransactionInfo.BEGIN;
     if (begins) {
       lastBegun = info.getTransactionId();
+      lastBegunIsFenced = mayBeReplaying && fence.covers(currentNumber);
     }
     TransactionPart part = part(info.getTransactionId());
     if (part != null && begins) {
@@ -210,6 +212,11 @@ final class FailoverClient implements TransportListener {
   /** The client restores its consumers before it replays a transaction. */
   synchronized boolean isRestoring() {
     return mayBeReplaying && !hasBegun;
+  }
+
+  /** The client replays one transaction at a time, so its sends follow its begin. */
+  synchronized boolean isReplayingFenced(TransactionId id) {
+    return mayBeReplaying && lastBegunIsFenced && lastBegun.equals(id);
   }
 
   /** Ignores all further commands. The broker closes the connection when it catches the result. */

@@ -140,6 +140,24 @@ public final class ReplayedTransactions {
     return client.part(id) != null || !isReplayOfPrepared(producer.getConnectionContext(), id);
   }
 
+  /**
+   * Whether a send failed because another connection completed its branch during the replay. No
+   * caller waits for it, so the client would take the error for a failure of its connection. {@code
+   * client} may be null.
+   */
+  public static boolean isReplayOfCompleted(Client client, Message message, XAException failure) {
+    return failure.errorCode == XAException.XAER_NOTA
+        && !message.isResponseRequired()
+        && client != null
+        && client.hasReconnected()
+        && client.failover.isReplayingFenced(message.getTransactionId());
+  }
+
+  /** Whether an unprepared branch may be a replay. It has no parts while its connection closes. */
+  public static boolean mayBeReplay(List<TransactionPart> parts) {
+    return parts.isEmpty() || parts.stream().anyMatch(part -> part.mayBeReplay);
+  }
+
   public void voted(List<TransactionPart> parts, int vote) {
     if (vote == XAResource.XA_RDONLY) {
       return;

@@ -69,15 +69,13 @@ public final class XaOutcomes {
   }
 
   /**
-   * The error for a two-phase commit that found only an incomplete, unprepared branch. A connection
-   * that had joined a branch replays it even after its commit. Reporting the rollback of that
-   * replay would make the transaction manager roll back its other resources.
+   * The error for a two-phase commit that found only an unprepared replay. A connection that had
+   * joined a branch replays it even after its commit. Reporting the rollback of that replay would
+   * make the transaction manager roll back its other resources.
    */
-  public static XAException notPrepared(TransactionId id, XAException refusal) {
-    XAException unknown =
-        error(XAException.XAER_NOTA, id + " is not prepared here. It may have completed already.");
-    unknown.addSuppressed(refusal);
-    return unknown;
+  public static XAException notPrepared(TransactionId id) {
+    return error(
+        XAException.XAER_NOTA, id + " is not prepared here. It may have completed already.");
   }
 
   /**
@@ -92,7 +90,7 @@ public final class XaOutcomes {
     }
   }
 
-  /** Runs a step that acknowledges in a branch, prepares or completes it, never two at a time. */
+  /** Runs a branch's replayed begin, acknowledgement, prepare or completion, one at a time. */
   public <T> T inTurn(TransactionId id, BranchTurns.Step<T, Exception> step) throws Exception {
     return id.isXATransaction() ? branches.prepared().inTurn(named(id), step) : step.run();
   }
@@ -165,7 +163,7 @@ public final class XaOutcomes {
     }
   }
 
-  private boolean isPrepared(ConnectionContext context, TransactionId id) throws Exception {
+  public boolean isPrepared(ConnectionContext context, TransactionId id) throws Exception {
     return id.isXATransaction() && transaction(context, id).isPrepared();
   }
 

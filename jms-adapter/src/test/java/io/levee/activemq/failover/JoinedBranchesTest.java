@@ -3,6 +3,7 @@ package io.levee.activemq.failover;
 import static io.levee.activemq.XaBrokerCase.codeOf;
 import static io.levee.activemq.XaBrokerCase.xid;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.levee.activemq.AdapterInternals;
@@ -10,11 +11,14 @@ import io.levee.activemq.FailoverCase;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.xa.XaOutcomes;
 import io.levee.dtx.BranchTurns;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.lang.reflect.Field;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -23,15 +27,19 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.MutableBrokerFilter;
+import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.PrefetchSubscription;
+import org.apache.activemq.command.Message;
 import org.apache.activemq.command.XATransactionId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** However a branch of two connections ends, neither connection's state keeps it. */
+/** A branch of two connections has one outcome, and neither connection keeps it afterwards. */
 final class JoinedBranchesTest extends FailoverCase {
 
   private enum Ending {
@@ -45,10 +53,16 @@ final class JoinedBranchesTest extends FailoverCase {
   private XaClient joiner;
 
   private void shareABranch(boolean failover) throws Exception {
+    shareABranch(failover, DeliveryMode.PERSISTENT);
+  }
+
+  private void shareABranch(boolean failover, int deliveryMode) throws Exception {
     start(Store.LEVEE);
     String url = failover ? url() : broker.getTransportConnectors().get(0).getUri().toString();
     owner = new XaClient(this, url);
     joiner = new XaClient(this, url);
+    owner.producer.setDeliveryMode(deliveryMode);
+    joiner.producer.setDeliveryMode(deliveryMode);
     owner.sendAndEnd(1, "first half");
     joiner.resource.start(xid(1), XAResource.TMJOIN);
     joiner.send("second half");
@@ -132,22 +146,148 @@ final class JoinedBranchesTest extends FailoverCase {
   }
 
   @Test
+  void aRepeatedCommitIsConfirmedAfterTheJoinersFenceWasEvicted() throws Exception {
+    shareABranch(true, DeliveryMode.NON_PERSISTENT); // unknown to the producer audit
+    owner.prepare(1);
+    stateOf(joiner).failover.fence.delete();
+    new XaClient(this, url()).commit(1);
+    reconnect(owner.connection);
+    reconnect(joiner.connection);
+
+    owner.commit(1);
+
+    assertCommittedOnceAndWorkResumes();
+  }
+
+  @Test
+  void aCommitWithoutAPrepareIsNeverConfirmed() throws Exception {
+    shareABranch(true);
+    reconnect(joiner.connection);
+
+    assertThat(codeOf(() -> joiner.commit(1))).isEqualTo(XAException.XAER_NOTA);
+    assertThat(codeOf(() -> joiner.commit(1))).isEqualTo(XAException.XAER_NOTA);
+
+    joiner.sendAndEnd(2, "next");
+    joiner.prepareAndCommit(2);
+    assertThat(stored(B)).isEqualTo(1);
+    assertThat(stored(DEAD_LETTERS)).isZero();
+  }
+
+  @Test
+  void aCommitDuringTheJoinersReplayDoesNotFailItsConnection() throws Exception {
+    shareABranch(true);
+    owner.prepare(1);
+    FutureTask<Void> commit =
+        new FutureTask<>(() -> assertDoesNotThrow(() -> owner.commit(1)), null);
+    List<Exception> failures = beforeEachSend(commit);
+
+    reconnect(joiner.connection);
+
+    assertThat(commit).succeedsWithin(Duration.ZERO);
+    assertThat(failures).isEmpty();
+    assertCommittedOnceAndWorkResumes();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "false, false"})
+  void aNewSendToACompletedBranchStillFails(boolean fenced, boolean synchronous) throws Exception {
+    start(Store.LEVEE);
+    owner = new XaClient(this, url());
+    joiner = new XaClient(this, url());
+    if (!fenced) {
+      reconnect(joiner.connection);
+    }
+    owner.sendAndEnd(2, "rolled back");
+    joiner.resource.start(xid(2), XAResource.TMJOIN);
+    roundTrip(joiner.connection);
+    if (fenced) {
+      reconnect(joiner.connection);
+    }
+    owner.rollback(2);
+    List<Exception> failures = beforeEachSend(() -> {});
+    ((ActiveMQConnection) joiner.connection).setAlwaysSyncSend(synchronous);
+
+    Throwable thrown = catchThrowable(() -> joiner.send("too late"));
+    roundTrip(joiner.connection);
+
+    assertThat(thrown != null).isEqualTo(synchronous);
+    assertThat(failures).singleElement().isInstanceOf(XAException.class);
+  }
+
+  /** A close marks all branches of its connection, and then rolls them back one by one. */
+  @Test
+  void aReplayWhoseConnectionIsClosingIsNotReportedAsRolledBack() throws Exception {
+    shareABranch(true);
+    owner.prepareAndCommit(1);
+    owner.begin(9);
+    send(owner.session, A, "another branch");
+    owner.end(9);
+    joiner.resource.start(xid(9), XAResource.TMJOIN);
+    joiner.end(9);
+    owner.prepareAndCommit(9);
+    reconnect(joiner.connection);
+    List<XATransactionId> replayed =
+        stateOf(joiner).state.getTransactionStates().stream()
+            .map(state -> (XATransactionId) state.getId())
+            .toList();
+    FutureTask<Void> close =
+        new FutureTask<>(() -> assertDoesNotThrow(() -> joiner.connection.close()), null);
+
+    int code =
+        inTurn(
+            replayed.get(0),
+            () -> {
+              new Thread(close).start();
+              eventually(() -> threadsAreIn(BranchTurns.class, "take", 2));
+              return codeOf(() -> owner.resource.commit(replayed.get(1), false));
+            });
+
+    close.get();
+    assertThat(code).isEqualTo(XAException.XAER_NOTA);
+    joiner = new XaClient(this, url());
+    assertCommittedOnceAndWorkResumes();
+  }
+
+  private <T> T inTurn(XATransactionId id, BranchTurns.Step<T, Exception> step) throws Exception {
+    LeveePersistenceAdapter adapter = (LeveePersistenceAdapter) broker.getPersistenceAdapter();
+    return new XaOutcomes(broker.getBroker(), AdapterInternals.handle(adapter)).inTurn(id, step);
+  }
+
+  /** Returns the failures of the sends, which the broker reports as errors of the connection. */
+  private List<Exception> beforeEachSend(Runnable action) throws Exception {
+    List<Exception> failures = new CopyOnWriteArrayList<>();
+    MutableBrokerFilter first = (MutableBrokerFilter) broker.getBroker();
+    first.setNext(
+        new BrokerFilter(first.getNext()) {
+          @Override
+          public void send(ProducerBrokerExchange producer, Message message) throws Exception {
+            action.run();
+            try {
+              next.send(producer, message);
+            } catch (Exception e) {
+              failures.add(e);
+              throw e;
+            }
+          }
+        });
+    return failures;
+  }
+
+  @Test
   void aReplayedJoinWaitsForARunningStepOfItsBranch() throws Exception {
     shareABranch(true);
     owner.prepare(1);
     FutureTask<Void> replay =
         new FutureTask<>(() -> assertDoesNotThrow(() -> reconnect(joiner.connection)), null);
-    LeveePersistenceAdapter adapter = (LeveePersistenceAdapter) broker.getPersistenceAdapter();
 
-    new XaOutcomes(broker.getBroker(), AdapterInternals.handle(adapter))
-        .inTurn(
-            new XATransactionId(xid(1)),
-            () -> {
-              new Thread(replay).start();
-              eventually(() -> replay.isDone() || threadsAreIn(BranchTurns.class, "take", 2));
-              assertThat(replay).isNotDone();
-              return null;
-            });
+    inTurn(
+        new XATransactionId(xid(1)),
+        () -> {
+          new Thread(replay).start();
+          eventually(() -> replay.isDone() || threadsAreIn(BranchTurns.class, "take", 2));
+          assertThat(replay).isNotDone();
+          return null;
+        });
     replay.get();
     owner.commit(1);
 
