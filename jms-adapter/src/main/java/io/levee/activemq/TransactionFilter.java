@@ -161,21 +161,33 @@ final class TransactionFilter extends BrokerFilter {
         () -> {
           try {
             int vote =
-                replays.isReplayOfPrepared(context, id) ? XAResource.XA_OK : prepare(context, id);
+                replays.isReplayOfPrepared(context, id)
+                    ? repeatVote(context, id)
+                    : prepare(context, id);
             outcomes.prepared(context, id);
             return vote;
-          } catch (XAException e) {
+          } catch (Exception e) {
             outcomes.forgetPrepare(context, id);
             throw e;
           }
         });
   }
 
+  private int repeatVote(ConnectionContext context, TransactionId id) throws Exception {
+    Optional<XAException> refusal = outcomes.findUnwrittenPrepare(context, id);
+    if (refusal.isPresent()) {
+      outcomes.rollBackInStore(context, id);
+      rollBack(context, id, List.of());
+      throw refusal.get();
+    }
+    return XAResource.XA_OK;
+  }
+
   private int prepare(ConnectionContext context, TransactionId id) throws Exception {
     List<TransactionPart> parts = replays.close(id);
     try {
       requireWhole(context, id, parts);
-      int vote = next.prepareTransaction(context, id);
+      int vote = outcomes.prepare(context, id);
       replays.voted(parts, vote);
       return vote;
     } catch (Exception e) {

@@ -141,9 +141,8 @@ public final class ReplayedTransactions {
   }
 
   /**
-   * Whether a send failed because another connection completed its branch during the replay. No
-   * caller waits for it, so the client would take the error for a failure of its connection. {@code
-   * client} may be null.
+   * Whether a failed send may be the replay of a branch that another connection has completed. The
+   * send is asynchronous, so its error would fail the whole connection. {@code client} may be null.
    */
   public static boolean isReplayOfCompleted(Client client, Message message, XAException failure) {
     return failure.errorCode == XAException.XAER_NOTA

@@ -74,17 +74,31 @@ public final class PreparedBranches {
 
   /** Prepares {@code work}. The branch is not tracked if it has nothing to commit. */
   public void prepare(BranchId id, BranchWork work) throws IOException {
-    if (gate.call(store -> work.prepare(id))) {
-      known.put(
-          id,
-          new Branch(
-              work::beforeBranchCommit,
-              work::announce,
-              List.of(),
-              Set.of(),
-              work.durableAcks(),
-              work.hasParts()));
-    }
+    gate.run(
+        store -> {
+          try {
+            if (work.prepare(id)) {
+              track(id, work);
+            }
+          } catch (StoreException e) {
+            if (e.category() == StoreException.Category.FATAL) {
+              track(id, work); // the reopened store may have it
+            }
+            throw e;
+          }
+        });
+  }
+
+  private void track(BranchId id, BranchWork work) {
+    known.put(
+        id,
+        new Branch(
+            work::beforeBranchCommit,
+            work::announce,
+            List.of(),
+            Set.of(),
+            work.durableAcks(),
+            work.hasParts()));
   }
 
   /**
@@ -271,7 +285,7 @@ public final class PreparedBranches {
 
   /**
    * Completes a branch that may be prepared in the store although it is not tracked here. That
-   * happens if the store wrote the prepare, failed before it replied, and was reopened.
+   * happens if the heap ran out after the store had written the prepare.
    */
   private void endUnanswered(BranchId id, Consumer<DtxStore> end) throws IOException {
     Optional<BranchInfo> branch = gate.call(store -> store.dtx().find(id));

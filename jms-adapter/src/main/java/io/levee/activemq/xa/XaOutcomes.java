@@ -14,9 +14,11 @@ import io.levee.store.StoreException.Category;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import org.apache.activemq.broker.Broker;
@@ -43,6 +45,10 @@ public final class XaOutcomes {
   private final Broker broker;
   private final BranchAccess branches;
 
+  /** Branches whose prepare is running or has failed, until the broker drops them. */
+  private final Set<Transaction> unconfirmed =
+      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
   public XaOutcomes(Broker broker, BranchAccess branches) {
     this.broker = broker;
     this.branches = branches;
@@ -55,6 +61,32 @@ public final class XaOutcomes {
           XAException.XAER_DUPID,
           BranchRecovery.described(forced.get()) + " already exists. Use another XID.");
     }
+  }
+
+  /** The broker marks a branch as prepared before the store writes it, and also if that fails. */
+  public int prepare(ConnectionContext context, TransactionId id) throws Exception {
+    Transaction branch = transaction(context, id);
+    if (!branch.isPrepared()) {
+      unconfirmed.add(branch);
+    }
+    int vote = broker.prepareTransaction(context, id);
+    unconfirmed.remove(branch);
+    return vote;
+  }
+
+  /** The error for a branch whose prepare failed, unless the reopened store has it. */
+  public Optional<XAException> findUnwrittenPrepare(ConnectionContext context, TransactionId id)
+      throws Exception {
+    BranchId branch = named(id);
+    if (!unconfirmed.contains(transaction(context, id))
+        || branches.gate().call(store -> store.dtx().find(branch)).isPresent()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        error(
+            XAException.XA_RBOTHER,
+            "Transaction %s was rolled back: the store failed during its prepare. Retry it."
+                .formatted(id)));
   }
 
   /** The error for a prepare that the store refused; empty for any other failure. */

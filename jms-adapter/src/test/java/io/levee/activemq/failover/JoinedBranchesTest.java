@@ -189,8 +189,9 @@ final class JoinedBranchesTest extends FailoverCase {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, true", "false, false"})
-  void aNewSendToACompletedBranchStillFails(boolean fenced, boolean synchronous) throws Exception {
+  @CsvSource({"true, true, 1", "false, false, 1", "true, false, 0"})
+  void aSendToACompletedBranchFailsUnlessItLooksLikeAReplay(
+      boolean fenced, boolean synchronous, int errors) throws Exception {
     start(Store.LEVEE);
     owner = new XaClient(this, url());
     joiner = new XaClient(this, url());
@@ -211,7 +212,9 @@ final class JoinedBranchesTest extends FailoverCase {
     roundTrip(joiner.connection);
 
     assertThat(thrown != null).isEqualTo(synchronous);
-    assertThat(failures).singleElement().isInstanceOf(XAException.class);
+    assertThat(failures).hasSize(errors).hasOnlyElementsOfType(XAException.class);
+    joiner.end(2);
+    assertThat(joiner.failureOfPrepare(2)).isEqualTo(XAException.XAER_NOTA);
   }
 
   /** A close marks all branches of its connection, and then rolls them back one by one. */
