@@ -3,6 +3,7 @@ package io.levee.activemq.failover;
 import io.levee.activemq.limit.BrokerTransactions;
 import jakarta.jms.TransactionRolledBackException;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,6 +17,7 @@ import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.ConnectionId;
 import org.apache.activemq.command.ConnectionInfo;
 import org.apache.activemq.command.LocalTransactionId;
 import org.apache.activemq.command.Message;
@@ -24,6 +26,7 @@ import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.state.ConsumerState;
 import org.apache.activemq.transaction.Transaction;
 import org.apache.activemq.transaction.XATransaction;
+import org.apache.activemq.util.LRUCache;
 
 /**
  * Rolls back a transaction unless the broker can show that it holds all of its sends and
@@ -35,8 +38,14 @@ import org.apache.activemq.transaction.XATransaction;
  */
 public final class ReplayedTransactions {
 
+  private static final int MAX_ABANDONED = 10_000;
+
   /** Not per connection, because any connection may join or complete an XA branch. */
   private final Map<TransactionId, List<TransactionPart>> open = new ConcurrentHashMap<>();
+
+  /** The connection with which each branch lost its work. The broker sees a join as a begin. */
+  private final Map<TransactionId, ConnectionId> abandoned =
+      Collections.synchronizedMap(new LRUCache<>(MAX_ABANDONED));
 
   private final Broker broker;
   private final Clients clients;
@@ -66,6 +75,9 @@ public final class ReplayedTransactions {
         forgetPart(part);
         return;
       }
+      if (open.getOrDefault(part.id, List.of()).stream().anyMatch(p -> !p.sessions.isEmpty())) {
+        abandoned.putIfAbsent(part.id, context.getConnectionId());
+      }
     }
     close(part.id);
   }
@@ -94,6 +106,11 @@ public final class ReplayedTransactions {
         client.open.remove(id);
         raiseFences(List.of(part)); // the broker that prepared it may have died first
         return;
+      }
+      if (id.isXATransaction()
+          && !abandoned.remove(id, context.getConnectionId())
+          && abandoned.containsKey(id)) {
+        part.refuse(TransactionPart.LOST);
       }
       open.merge(id, List.of(part), (a, b) -> Stream.concat(a.stream(), b.stream()).toList());
     }

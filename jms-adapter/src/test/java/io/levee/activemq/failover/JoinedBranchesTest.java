@@ -159,6 +159,34 @@ final class JoinedBranchesTest extends FailoverCase {
     assertCommittedOnceAndWorkResumes();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLateJoinCommitsOnlyIfTheOwnerHasReplayedItsPart(boolean ownerReturns) throws Exception {
+    start(Store.LEVEE);
+    owner = new XaClient(this, url());
+    joiner = new XaClient(this, url());
+    owner.sendAndEnd(1, "first half");
+    if (ownerReturns) {
+      reconnect(owner.connection);
+    } else {
+      owner.connection.close();
+    }
+    joiner.resource.start(xid(1), XAResource.TMJOIN);
+    joiner.send("second half");
+    joiner.end(1);
+
+    if (ownerReturns) {
+      joiner.prepareAndCommit(1);
+    } else {
+      assertThat(joiner.failureOfPrepare(1)).isEqualTo(XAException.XA_RBCOMMFAIL);
+    }
+
+    joiner.sendAndEnd(2, "next");
+    joiner.prepareAndCommit(2);
+    assertThat(stored(B)).isEqualTo(ownerReturns ? 3 : 1);
+    assertThat(stored(DEAD_LETTERS)).isZero();
+  }
+
   @Test
   void aCommitWithoutAPrepareIsNeverConfirmed() throws Exception {
     shareABranch(true);
