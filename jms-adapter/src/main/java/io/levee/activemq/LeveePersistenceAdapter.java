@@ -452,7 +452,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   @Override
   public void checkpoint(boolean cleanup) throws IOException {
     if (cleanup && !replication().isSet()) {
-      lifecycle.reopenIfAllowed(storeDirectory(), options(home()));
+      lifecycle.reopenIfAllowed(storeDirectory(), options(home()), brokerService);
     }
     handle.opened().flush();
   }

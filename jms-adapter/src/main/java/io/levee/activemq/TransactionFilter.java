@@ -309,7 +309,7 @@ final class TransactionFilter extends BrokerFilter {
     operations.watchConnector(context);
     try {
       clients.add(context, info);
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException e) {
       next.removeConnection(context, info, e); // the broker would keep the client id reserved
       throw e;
     }

@@ -12,7 +12,6 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -29,37 +28,25 @@ public final class AdapterInternals {
   public static void replaceAsyncCommits(
       LeveePersistenceAdapter adapter, Supplier<CompletableFuture<?>> commits)
       throws IOException, ReflectiveOperationException {
-    intercept(
-        adapter,
-        Set.of(StoreTransaction.class, Topics.class, Topic.class),
-        (method, call) ->
-            Set.of("commitAsync", "appendAsync").contains(method) ? commits.get() : call.call());
-  }
-
-  /** Replaces a call of the store, which it may also run. */
-  interface Interceptor {
-    Object around(String method, Callable<Object> call) throws Exception;
-  }
-
-  /** Intercepts the calls of the store and of its results of these types, until it is reopened. */
-  static void intercept(
-      LeveePersistenceAdapter adapter, Set<Class<?>> types, Interceptor interceptor)
-      throws IOException, ReflectiveOperationException {
     StoreGate gate = adapter.handle().gate();
     Field store = StoreGate.class.getDeclaredField("store");
     store.setAccessible(true);
-    store.set(gate, proxy(MessageStore.class, gate.unguarded(), types, interceptor));
+    store.set(gate, intercept(MessageStore.class, gate.unguarded(), commits));
   }
 
-  private static Object proxy(
-      Class<?> type, Object real, Set<Class<?>> types, Interceptor interceptor) {
+  private static Object intercept(
+      Class<?> type, Object real, Supplier<CompletableFuture<?>> commits) {
     InvocationHandler handler =
         (proxy, method, arguments) -> {
+          if (Set.of("commitAsync", "appendAsync").contains(method.getName())) {
+            return commits.get();
+          }
           try {
-            Object result =
-                interceptor.around(method.getName(), () -> method.invoke(real, arguments));
+            Object result = method.invoke(real, arguments);
             Class<?> returned = method.getReturnType();
-            return types.contains(returned) ? proxy(returned, result, types, interceptor) : result;
+            return Set.of(StoreTransaction.class, Topics.class, Topic.class).contains(returned)
+                ? intercept(returned, result, commits)
+                : result;
           } catch (InvocationTargetException e) {
             throw e.getCause();
           }

@@ -149,11 +149,15 @@ public abstract class FailoverCase {
 
   /** Cuts the connection and waits until the broker has processed what the client replays. */
   public static void reconnect(Connection client) throws Exception {
+    cut(client);
+    roundTrip(client);
+  }
+
+  static void cut(Connection client) throws InterruptedException {
     ((ActiveMQConnection) client)
         .getTransport()
         .narrow(FailoverTransport.class)
         .handleTransportFailure(new IOException("cut by the test"));
-    roundTrip(client);
   }
 
   public static void roundTrip(Connection client) throws JMSException {

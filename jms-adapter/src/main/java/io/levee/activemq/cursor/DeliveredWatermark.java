@@ -35,6 +35,15 @@ public final class DeliveredWatermark {
     raiseAll(lastAnnounced.get());
   }
 
+  /** The highest sequence that was announced or delivered in any lane. */
+  public long highest() {
+    long highest = lastAnnounced.get();
+    for (int lane = 0; lane < lanes.length(); lane++) {
+      highest = Math.max(highest, lanes.get(lane));
+    }
+    return highest;
+  }
+
   public boolean covers(Position position) {
     return position.sequence() <= lanes.get(position.lane());
   }

@@ -76,6 +76,12 @@ public final class QueueCursor {
     return unannounced.values().iterator();
   }
 
+  /** The highest sequence of {@link #appeared()}, or 0. */
+  public long lastAppeared() {
+    Long last = unannounced.floorKey(Long.MAX_VALUE);
+    return last == null ? 0 : last;
+  }
+
   /** Returns the unannounced messages of {@code lane} that the cursor has skipped, oldest first. */
   public Iterator<Position> missed(int lane) {
     return unannounced.headMap(after(lane), true).values().stream()

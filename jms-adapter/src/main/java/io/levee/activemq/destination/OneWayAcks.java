@@ -31,12 +31,15 @@ import org.slf4j.LoggerFactory;
  */
 final class OneWayAcks {
 
+  /** Obsolete once {@code store} has been replaced by a reopened one. */
+  private record Failure(MessageStore store, StoreException cause) {}
+
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
   private final StoreGate gate;
   private final CommitsInFlight inFlight;
   private final Queue<Consumer<StoreTransaction>> postponed = new ConcurrentLinkedQueue<>();
-  private final AtomicReference<StoreException> unreported = new AtomicReference<>();
+  private final AtomicReference<Failure> unreported = new AtomicReference<>();
 
   OneWayAcks(StoreGate gate, CommitsInFlight inFlight) {
     this.gate = gate;
@@ -163,12 +166,9 @@ final class OneWayAcks {
   }
 
   private StoreTransaction begin() throws IOException {
-    StoreException earlier = unreported.getAndSet(null);
-    if (earlier != null) {
-      gate.run(
-          store -> {
-            throw earlier;
-          });
+    Failure earlier = unreported.getAndSet(null);
+    if (earlier != null && earlier.store().equals(gate.unguarded())) {
+      throw gate.translated(earlier.cause());
     }
     return gate.call(MessageStore::begin);
   }
@@ -195,7 +195,8 @@ final class OneWayAcks {
       if (refusal.code() == Code.DISK_FULL) {
         postponed.add(step);
       } else if (refusal.category() == Category.FATAL || refusal.code() == Code.CORRUPT) {
-        unreported.set(refusal); // other codes mean that there was nothing to remove
+        // Other codes mean that there was nothing to remove.
+        unreported.set(new Failure(gate.unguarded(), refusal));
       }
     }
   }

@@ -13,6 +13,7 @@ import io.levee.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -26,6 +27,7 @@ public final class StoreLifecycle {
   private final BooleanSupplier stopping;
   private volatile boolean wipeAtStart;
   private volatile boolean reopeningAllowed;
+  private volatile CursorReconciler unfinishedReopening;
   private volatile ReportedSize reportedSize;
   private StoreCopy migration;
   private boolean rewritten; // at this start, so the files no longer tell of the last stop
@@ -145,28 +147,37 @@ public final class StoreLifecycle {
 
   /** Lets the next {@link #reopenIfAllowed} reopen a store that has failed. */
   public void allowReopening() {
+    unfinishedReopening = null;
     reopeningAllowed = true;
   }
 
   /** Reopens the store in {@code storeDirectory} if it has failed and the broker has allowed it. */
-  public void reopenIfAllowed(Path storeDirectory, StoreOptions options) throws IOException {
+  public void reopenIfAllowed(Path storeDirectory, StoreOptions options, BrokerService broker)
+      throws IOException {
     if (reopeningAllowed) {
-      handle.gate().resume(() -> reopen(storeDirectory, options));
+      CursorReconciler cursors =
+          Objects.requireNonNullElseGet(unfinishedReopening, () -> new CursorReconciler(broker));
+      unfinishedReopening = cursors;
+      handle.gate().resume(() -> reopen(storeDirectory, options, cursors));
+      unfinishedReopening = null;
+      cursors.updateCursors();
       reopeningAllowed = false;
     }
   }
 
-  private MessageStore reopen(Path storeDirectory, StoreOptions options) throws IOException {
+  private MessageStore reopen(Path storeDirectory, StoreOptions options, CursorReconciler cursors)
+      throws IOException {
+    cursors.storeClosed();
     PreparedBranches prepared = handle.prepared();
     MessageStore store = new StoreOpening(storeDirectory, options).openAgain();
     try {
       prepared.recoverParts(store);
+      cursors.storeOpened(store);
       return store;
     } catch (StoreException e) {
       store.close();
       throw new IOException(
-          "Cannot complete a large transaction in %s: %s".formatted(storeDirectory, e.getMessage()),
-          e);
+          "Cannot recover the last commits in %s: %s".formatted(storeDirectory, e.getMessage()), e);
     }
   }
 

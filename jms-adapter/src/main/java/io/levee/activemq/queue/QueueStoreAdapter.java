@@ -41,12 +41,14 @@ public final class QueueStoreAdapter extends DestinationStore {
   private final QueueCursor cursor;
   private final DeliveredWatermark delivered = feed().delivered();
   private final ExpiredAhead expiredAhead;
+  private final long sequenceAtStart;
   private volatile Optional<QueueMemory> memory = Optional.empty();
   private boolean otherBandsUsed = true;
 
   public QueueStoreAdapter(ActiveMQQueue queue, DestinationInfo declared, StoreSession session) {
     super(queue, declared, session);
     cursor = session.cursors().of(declared.id());
+    sequenceAtStart = declared.lastSequence();
     expiredAhead = new ExpiredAhead(this::page, cursor);
   }
 
@@ -249,6 +251,11 @@ public final class QueueStoreAdapter extends DestinationStore {
       left = taken ? left - 1 : left;
     }
     return left;
+  }
+
+  /** The highest sequence that the queue has counted, or has been told of. */
+  public long lastKnownSequence() {
+    return Math.max(sequenceAtStart, Math.max(delivered.highest(), cursor.lastAppeared()));
   }
 
   /** As {@link QueueCursor#claim}. The caller holds the lock of the queue's cursor. */

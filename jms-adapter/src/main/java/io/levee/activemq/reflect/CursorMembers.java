@@ -10,8 +10,9 @@ import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.broker.region.cursors.PendingList;
 
 /**
- * The private members of queues and cursors that online edits use. ActiveMQ's own operations reach
- * only the messages that fit into memory. A broker starts without these members.
+ * The private members of queues and cursors that online edits and a reopened store use. ActiveMQ's
+ * own operations reach only the messages that fit into memory. A broker starts without these
+ * members.
  */
 public final class CursorMembers {
 
@@ -25,6 +26,8 @@ public final class CursorMembers {
       LOOKUP.field(Queue.class, "pagedInMessagesLock", ReentrantReadWriteLock.class);
   private static final VarHandle PAGED_IN = LOOKUP.field(Queue.class, "pagedInMessages");
   private static final VarHandle UNDISPATCHED = LOOKUP.field(Queue.class, "dispatchPendingList");
+  private static final VarHandle RESET_NEEDED =
+      LOOKUP.field(Queue.class, "resetNeeded", boolean.class);
   private static final VarHandle SIZE = LOOKUP.field(AbstractStoreCursor.class, "size", int.class);
   private static final VarHandle PENDING_LOCK =
       LOOKUP.field(PrefetchSubscription.class, "pendingLock", Object.class);
@@ -66,6 +69,14 @@ public final class CursorMembers {
     synchronized (cursor) {
       SIZE.set(cursor, (int) SIZE.get(cursor) - count);
     }
+  }
+
+  /**
+   * Cancels the rewind of the cursor that follows a failed send. The queue would read its paged-in
+   * messages again, and delete as duplicates those that its audit has forgotten.
+   */
+  public static void cancelRewind(Queue queue) {
+    RESET_NEEDED.setVolatile(queue, false);
   }
 
   /** The monitor without which a subscription neither gets nor dispatches a message. */

@@ -63,7 +63,7 @@ public final class XaOutcomes {
     }
   }
 
-  /** The broker marks a branch as prepared before the store writes it, and also if that fails. */
+  /** Prepares a branch and records a failure, after which the broker counts it as prepared. */
   public int prepare(ConnectionContext context, TransactionId id) throws Exception {
     Transaction branch = transaction(context, id);
     if (!branch.isPrepared()) {

@@ -1,0 +1,240 @@
+package io.levee.activemq.lifecycle;
+
+import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.cursor.LaneScan;
+import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.activemq.reflect.CursorMembers;
+import io.levee.activemq.reflect.PrivateMembers;
+import io.levee.store.DestinationInfo;
+import io.levee.store.MessageStore;
+import io.levee.store.PlainText;
+import io.levee.store.Position;
+import io.levee.store.StoreException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.DestinationFilter;
+import org.apache.activemq.broker.region.DurableTopicSubscription;
+import org.apache.activemq.broker.region.MessageReference;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.QueueMessageReference;
+import org.apache.activemq.broker.region.Topic;
+import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
+import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
+import org.apache.activemq.command.Message;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Updates the broker's cursors when a failed store is reopened. A commit whose fsync failed can be
+ * in the store although the broker has rolled it back. Its messages would wait for the next
+ * restart, and those that it acknowledged would be delivered again.
+ */
+final class CursorReconciler {
+
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+
+  private final Map<Queue, QueueStoreAdapter> queues = new HashMap<>();
+  private final List<Topic> topics = new ArrayList<>();
+  private final Map<Queue, Long> lastKnown = new HashMap<>();
+  private final Map<Queue, DestinationInfo> atReopening = new HashMap<>();
+  private final Map<Queue, List<Position>> added = new HashMap<>();
+  private MessageStore reopened;
+
+  /** {@code broker} may be null. */
+  CursorReconciler(BrokerService broker) {
+    try {
+      CursorMembers.requireAll();
+    } catch (IOException e) {
+      LOG.error("Cannot update the cursors. Restart the broker once the store works again.", e);
+      return;
+    }
+    if (broker != null && broker.getRegionBroker() != null) {
+      broker.getRegionBroker().getDestinationMap().values().forEach(this::add);
+    }
+  }
+
+  private void add(Destination destination) {
+    if (destination instanceof DestinationFilter filter) {
+      add(filter.getNext());
+    } else if (destination instanceof Topic topic) {
+      topics.add(topic);
+    } else if (destination instanceof Queue queue
+        && queue.getMessageStore() instanceof QueueStoreAdapter store) {
+      queues.put(queue, store);
+    }
+  }
+
+  /** Call once the failed store can announce nothing more. A retry keeps the first values. */
+  void storeClosed() {
+    queues.forEach((queue, store) -> lastKnown.putIfAbsent(queue, store.lastKnownSequence()));
+  }
+
+  /** Finds the messages that were never announced. Call before the broker uses {@code store}. */
+  void storeOpened(MessageStore store) throws IOException {
+    for (Map.Entry<Queue, QueueStoreAdapter> each : queues.entrySet()) {
+      Optional<DestinationInfo> found = store.find(each.getValue().storeDestination());
+      if (found.isPresent() && found.get().id() == each.getValue().id()) {
+        Queue queue = each.getKey();
+        atReopening.put(queue, found.get());
+        added.put(queue, positionsAfter(store, found.get(), lastKnown.get(queue)));
+      }
+    }
+    added.values().removeIf(List::isEmpty);
+    added.forEach(this::count);
+    reopened = store;
+  }
+
+  /** Does not rewind the cursor: the queue would take its paged-in messages for duplicates. */
+  private void count(Queue queue, List<Position> positions) {
+    positions.forEach(queues.get(queue).session().cursors()::appeared);
+    queue.getDestinationStatistics().getEnqueues().add(positions.size());
+    queue.getDestinationStatistics().getMessages().add(positions.size());
+    if (PrivateMembers.persistent(queue.getMessages()) instanceof AbstractStoreCursor cursor) {
+      synchronized (cursor) {
+        if (cursor.isCacheEnabled()) { // a later send would overtake them
+          cursor.rebase();
+          cursor.setCacheEnabled(false);
+        }
+        CursorMembers.shrink(cursor, -positions.size());
+      }
+    }
+  }
+
+  private static List<Position> positionsAfter(
+      MessageStore store, DestinationInfo queue, long sequence) throws IOException {
+    List<Position> positions = new ArrayList<>();
+    for (int lane = 0; lane < queue.options().lanes(); lane++) {
+      LaneScan scan = new LaneScan(page -> store.browse(queue.destination(), page), lane, sequence);
+      while (scan.advance(Integer.MAX_VALUE)) {
+        positions.add(scan.current().position());
+      }
+    }
+    return positions;
+  }
+
+  /** Call once the broker can read the store. Does nothing unless it was reopened. */
+  void updateCursors() {
+    if (reopened != null) {
+      atReopening.keySet().forEach(this::update);
+      topics.forEach(this::update);
+    }
+  }
+
+  /** A failure must not keep the other destinations from resuming. */
+  private void update(Destination destination) {
+    try {
+      if (destination instanceof Queue queue) {
+        CursorMembers.cancelRewind(queue);
+        dropRemoved(queue, atReopening.get(queue));
+        if (added.containsKey(queue)) {
+          append(queue, added.get(queue));
+        }
+      } else if (destination instanceof Topic topic) {
+        for (DurableTopicSubscription subscription : topic.getDurableTopicSubs().values()) {
+          reread(topic, subscription);
+        }
+      }
+    } catch (Exception e) {
+      LOG.error(
+          "{} may lack messages that the reopened store has. Restart the broker to deliver them.",
+          PlainText.of(destination.getActiveMQDestination().toString()),
+          e);
+    }
+  }
+
+  private void append(Queue queue, List<Position> positions) throws Exception {
+    Lock lock = CursorMembers.cursorLock(queue);
+    lock.lock();
+    try {
+      if (PrivateMembers.persistent(queue.getMessages()) instanceof AbstractStoreCursor) {
+        recount(queue.getMessages());
+      } else {
+        for (Position position : positions) {
+          load(queue, position);
+        }
+      }
+    } finally {
+      lock.unlock();
+    }
+    queue.wakeup();
+  }
+
+  /** A VM or file cursor reads the store only when its queue starts. */
+  private void load(Queue queue, Position position) throws Exception {
+    Optional<Message> message =
+        queues.get(queue).session().messages().toJms(reopened.read(position).orElseThrow());
+    if (message.isPresent()) {
+      message.get().setRegionDestination(queue);
+      // No consumer can free space while the connectors are closed.
+      if (!queue.getMessages().tryAddMessageLast(message.get(), 50)) {
+        throw new IOException("The temporary store is full");
+      }
+    }
+  }
+
+  private void dropRemoved(Queue queue, DestinationInfo stored) {
+    List<Lock> locks = List.of(CursorMembers.dispatchLock(queue), CursorMembers.pagedInLock(queue));
+    locks.forEach(Lock::lock);
+    try {
+      for (MessageReference each : List.copyOf(CursorMembers.pagedIn(queue).values())) {
+        if (each instanceof QueueMessageReference message
+            && !message.isAcked() // a prepared branch has it
+            && wasRemoved(message, stored)
+            && CursorMembers.undispatched(queue).remove(message) != null
+            && message.dropIfLive()) {
+          CursorMembers.pagedIn(queue).remove(message);
+          queue.getDestinationStatistics().getDequeues().increment();
+          queue.getDestinationStatistics().getMessages().decrement();
+        }
+      }
+    } finally {
+      locks.forEach(Lock::unlock);
+    }
+  }
+
+  /** False if the store has lost or damaged the message: the queue then has the only copy. */
+  private boolean wasRemoved(MessageReference message, DestinationInfo queue) {
+    try {
+      return message.isPersistent()
+          && message.getMessageId().getEntryLocator() instanceof Position position
+          && position.destinationId() == queue.id()
+          && position.sequence() <= queue.lastSequence()
+          && reopened.read(position).isEmpty();
+    } catch (StoreException e) {
+      if (e.code() == StoreException.Code.CORRUPT) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  private static void recount(PendingMessageCursor cursor) {
+    try {
+      cursor.reset();
+    } finally {
+      cursor.release();
+    }
+  }
+
+  private static void reread(Topic topic, DurableTopicSubscription subscription)
+      throws IOException {
+    synchronized (CursorMembers.pendingLock(subscription)) {
+      if (PrivateMembers.persistent(subscription, topic).orElse(null)
+          instanceof AbstractStoreCursor cursor) {
+        cursor.gc();
+        boolean started = subscription.isActive() || subscription.isKeepDurableSubsActive();
+        if (started && cursor.isEmpty()) {
+          recount(cursor); // or the next send turns the cache on, and overtakes
+        }
+      }
+    }
+    subscription.dispatchPending();
+  }
+}
