@@ -239,6 +239,7 @@ final class TransactionFilter extends BrokerFilter {
       complete(
           id,
           () -> {
+            replays.allowReuse(id);
             outcomes.rollBackInStore(context, id);
             rollBack(context, id, replays.close(id));
             return null;

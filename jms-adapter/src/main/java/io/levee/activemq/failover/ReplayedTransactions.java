@@ -212,10 +212,16 @@ public final class ReplayedTransactions {
             .filter(
                 each -> each.client.equals(asking) && each.mayBeReplay && each.id.isXATransaction())
             .forEach(each -> each.client.refused.put(each.id, each));
+        allowReuse(part.id);
         return Optional.of(rolledBack(part));
       }
     }
     return Optional.empty();
+  }
+
+  /** Call when the transaction manager learns of the branch's rollback, or asks for it. */
+  public void allowReuse(TransactionId id) {
+    abandoned.remove(id);
   }
 
   private boolean isWhole(ConnectionContext context, TransactionPart part) {

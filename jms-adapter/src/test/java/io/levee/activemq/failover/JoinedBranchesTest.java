@@ -188,6 +188,19 @@ final class JoinedBranchesTest extends FailoverCase {
   }
 
   @Test
+  void anAbandonedBranchsXidCanBeUsedAgainAfterItsRollback() throws Exception {
+    shareABranch(false);
+    owner.connection.close();
+    XaClient retry = new XaClient(this, url());
+    assertThat(codeOf(() -> retry.rollback(1))).isEqualTo(XAException.XAER_NOTA);
+
+    retry.sendAndEnd(1, "again");
+    retry.prepareAndCommit(1);
+
+    assertThat(stored(B)).isEqualTo(1);
+  }
+
+  @Test
   void aCommitWithoutAPrepareIsNeverConfirmed() throws Exception {
     shareABranch(true);
     reconnect(joiner.connection);
