@@ -200,6 +200,24 @@ final class ReopenedStoreTest extends FaultCase {
   }
 
   @Test
+  void aLaterRebaseDoesNotRewindTheCursor() throws Exception {
+    Session session = session(Session.AUTO_ACKNOWLEDGE);
+    failNextSync(true);
+    for (int i = 1; i < 100; i++) {
+      FailoverCase.send(session, RESULTS, "message " + i);
+    }
+    MessageConsumer prefetching = session.createConsumer(RESULTS);
+    FailoverCase.awaitPrefetched(prefetching, 100);
+
+    broker.getDestination(RESULTS).clearPendingMessages(1); // as a recovered branch does
+    FailoverCase.send(session, RESULTS, "last");
+
+    FailoverCase.awaitPrefetched(prefetching, 101);
+    assertThat(broker.getDestination(RESULTS).getMessageStore().getMessageCount()).isEqualTo(101);
+    assertThat(drain(broker, DEAD_LETTERS)).isEmpty();
+  }
+
+  @Test
   void aLaterSendDoesNotOvertakeForASubscriberThatHadCaughtUp() throws Exception {
     receive(subscriber, 1);
     disconnect();

@@ -99,8 +99,7 @@ final class CursorReconciler {
     if (PrivateMembers.persistent(queue.getMessages()) instanceof AbstractStoreCursor cursor) {
       synchronized (cursor) {
         if (cursor.isCacheEnabled()) { // a later send would overtake them
-          cursor.rebase();
-          cursor.setCacheEnabled(false);
+          CursorMembers.disableCache(cursor);
         }
         CursorMembers.shrink(cursor, -positions.size());
       }
@@ -131,7 +130,10 @@ final class CursorReconciler {
   private void update(Destination destination) {
     try {
       if (destination instanceof Queue queue) {
-        CursorMembers.cancelRewind(queue);
+        // A store that has lost unsynced sends uses their sequences again.
+        if (atReopening.get(queue).lastSequence() >= lastKnown.get(queue)) {
+          CursorMembers.cancelRewind(queue);
+        }
         dropRemoved(queue, atReopening.get(queue));
         if (added.containsKey(queue)) {
           append(queue, added.get(queue));

@@ -2,12 +2,14 @@ package io.levee.activemq.reflect;
 
 import java.io.IOException;
 import java.lang.invoke.VarHandle;
+import java.util.Arrays;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.apache.activemq.broker.region.PrefetchSubscription;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.broker.region.cursors.PendingList;
+import org.apache.activemq.command.MessageId;
 
 /**
  * The private members of queues and cursors that online edits and a reopened store use. ActiveMQ's
@@ -28,6 +30,8 @@ public final class CursorMembers {
   private static final VarHandle UNDISPATCHED = LOOKUP.field(Queue.class, "dispatchPendingList");
   private static final VarHandle RESET_NEEDED =
       LOOKUP.field(Queue.class, "resetNeeded", boolean.class);
+  private static final VarHandle LAST_CACHED =
+      LOOKUP.field(AbstractStoreCursor.class, "lastCachedIds", MessageId[].class);
   private static final VarHandle SIZE = LOOKUP.field(AbstractStoreCursor.class, "size", int.class);
   private static final VarHandle PENDING_LOCK =
       LOOKUP.field(PrefetchSubscription.class, "pendingLock", Object.class);
@@ -77,6 +81,13 @@ public final class CursorMembers {
    */
   public static void cancelRewind(Queue queue) {
     RESET_NEEDED.setVolatile(queue, false);
+  }
+
+  /** Makes a cursor page on after its last cached message. The caller holds its monitor. */
+  public static void disableCache(AbstractStoreCursor cursor) {
+    cursor.rebase();
+    cursor.setCacheEnabled(false);
+    Arrays.fill((MessageId[]) LAST_CACHED.get(cursor), null); // or a later rebase would rewind
   }
 
   /** The monitor without which a subscription neither gets nor dispatches a message. */
