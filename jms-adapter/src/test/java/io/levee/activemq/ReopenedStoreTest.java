@@ -26,10 +26,17 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
+import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
@@ -56,6 +63,7 @@ final class ReopenedStoreTest extends FaultCase {
   private final List<Connection> connections = new ArrayList<>();
   private volatile Durability failing;
   private volatile boolean writesFirst;
+  private volatile Path survivingFiles;
   private MessageConsumer subscriber;
 
   private final class FailingDisk extends ForwardingEngine {
@@ -71,6 +79,19 @@ final class ReopenedStoreTest extends FaultCase {
       }
       if (fails) {
         throw new EngineException(EngineException.Code.FAILED, "Input/output error");
+      }
+    }
+
+    @Override
+    public void close() {
+      super.close();
+      try {
+        if (survivingFiles != null) {
+          Files.move(store(), directory.resolve("page-cache"));
+          Files.move(survivingFiles, store());
+        }
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
       }
     }
   }
@@ -264,6 +285,70 @@ final class ReopenedStoreTest extends FaultCase {
 
     assertThat(afterwards.has("Initiating stop/restart of transports")).isFalse();
     assertThat(drain(broker, DEAD_LETTERS)).isEmpty();
+  }
+
+  /** The queue still has the lost message, whose position the store gives to the next one. */
+  @Test
+  void aLostSendDoesNotTakeAConfirmedOneWithIt() throws Exception {
+    Session session = session(Session.AUTO_ACKNOWLEDGE);
+    MessageConsumer prefetching = session.createConsumer(QUEUE);
+    loseLaterWrites();
+    ((ActiveMQConnection) connections.get(1)).setUseAsyncSend(true);
+    send(session, "unsynced");
+    FailoverCase.awaitPrefetched(prefetching, 2);
+    prefetching.close();
+
+    sendAcrossTheFailure(QUEUE, "second");
+
+    processAndCommit();
+    processAndCommit();
+    disconnect();
+    stop();
+    start();
+    assertThat(drain()).isEmpty();
+    assertThat(drain(broker, RESULTS)).containsExactly("earlier", "first", "second");
+    assertThat(drain(broker, DEAD_LETTERS)).isEmpty();
+  }
+
+  @Test
+  void aQueueWhoseDeclarationWasLostWorksAgain() throws Exception {
+    ActiveMQQueue fresh = new ActiveMQQueue("fresh");
+    loseLaterWrites();
+    MessageConsumer consumer = session(Session.AUTO_ACKNOWLEDGE).createConsumer(fresh);
+
+    sendAcrossTheFailure(fresh, "confirmed");
+
+    assertThat(receive(consumer, 1)).containsExactly("confirmed");
+    assertThat(drain()).containsExactly("first");
+    assertThat(drain(broker, DEAD_LETTERS)).isEmpty();
+    assertThat(log.has("has lost unsynced commits")).isTrue();
+  }
+
+  /** As a disk does that drops out and is mounted again. */
+  private void loseLaterWrites() throws IOException {
+    survivingFiles = directory.resolve("on-disk");
+    AdapterInternals.handle(adapter)
+        .gate()
+        .run(store -> ((LevelDbMessageStore) store).checkpointTo(survivingFiles));
+  }
+
+  /** Restarts the broker if it asks for that, as {@code bin/activemq} does. */
+  private void sendAcrossTheFailure(ActiveMQQueue queue, String text) throws Exception {
+    Session session = session(Session.AUTO_ACKNOWLEDGE);
+    failing = Durability.SYNC;
+    FutureTask<Void> send =
+        new FutureTask<>(
+            () -> {
+              FailoverCase.send(session, queue, text);
+              return null;
+            });
+    new Thread(send).start();
+    await().until(() -> send.isDone() || broker.isStopped());
+    if (broker.isRestartRequested()) {
+      stop();
+      start();
+    }
+    send.get(1, TimeUnit.MINUTES);
   }
 
   private void failNextSync(boolean written) throws Exception {

@@ -369,6 +369,15 @@ public final class LevelDbMessageStore implements MessageStore {
     return parts.engine.service(StartState.class);
   }
 
+  /**
+   * Returns whether this store was opened without commits that were visible in {@code earlier}, a
+   * closed instance of the same store. For Levee's adapter.
+   */
+  @Internal
+  public boolean lacksCommitsOf(LevelDbMessageStore earlier) {
+    return parts.lacksCommitsOf(earlier.parts);
+  }
+
   /** Returns the delayed jobs and waiting retries, for Levee's tools. */
   @Internal
   public DelayedJobs delayedJobs() {

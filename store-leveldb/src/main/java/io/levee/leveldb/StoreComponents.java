@@ -94,12 +94,14 @@ final class StoreComponents {
   final Optional<Archiver> archiver;
   private final Committer committer;
   private final boolean readOnly;
+  private final long commitNumberAtOpening;
 
   StoreComponents(Engine unmeasured, StoreOptions options, Image image, boolean readOnly) {
     this.unmeasured = unmeasured;
     this.options = options;
     this.image = image;
     this.readOnly = readOnly;
+    commitNumberAtOpening = image.head().commitNumber();
     edits = new OnlineEdits(unmeasured, readOnly);
     visible.open(image.everything());
     Measures measures = new Measures(unmeasured, options.clock(), System::nanoTime);
@@ -173,6 +175,10 @@ final class StoreComponents {
             new TopicChore(gateway, engine, topics),
             new TopicCompactionChore(gateway, engine, visible.topics(), options.clock()),
             compactions);
+  }
+
+  boolean lacksCommitsOf(StoreComponents earlier) {
+    return commitNumberAtOpening < earlier.committer.commitNumber();
   }
 
   OptionalInt replicationFormat() {

@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Updates the broker's cursors when a failed store is reopened. A commit whose fsync failed can be
  * in the store although the broker has rolled it back. Its messages would wait for the next
- * restart, and those that it acknowledged would be delivered again.
+ * restart, and those that it acknowledged would be delivered again. The reopened store must have
+ * every commit that the broker has seen.
  */
 final class CursorReconciler {
 
@@ -43,7 +44,6 @@ final class CursorReconciler {
   private final Map<Queue, QueueStoreAdapter> queues = new HashMap<>();
   private final List<Topic> topics = new ArrayList<>();
   private final Map<Queue, Long> lastKnown = new HashMap<>();
-  private final Map<Queue, DestinationInfo> atReopening = new HashMap<>();
   private final Map<Queue, List<Position>> added = new HashMap<>();
   private MessageStore reopened;
 
@@ -82,17 +82,18 @@ final class CursorReconciler {
       Optional<DestinationInfo> found = store.find(each.getValue().storeDestination());
       if (found.isPresent() && found.get().id() == each.getValue().id()) {
         Queue queue = each.getKey();
-        atReopening.put(queue, found.get());
         added.put(queue, positionsAfter(store, found.get(), lastKnown.get(queue)));
       }
     }
-    added.values().removeIf(List::isEmpty);
     added.forEach(this::count);
     reopened = store;
   }
 
   /** Does not rewind the cursor: the queue would take its paged-in messages for duplicates. */
   private void count(Queue queue, List<Position> positions) {
+    if (positions.isEmpty()) {
+      return;
+    }
     positions.forEach(queues.get(queue).session().cursors()::appeared);
     queue.getDestinationStatistics().getEnqueues().add(positions.size());
     queue.getDestinationStatistics().getMessages().add(positions.size());
@@ -121,7 +122,7 @@ final class CursorReconciler {
   /** Call once the broker can read the store. Does nothing unless it was reopened. */
   void updateCursors() {
     if (reopened != null) {
-      atReopening.keySet().forEach(this::update);
+      added.keySet().forEach(this::update);
       topics.forEach(this::update);
     }
   }
@@ -130,12 +131,9 @@ final class CursorReconciler {
   private void update(Destination destination) {
     try {
       if (destination instanceof Queue queue) {
-        // A store that has lost unsynced sends uses their sequences again.
-        if (atReopening.get(queue).lastSequence() >= lastKnown.get(queue)) {
-          CursorMembers.cancelRewind(queue);
-        }
-        dropRemoved(queue, atReopening.get(queue));
-        if (added.containsKey(queue)) {
+        CursorMembers.cancelRewind(queue);
+        dropRemoved(queue);
+        if (!added.get(queue).isEmpty()) {
           append(queue, added.get(queue));
         }
       } else if (destination instanceof Topic topic) {
@@ -181,14 +179,14 @@ final class CursorReconciler {
     }
   }
 
-  private void dropRemoved(Queue queue, DestinationInfo stored) {
+  private void dropRemoved(Queue queue) {
     List<Lock> locks = List.of(CursorMembers.dispatchLock(queue), CursorMembers.pagedInLock(queue));
     locks.forEach(Lock::lock);
     try {
       for (MessageReference each : List.copyOf(CursorMembers.pagedIn(queue).values())) {
         if (each instanceof QueueMessageReference message
             && !message.isAcked() // a prepared branch has it
-            && wasRemoved(message, stored)
+            && wasRemoved(message, queues.get(queue).id())
             && CursorMembers.undispatched(queue).remove(message) != null
             && message.dropIfLive()) {
           CursorMembers.pagedIn(queue).remove(message);
@@ -201,13 +199,12 @@ final class CursorReconciler {
     }
   }
 
-  /** False if the store has lost or damaged the message: the queue then has the only copy. */
-  private boolean wasRemoved(MessageReference message, DestinationInfo queue) {
+  /** False if the stored message is damaged: the queue then has the only copy. */
+  private boolean wasRemoved(MessageReference message, int queueId) {
     try {
       return message.isPersistent()
           && message.getMessageId().getEntryLocator() instanceof Position position
-          && position.destinationId() == queue.id()
-          && position.sequence() <= queue.lastSequence()
+          && position.destinationId() == queueId
           && reopened.read(position).isEmpty();
     } catch (StoreException e) {
       if (e.code() == StoreException.Code.CORRUPT) {

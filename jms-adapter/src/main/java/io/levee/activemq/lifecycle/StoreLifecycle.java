@@ -1,5 +1,6 @@
 package io.levee.activemq.lifecycle;
 
+import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.limit.ReportedSize;
 import io.levee.activemq.migration.StoreCopy;
@@ -7,6 +8,7 @@ import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.xa.PreparedBranches;
+import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
@@ -19,14 +21,19 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.activemq.broker.BrokerService;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Opens the adapter's store, reopens it after a failure, and closes it. */
 public final class StoreLifecycle {
+
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
   private final StoreHandle handle;
   private final BooleanSupplier stopping;
   private volatile boolean wipeAtStart;
   private volatile boolean reopeningAllowed;
+  private volatile boolean lostCommits; // later commits would hide the loss from a retry
   private volatile CursorReconciler unfinishedReopening;
   private volatile ReportedSize reportedSize;
   private StoreCopy migration;
@@ -80,6 +87,7 @@ public final class StoreLifecycle {
     Files.createDirectories(storeDirectory);
     reportedSize = new ReportedSize(storeDirectory, settings.usage());
     BrokerStores stores = openStores(settings, failures);
+    lostCommits = false;
     handle.attach(stores);
     if (settings.copyFrom().isPresent()) {
       migration = new StoreCopy(stores, jobs, broker, stopping);
@@ -167,9 +175,18 @@ public final class StoreLifecycle {
 
   private MessageStore reopen(Path storeDirectory, StoreOptions options, CursorReconciler cursors)
       throws IOException {
+    if (lostCommits) {
+      throw endReopening(storeDirectory);
+    }
     cursors.storeClosed();
     PreparedBranches prepared = handle.prepared();
-    MessageStore store = new StoreOpening(storeDirectory, options).openAgain();
+    MessageStore failed = handle.gate().unguarded();
+    LevelDbMessageStore store = new StoreOpening(storeDirectory, options).openAgain();
+    if (failed instanceof LevelDbMessageStore earlier && store.lacksCommitsOf(earlier)) {
+      lostCommits = true;
+      store.close();
+      throw endReopening(storeDirectory);
+    }
     try {
       prepared.recoverParts(store);
       cursors.storeOpened(store);
@@ -179,6 +196,22 @@ public final class StoreLifecycle {
       throw new IOException(
           "Cannot recover the last commits in %s: %s".formatted(storeDirectory, e.getMessage()), e);
     }
+  }
+
+  /**
+   * The broker still refers to the lost messages and destinations, whose numbers the store would
+   * assign again. The acknowledgement of a lost message would then remove a confirmed one.
+   */
+  private static IOException endReopening(Path storeDirectory) {
+    String message =
+        ("The store in %s has lost unsynced commits, as in a power cut, so the broker cannot"
+                + " resume. Start the broker again unless it restarts by itself.")
+            .formatted(storeDirectory);
+    LOG.error(message);
+    // ActiveMQ's handler retries after any exception, even once the broker has stopped. Only an
+    // interrupt ends its loop. It then stops the broker and requests a restart.
+    Thread.currentThread().interrupt();
+    return new IOException(message);
   }
 
   /** The size that the broker compares with its store limit; 0 while the store is closed. */

@@ -141,11 +141,11 @@ public final class StoreOpening {
   }
 
   /** Opens a store that was there: where its disk is gone, none may be made in its place. */
-  MessageStore openAgain() throws IOException {
+  LevelDbMessageStore openAgain() throws IOException {
     return open(LevelDbMessageStore::openExisting);
   }
 
-  private MessageStore open(BiFunction<Path, StoreOptions, LevelDbMessageStore> how)
+  private LevelDbMessageStore open(BiFunction<Path, StoreOptions, LevelDbMessageStore> how)
       throws IOException {
     try {
       LevelDbMessageStore store = how.apply(storeDirectory, options);
