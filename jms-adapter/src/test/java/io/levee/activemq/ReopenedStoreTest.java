@@ -288,11 +288,18 @@ final class ReopenedStoreTest extends FaultCase {
   }
 
   /** The queue still has the lost message, whose position the store gives to the next one. */
-  @Test
-  void aLostSendDoesNotTakeAConfirmedOneWithIt() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 20})
+  void aLostSendDoesNotTakeAConfirmedOneWithIt(int offlineEdits) throws Exception {
     Session session = session(Session.AUTO_ACKNOWLEDGE);
     MessageConsumer prefetching = session.createConsumer(QUEUE);
     loseLaterWrites();
+    try (MessageStore store =
+        LevelDbMessageStore.open(survivingFiles, StoreOptions.DEFAULT.withDiskReserveBytes(0))) {
+      for (int i = 0; i < offlineEdits; i++) {
+        store.collections().declare("edit-" + i);
+      }
+    }
     ((ActiveMQConnection) connections.get(1)).setUseAsyncSend(true);
     send(session, "unsynced");
     FailoverCase.awaitPrefetched(prefetching, 2);
@@ -321,7 +328,7 @@ final class ReopenedStoreTest extends FaultCase {
     assertThat(receive(consumer, 1)).containsExactly("confirmed");
     assertThat(drain()).containsExactly("first");
     assertThat(drain(broker, DEAD_LETTERS)).isEmpty();
-    assertThat(log.has("has lost unsynced commits")).isTrue();
+    assertThat(log.has("lacks commits that the broker has seen")).isTrue();
   }
 
   /** As a disk does that drops out and is mounted again. */

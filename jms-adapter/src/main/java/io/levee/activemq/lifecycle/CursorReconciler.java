@@ -76,11 +76,25 @@ final class CursorReconciler {
     queues.forEach((queue, store) -> lastKnown.putIfAbsent(queue, store.lastKnownSequence()));
   }
 
+  /** Whether a queue knows of a sequence that {@code store} has yet to assign. */
+  boolean areAheadOf(MessageStore store) {
+    return queues.entrySet().stream()
+        .anyMatch(
+            each ->
+                find(store, each.getValue())
+                    .filter(found -> found.lastSequence() < lastKnown.get(each.getKey()))
+                    .isPresent());
+  }
+
+  private static Optional<DestinationInfo> find(MessageStore store, QueueStoreAdapter queue) {
+    return store.find(queue.storeDestination()).filter(found -> found.id() == queue.id());
+  }
+
   /** Finds the messages that were never announced. Call before the broker uses {@code store}. */
   void storeOpened(MessageStore store) throws IOException {
     for (Map.Entry<Queue, QueueStoreAdapter> each : queues.entrySet()) {
-      Optional<DestinationInfo> found = store.find(each.getValue().storeDestination());
-      if (found.isPresent() && found.get().id() == each.getValue().id()) {
+      Optional<DestinationInfo> found = find(store, each.getValue());
+      if (found.isPresent()) {
         Queue queue = each.getKey();
         added.put(queue, positionsAfter(store, found.get(), lastKnown.get(queue)));
       }

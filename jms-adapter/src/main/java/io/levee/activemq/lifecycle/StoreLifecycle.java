@@ -176,18 +176,17 @@ public final class StoreLifecycle {
   private MessageStore reopen(Path storeDirectory, StoreOptions options, CursorReconciler cursors)
       throws IOException {
     if (lostCommits) {
-      throw endReopening(storeDirectory);
+      throw interruptHandler(storeDirectory);
     }
     cursors.storeClosed();
     PreparedBranches prepared = handle.prepared();
     MessageStore failed = handle.gate().unguarded();
     LevelDbMessageStore store = new StoreOpening(storeDirectory, options).openAgain();
-    if (failed instanceof LevelDbMessageStore earlier && store.lacksCommitsOf(earlier)) {
-      lostCommits = true;
-      store.close();
-      throw endReopening(storeDirectory);
-    }
     try {
+      if (hasLostCommits(store, failed, cursors)) {
+        store.close();
+        throw interruptHandler(storeDirectory);
+      }
       prepared.recoverParts(store);
       cursors.storeOpened(store);
       return store;
@@ -199,17 +198,28 @@ public final class StoreLifecycle {
   }
 
   /**
-   * The broker still refers to the lost messages and destinations, whose numbers the store would
-   * assign again. The acknowledgement of a lost message would then remove a confirmed one.
+   * The broker still refers to lost messages and destinations, whose numbers the store would assign
+   * again. The acknowledgement of a lost message would then remove a confirmed one.
    */
-  private static IOException endReopening(Path storeDirectory) {
+  private static boolean hasLostCommits(
+      LevelDbMessageStore store, MessageStore failed, CursorReconciler cursors) {
+    return (failed instanceof LevelDbMessageStore earlier && store.lacksCommitsOf(earlier))
+        || cursors.areAheadOf(store); // an offline edit raises the commit number
+  }
+
+  /**
+   * ActiveMQ's handler retries after any exception, even once the broker has stopped. Only an
+   * interrupt ends its loop. It then stops the broker and requests a restart.
+   */
+  private IOException interruptHandler(Path storeDirectory) {
     String message =
-        ("The store in %s has lost unsynced commits, as in a power cut, so the broker cannot"
-                + " resume. Start the broker again unless it restarts by itself.")
+        ("The store in %s lacks commits that the broker has seen: the disk lost unsynced writes, or"
+                + " holds an older copy. Restart the broker unless it restarts by itself.")
             .formatted(storeDirectory);
-    LOG.error(message);
-    // ActiveMQ's handler retries after any exception, even once the broker has stopped. Only an
-    // interrupt ends its loop. It then stops the broker and requests a restart.
+    if (!lostCommits) {
+      lostCommits = true;
+      LOG.error(message);
+    }
     Thread.currentThread().interrupt();
     return new IOException(message);
   }
