@@ -97,7 +97,7 @@ abstract class AdapterSettings extends ArchiveSettings {
    * Then the queues outlive the store. A message that they have and the store has not is taken for
    * a repetition when its producer sends it again.
    */
-  private boolean isOpenedAgainAfterFailures() {
+  final boolean isOpenedAgainAfterFailures() {
     return brokerService != null
         && brokerService.getIoExceptionHandler() instanceof DefaultIOExceptionHandler handler
         && handler.isStopStartConnectors();

@@ -160,8 +160,12 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     try {
       super.postStop(stopper);
     } finally {
-      monitor.close(brokerService != null && brokerService.isRestartRequested());
+      monitor.close(isRestartRequested());
     }
+  }
+
+  private boolean isRestartRequested() {
+    return brokerService != null && brokerService.isRestartRequested();
   }
 
   /**
@@ -204,6 +208,9 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   }
 
   private void prepareDirectory() throws IOException {
+    if (!lifecycle.deletesAtStart()) {
+      StoreOpening.awaitIfVanished(storeDirectory(), () -> isStopping() || isStopped());
+    }
     ReplicationRules.checkSingle(home());
     StoreOpening.requireNotAStore(storeDirectory());
     StoreOpening.requireWritable(home());
@@ -271,6 +278,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
           brokerService,
           new FailureReporter(() -> brokerService, this::stopBroker, state::storeFailed),
           newJobSchedulers());
+      handle.gate().setReopens(isOpenedAgainAfterFailures());
     }
     handle.transactions().resolveAtStart();
     handle.opened().sequence().start();
@@ -323,6 +331,9 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   protected void doStop(ServiceStopper stopper) throws Exception {
     node.beforeStop(); // an adapter that fails to start stops before its broker does
     usageWatch.ifPresent(UsageWatch::stop);
+    if (handle.current().isPresent() && isRestartRequested()) {
+      StoreOpening.noteIfVanished(storeDirectory());
+    }
     try {
       lifecycle.close();
     } finally {

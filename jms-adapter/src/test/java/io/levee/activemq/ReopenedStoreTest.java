@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.reflect.CursorMembers;
+import io.levee.activemq.reflect.PrivateMembers;
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
 import io.levee.engine.EngineException;
@@ -23,7 +25,9 @@ import io.levee.store.StoreException;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
+import jakarta.jms.TextMessage;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import java.io.IOException;
@@ -39,6 +43,9 @@ import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
+import org.apache.activemq.ScheduledMessage;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.broker.region.policy.VMPendingQueueMessageStoragePolicy;
@@ -102,6 +109,7 @@ final class ReopenedStoreTest extends FaultCase {
     handler.setStopStartConnectors(true);
     handler.setResumeCheckSleepPeriod(200);
     broker.setIoExceptionHandler(handler);
+    broker.setSchedulerSupport(true);
     PolicyEntry vmCursor = new PolicyEntry();
     vmCursor.setPendingQueuePolicy(new VMPendingQueueMessageStoragePolicy());
     broker.setDestinationPolicy(new PolicyMap());
@@ -255,10 +263,7 @@ final class ReopenedStoreTest extends FaultCase {
 
   @Test
   void aClientThatReconnectsToTheFailedStoreIsNotLockedOut() throws Exception {
-    failNextSync(false);
-    MessageStore store = AdapterInternals.handle(adapter).gate().unguarded();
-    assertThatThrownBy(() -> store.collections().declare("fails"))
-        .isInstanceOf(StoreException.class);
+    failUnnoticed();
 
     FailoverCase.cut(connections.get(0));
 
@@ -284,6 +289,64 @@ final class ReopenedStoreTest extends FaultCase {
     FailoverCase.roundTrip(connections.get(1));
 
     assertThat(afterwards.has("Initiating stop/restart of transports")).isFalse();
+    assertThat(drain(broker, DEAD_LETTERS)).isEmpty();
+  }
+
+  @Test
+  void aTransactedSubscriberResumesAfterItsAcknowledgementFailed() throws Exception {
+    disconnect();
+    Session session = session(Session.SESSION_TRANSACTED);
+    subscriber = session.createDurableSubscriber(TOPIC, "results");
+    receive(subscriber, 1);
+    failUnnoticed();
+
+    assertThatThrownBy(session::commit).isInstanceOf(JMSException.class);
+
+    awaitReopened();
+    inSession(plain -> sendResult(plain, "first"));
+    inSession(plain -> sendResult(plain, "second"));
+    for (String text : List.of("earlier", "first", "second")) {
+      assertThat(receive(subscriber, 1)).containsExactly(text);
+      session.commit();
+    }
+    assertThat(drain(broker, DEAD_LETTERS)).isEmpty();
+  }
+
+  @Test
+  void aScheduledSendDoesNotBlameAFullDiskAndItsRetryArrives() throws Exception {
+    Session session = session(Session.SESSION_TRANSACTED);
+    MessageProducer producer = session.createProducer(QUEUE);
+    TextMessage message = session.createTextMessage("scheduled");
+    message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
+    failUnnoticed();
+
+    producer.send(message);
+    awaitReopened();
+    session.rollback();
+    producer.send(message);
+    session.commit();
+
+    assertThat(log.has("DISK_RESERVE")).isFalse();
+    assertThat(receive(session.createConsumer(QUEUE), 2)).containsExactly("first", "scheduled");
+    assertThat(drain(broker, DEAD_LETTERS)).isEmpty();
+  }
+
+  /** The queue drops what it has taken from its cursor if the next read throws. */
+  @Test
+  void aPageThatMeetsTheFailureKeepsItsEarlierMessages() throws Exception {
+    Queue queue = (Queue) broker.getDestination(QUEUE);
+    CursorMembers.disableCache(
+        (AbstractStoreCursor) PrivateMembers.persistent(queue.getMessages()));
+    send("second");
+    failUnnoticed();
+
+    queue.browse(); // as the expiry scan does
+
+    awaitReopened();
+    MessageConsumer consumer = session(Session.AUTO_ACKNOWLEDGE).createConsumer(QUEUE);
+    send("third");
+    assertThat(receive(consumer, 2)).containsExactly("first", "second");
+    assertThat(receive(consumer, 1)).containsExactly("third");
     assertThat(drain(broker, DEAD_LETTERS)).isEmpty();
   }
 
@@ -356,6 +419,13 @@ final class ReopenedStoreTest extends FaultCase {
       start();
     }
     send.get(1, TimeUnit.MINUTES);
+  }
+
+  private void failUnnoticed() throws Exception {
+    failNextSync(false);
+    MessageStore store = AdapterInternals.handle(adapter).gate().unguarded();
+    assertThatThrownBy(() -> store.collections().declare("fails"))
+        .isInstanceOf(StoreException.class);
   }
 
   private void failNextSync(boolean written) throws Exception {

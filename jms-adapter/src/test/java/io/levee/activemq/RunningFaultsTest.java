@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.util.DefaultIOExceptionHandler;
@@ -65,6 +67,48 @@ final class RunningFaultsTest extends FaultCase {
     bringTheDiskBack();
     start();
     assertThat(drain()).startsWith("confirmed");
+  }
+
+  @Test
+  void aRestartWaitsForTheDiskInsteadOfCreatingAnEmptyStore() throws Exception {
+    FutureTask<Void> restart = restartWithoutTheDisk();
+
+    Files.move(directory.resolve("unmounted"), adapterDirectory());
+
+    restart.get(1, TimeUnit.MINUTES);
+    send("later");
+    assertThat(drain()).containsExactly("confirmed", "later");
+    assertThat(drain(broker, FailoverCase.DEAD_LETTERS)).isEmpty();
+  }
+
+  @Test
+  void aBrokerThatWaitsForItsDiskCanBeStopped() throws Exception {
+    FutureTask<Void> restart = restartWithoutTheDisk();
+
+    broker.stop();
+
+    assertThatThrownBy(() -> restart.get(1, TimeUnit.MINUTES))
+        .hasMessageContaining("stopped while waiting for the store");
+    assertThat(adapterDirectory()).doesNotExist();
+  }
+
+  private FutureTask<Void> restartWithoutTheDisk() throws Exception {
+    adapter.setLockKeepAlivePeriod(100);
+    start();
+    send("confirmed");
+    Files.move(adapterDirectory(), directory.resolve("unmounted"));
+    await().until(broker::isStopped);
+    stop();
+    FutureTask<Void> restart =
+        new FutureTask<>(
+            () -> {
+              start();
+              return null;
+            });
+    new Thread(restart).start();
+    await().until(() -> restart.isDone() || log.has("which vanished while the broker ran"));
+    assertThat(adapterDirectory()).doesNotExist();
+    return restart;
   }
 
   @Test

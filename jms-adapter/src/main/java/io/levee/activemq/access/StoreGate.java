@@ -34,7 +34,8 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
   private volatile MessageStore store;
   private volatile Optional<StoreMetrics> beforeResuming = Optional.empty();
   private Consumer<MessageStore> whenOpened = opened -> {};
-  private boolean closed;
+  private volatile boolean reopens;
+  private volatile boolean closed;
 
   public StoreGate(MessageStore store, Consumer<IOException> whenFailed) {
     this(store, whenFailed, false);
@@ -136,6 +137,19 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
       whenOpened.accept(store);
       beforeResuming = Optional.empty();
     }
+  }
+
+  /** Sets whether the broker outlives a failed store, and calls {@link #resume}. */
+  public void setReopens(boolean reopens) {
+    this.reopens = reopens;
+  }
+
+  /** Whether {@code failure} came from a failed store that the broker will reopen. */
+  public boolean endsWithReopening(Exception failure) {
+    return reopens
+        && !closed
+        && (failure instanceof SuppressReplyException
+            || (failure.getCause() instanceof StoreException e && e.category() == Category.FATAL));
   }
 
   /** Passes the store to {@code action}, and again whenever {@link #resume} has reopened it. */

@@ -166,6 +166,11 @@ public final class QueueCursor {
     }
   }
 
+  /** Undoes {@link #nextReturned} for a message that could not be read. */
+  public void returnAgain(Position position) {
+    returned.add(position);
+  }
+
   /**
    * Removes and returns the first message that a rollback returned; empty if there is none.
    *

@@ -150,6 +150,7 @@ final class CursorReconciler {
         if (!added.get(queue).isEmpty()) {
           append(queue, added.get(queue));
         }
+        queue.wakeup();
       } else if (destination instanceof Topic topic) {
         for (DurableTopicSubscription subscription : topic.getDurableTopicSubs().values()) {
           reread(topic, subscription);
@@ -177,7 +178,6 @@ final class CursorReconciler {
     } finally {
       lock.unlock();
     }
-    queue.wakeup();
   }
 
   /** A VM or file cursor reads the store only when its queue starts. */

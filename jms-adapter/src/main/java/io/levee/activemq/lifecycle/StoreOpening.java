@@ -9,10 +9,13 @@ import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -31,6 +34,9 @@ public final class StoreOpening {
   private static final Pattern KAHADB_FILE =
       Pattern.compile("(db|scheduleDB)\\.data|db-\\d+\\.log");
 
+  /** Static, because a restart of the broker creates a new adapter. */
+  private static final Set<Path> VANISHED = ConcurrentHashMap.newKeySet();
+
   private final Path storeDirectory;
   private final StoreOptions options;
   private boolean repaired;
@@ -38,6 +44,45 @@ public final class StoreOpening {
   StoreOpening(Path storeDirectory, StoreOptions options) {
     this.storeDirectory = storeDirectory;
     this.options = options;
+  }
+
+  /** Call when a broker that has the store open stops for a restart. */
+  public static void noteIfVanished(Path storeDirectory) {
+    if (isMissing(storeDirectory)) {
+      VANISHED.add(storeDirectory);
+    }
+  }
+
+  /**
+   * Waits for a store that vanished under a broker in this JVM. Its disk would hide a new store,
+   * with every message confirmed meanwhile, when it is mounted again.
+   */
+  public static void awaitIfVanished(Path storeDirectory, BooleanSupplier givenUp)
+      throws IOException {
+    if (VANISHED.contains(storeDirectory) && isMissing(storeDirectory)) {
+      LOG.error(
+          "Waiting for the store in {}, which vanished while the broker ran. Mount its disk, or"
+              + " restart the process to begin with an empty store.",
+          storeDirectory);
+      while (isMissing(storeDirectory)) {
+        if (givenUp.getAsBoolean() || JvmExit.hasBegun()) {
+          throw stoppedWaiting(storeDirectory);
+        }
+        try {
+          TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MILLIS);
+        } catch (InterruptedException e) {
+          Thread.currentThread().interrupt();
+          throw new InterruptedIOException("Interrupted while waiting for " + storeDirectory);
+        }
+      }
+    }
+    VANISHED.remove(storeDirectory);
+  }
+
+  /** An unused mount point is empty. */
+  private static boolean isMissing(Path storeDirectory) {
+    String[] files = storeDirectory.toFile().list();
+    return files == null || files.length == 0;
   }
 
   /**
@@ -175,7 +220,11 @@ public final class StoreOpening {
       }
       TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MILLIS);
     }
-    throw new IOException(
+    throw stoppedWaiting(storeDirectory);
+  }
+
+  private static IOException stoppedWaiting(Path storeDirectory) {
+    return new IOException(
         "The broker was stopped while waiting for the store in " + storeDirectory);
   }
 }

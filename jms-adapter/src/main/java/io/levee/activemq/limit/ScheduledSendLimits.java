@@ -75,6 +75,9 @@ public final class ScheduledSendLimits extends BrokerFilter {
       return; // the job is stored during the send, so the store can refuse it
     }
     StoreStatus disk = store.call(open -> open.status());
+    if (!disk.failure().isEmpty()) {
+      store.call(open -> open.destinations()); // throws the failure, which is no full disk
+    }
     if (disk.usableDiskBytes() - 2 * bytes < DiskSpaceCheck.requiredFreeBytes(disk)) {
       throw Refusals.of(
           Code.DISK_RESERVE,

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.util.Iterator;
 import java.util.Optional;
 import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.SuppressReplyException;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -128,6 +129,18 @@ public final class QueueStoreAdapter extends DestinationStore {
   @Override
   public void recoverNextMessages(int maxReturned, MessageRecoveryListener listener)
       throws Exception {
+    try {
+      nextPage(maxReturned, listener);
+    } catch (IOException | SuppressReplyException e) {
+      if (!(listener instanceof AbstractStoreCursor) || !gate().endsWithReopening(e)) {
+        throw e;
+      }
+      // An exception would make the queue drop what it has already taken from its cursor.
+      LOG.debug("Cannot page in {} until the store is reopened", storeDestination(), e);
+    }
+  }
+
+  private void nextPage(int maxReturned, MessageRecoveryListener listener) throws Exception {
     synchronized (cursor) {
       if (cursor.deferPage(this::retryPage)) {
         return;
@@ -194,7 +207,12 @@ public final class QueueStoreAdapter extends DestinationStore {
       if (next.isEmpty()) {
         return left;
       }
-      left = handOutOne(next.get(), left, listener);
+      try {
+        left = handOutOne(next.get(), left, listener);
+      } catch (IOException | SuppressReplyException e) {
+        cursor.returnAgain(next.get());
+        throw e;
+      }
     }
     return left;
   }
