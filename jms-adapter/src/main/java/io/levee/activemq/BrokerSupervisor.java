@@ -176,6 +176,7 @@ public final class BrokerSupervisor implements AutoCloseable {
       throw new IllegalArgumentException(
           "The factory must return a new, unstarted broker with a LeveePersistenceAdapter.");
     }
+    adapter.cancelWaitWhen(() -> closed);
     BrokerNode next = adapter.node();
     next.whenStarted(
         () -> {

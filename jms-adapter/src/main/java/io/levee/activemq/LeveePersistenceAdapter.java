@@ -37,6 +37,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.BrokerStoppedException;
 import org.apache.activemq.broker.ConnectionContext;
@@ -112,6 +113,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   private AdapterMBean mbean;
   private Locker defaultLocker;
   private BrokerState state;
+  private volatile BooleanSupplier unwanted = () -> false;
   private volatile Optional<UsageWatch> usageWatch = Optional.empty();
 
   /** Creates an adapter with the default settings. */
@@ -188,13 +190,16 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     } else {
       prepareDirectory();
     }
-    Locker locker = isUseLock() ? getLocker() : null;
     if (brokerService != null && usage != null) { // only a starting broker sets both
       usageWatch =
           Optional.of(
               new UsageWatch(
                   brokerService, getDirectory(), handle::status, handle.quotas()::review));
     }
+    publishState(isUseLock() ? getLocker() : null);
+  }
+
+  private void publishState(Locker locker) {
     state =
         new BrokerState(
             brokerService,
@@ -208,8 +213,10 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   }
 
   private void prepareDirectory() throws IOException {
-    if (!lifecycle.deletesAtStart()) {
-      StoreOpening.awaitIfVanished(storeDirectory(), () -> isStopping() || isStopped());
+    if (StoreOpening.hasVanished(storeDirectory()) && !lifecycle.deletesAtStart()) {
+      publishState(null); // the last broker's failure would have the process restarted
+      StoreOpening.awaitReturn(
+          storeDirectory(), () -> isStopping() || isStopped() || unwanted.getAsBoolean());
     }
     ReplicationRules.checkSingle(home());
     StoreOpening.requireNotAStore(storeDirectory());
@@ -356,6 +363,11 @@ public final class LeveePersistenceAdapter extends AdapterSettings
 
   BrokerNode node() {
     return node;
+  }
+
+  /** Ends a wait for a vanished store without a stop, which must not overlap the start. */
+  void cancelWaitWhen(BooleanSupplier condition) {
+    unwanted = condition;
   }
 
   MonitorEndpoint monitor() {

@@ -394,7 +394,7 @@ final class ReopenedStoreTest extends FaultCase {
     assertThat(log.has("lacks commits that the broker has seen")).isTrue();
   }
 
-  /** As a disk does that drops out and is mounted again. */
+  /** Simulates a remount that loses unsynced writes. */
   private void loseLaterWrites() throws IOException {
     survivingFiles = directory.resolve("on-disk");
     AdapterInternals.handle(adapter)

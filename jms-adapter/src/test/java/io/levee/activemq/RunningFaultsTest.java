@@ -16,8 +16,10 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.util.DefaultIOExceptionHandler;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** What goes wrong while a broker runs: it refuses, stops or waits as it was told to. */
 final class RunningFaultsTest extends FaultCase {
@@ -89,6 +91,28 @@ final class RunningFaultsTest extends FaultCase {
 
     assertThatThrownBy(() -> restart.get(1, TimeUnit.MINUTES))
         .hasMessageContaining("stopped while waiting for the store");
+    assertThat(adapterDirectory()).doesNotExist();
+  }
+
+  @Test
+  @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aSupervisorThatWaitsForItsDiskCanBeClosed() throws Exception {
+    adapter.setDirectory(adapterDirectory().toFile());
+    adapter.setLockKeepAlivePeriod(100);
+    BrokerSupervisor supervisor =
+        BrokerSupervisor.start(
+            () -> {
+              BrokerService next = newBroker("fault");
+              next.setDataDirectoryFile(directory.resolve("data").toFile());
+              next.setPersistenceAdapter(adapter);
+              return next;
+            });
+    try (supervisor) {
+      Files.move(adapterDirectory(), directory.resolve("unmounted"));
+      await().until(() -> log.has("which vanished while the broker ran"));
+    }
+
+    assertThat(supervisor.failure()).isEmpty();
     assertThat(adapterDirectory()).doesNotExist();
   }
 

@@ -157,6 +157,29 @@ final class SingleBrokerTest {
 
   @Test
   @Tag("slow")
+  void brokerThatWaitsForItsVanishedStoreIsLive() throws Exception {
+    Path home = directory.resolve("home");
+    LeveePersistenceAdapter adapter = adapter(home, http);
+    BrokerService failing = broker(adapter);
+    failing.start();
+    Path store = adapter.getDirectory().toPath().resolve("store");
+    Files.move(store, directory.resolve("unmounted"));
+    await().until(() -> catchThrowable(() -> send(failing, "orders", "a")) != null);
+    await().until(failing::isStopped);
+    assertThat(http.probes()).containsOnly(503);
+
+    BrokerService waiting = broker(adapter(home, http));
+    waiting.setStartAsync(true);
+    waiting.start();
+
+    await().until(http::probes, List.of(200, 503, 503)::equals);
+    Files.move(directory.resolve("unmounted"), store);
+    await().until(http::probes, List.of(200, 200, 200)::equals);
+    send(waiting, "orders", "b");
+  }
+
+  @Test
+  @Tag("slow")
   void portInUseFailsTheStartBeforeTheStoreIsTouched() throws Exception {
     try (ServerSocket other = new ServerSocket(http.port(), 1, InetAddress.getLoopbackAddress())) {
       BrokerService broker = broker(adapter(directory, new Http(other.getLocalPort())));

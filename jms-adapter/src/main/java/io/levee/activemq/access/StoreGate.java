@@ -139,17 +139,19 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
     }
   }
 
-  /** Sets whether the broker outlives a failed store, and calls {@link #resume}. */
+  /** Sets whether the broker calls {@link #resume} after a failure. */
   public void setReopens(boolean reopens) {
     this.reopens = reopens;
   }
 
   /** Whether {@code failure} came from a failed store that the broker will reopen. */
   public boolean endsWithReopening(Exception failure) {
-    return reopens
-        && !closed
-        && (failure instanceof SuppressReplyException
-            || (failure.getCause() instanceof StoreException e && e.category() == Category.FATAL));
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof StoreException e) {
+        return reopens && !closed && e.category() == Category.FATAL;
+      }
+    }
+    return false;
   }
 
   /** Passes the store to {@code action}, and again whenever {@link #resume} has reopened it. */

@@ -9,7 +9,6 @@ import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,9 +16,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
+import org.apache.activemq.broker.BrokerStoppedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +32,8 @@ public final class StoreOpening {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
   private static final long ASK_AGAIN_MILLIS = 500;
+  private static final String STOPPED_WAITING =
+      "The broker was stopped while waiting for the store in ";
   private static final Pattern KAHADB_FILE =
       Pattern.compile("(db|scheduleDB)\\.data|db-\\d+\\.log");
 
@@ -53,36 +56,32 @@ public final class StoreOpening {
     }
   }
 
-  /**
-   * Waits for a store that vanished under a broker in this JVM. Its disk would hide a new store,
-   * with every message confirmed meanwhile, when it is mounted again.
-   */
-  public static void awaitIfVanished(Path storeDirectory, BooleanSupplier givenUp)
-      throws IOException {
-    if (VANISHED.contains(storeDirectory) && isMissing(storeDirectory)) {
-      LOG.error(
-          "Waiting for the store in {}, which vanished while the broker ran. Mount its disk, or"
-              + " restart the process to begin with an empty store.",
-          storeDirectory);
-      while (isMissing(storeDirectory)) {
-        if (givenUp.getAsBoolean() || JvmExit.hasBegun()) {
-          throw stoppedWaiting(storeDirectory);
-        }
-        try {
-          TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MILLIS);
-        } catch (InterruptedException e) {
-          Thread.currentThread().interrupt();
-          throw new InterruptedIOException("Interrupted while waiting for " + storeDirectory);
-        }
-      }
+  /** Whether the store vanished under a broker in this JVM, and has not been seen since. */
+  public static boolean hasVanished(Path storeDirectory) {
+    if (VANISHED.contains(storeDirectory) && !isMissing(storeDirectory)) {
+      VANISHED.remove(storeDirectory);
     }
-    VANISHED.remove(storeDirectory);
+    return VANISHED.contains(storeDirectory);
+  }
+
+  /** Waits for a vanished store. Mounting its disk would hide a store created meanwhile. */
+  public static void awaitReturn(Path storeDirectory, BooleanSupplier givenUp) {
+    LOG.error(
+        "Waiting for the store in {}, which vanished while the broker ran. Mount its disk, or"
+            + " restart the process to begin with an empty store.",
+        storeDirectory);
+    while (hasVanished(storeDirectory)) {
+      if (givenUp.getAsBoolean() || JvmExit.hasBegun() || Thread.currentThread().isInterrupted()) {
+        throw new BrokerStoppedException(STOPPED_WAITING + storeDirectory);
+      }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ASK_AGAIN_MILLIS));
+    }
   }
 
   /** An unused mount point is empty. */
   private static boolean isMissing(Path storeDirectory) {
     String[] files = storeDirectory.toFile().list();
-    return files == null || files.length == 0;
+    return files == null ? Files.notExists(storeDirectory) : files.length == 0;
   }
 
   /**
@@ -220,11 +219,6 @@ public final class StoreOpening {
       }
       TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MILLIS);
     }
-    throw stoppedWaiting(storeDirectory);
-  }
-
-  private static IOException stoppedWaiting(Path storeDirectory) {
-    return new IOException(
-        "The broker was stopped while waiting for the store in " + storeDirectory);
+    throw new IOException(STOPPED_WAITING + storeDirectory);
   }
 }
