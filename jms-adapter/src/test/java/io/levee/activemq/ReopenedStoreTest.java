@@ -106,6 +106,19 @@ final class ReopenedStoreTest extends ReopeningCase {
     assertProcessedOnceAndWorkResumes();
   }
 
+  @Test
+  void aBranchThatWasOpenDuringTheFailureReleasesItsMessage() throws Exception {
+    XAResource resource = processInABranch();
+    failUnnoticed();
+
+    FailoverCase.cut(connections.get(0));
+
+    awaitReopened();
+    assertThat(codeOf(() -> resource.prepare(xid(1)))).isEqualTo(XAException.XA_RBCOMMFAIL);
+    processAndCommit();
+    assertProcessedOnceAndWorkResumes();
+  }
+
   /** The cursor's audit cannot filter a second read of the messages of so many producers. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})

@@ -40,9 +40,13 @@ public final class Protocols {
    * its commit before it reads its receipts.
    */
   static boolean blocksForReplies(ConnectionContext context) {
-    return !(context.getConnection() instanceof TransportConnection client)
-        || hasFormat(context, "OpenWireFormat")
-        || client.getTransport().narrow(VMTransport.class) != null;
+    return !isRemote(context) || hasFormat(context, "OpenWireFormat");
+  }
+
+  /** False for a {@code vm://} client and for the broker's own code. */
+  public static boolean isRemote(ConnectionContext context) {
+    return context.getConnection() instanceof TransportConnection client
+        && client.getTransport().narrow(VMTransport.class) == null;
   }
 
   private static boolean hasFormat(ConnectionContext context, String name) {

@@ -10,7 +10,6 @@ import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ConsumerBrokerExchange;
 import org.apache.activemq.broker.ProducerBrokerExchange;
-import org.apache.activemq.broker.SuppressReplyException;
 import org.apache.activemq.broker.TransportConnection;
 import org.apache.activemq.command.Command;
 import org.apache.activemq.command.Message;
@@ -80,7 +79,7 @@ public final class RefusalFilter extends BrokerFilter {
     if (SENDING.get()) {
       return;
     }
-    if (isSuppressed(failure)) {
+    if (Refusals.isSuppressed(failure)) {
       // The broker would report the send as failed, although it may have been stored.
       disconnect(context, failure);
     } else if (message.isResponseRequired()) {
@@ -90,11 +89,6 @@ public final class RefusalFilter extends BrokerFilter {
           .getConnection()
           .dispatchAsync(new ProducerAck(message.getProducerId(), message.getSize()));
     }
-  }
-
-  private static boolean isSuppressed(Throwable failure) {
-    return failure != null
-        && (failure instanceof SuppressReplyException || isSuppressed(failure.getCause()));
   }
 
   private static void disconnect(ConnectionContext context, Exception failure) {

@@ -1,0 +1,126 @@
+package io.levee.activemq;
+
+import static io.levee.activemq.FailoverCase.TOPIC;
+import static io.levee.activemq.FailoverCase.receive;
+import static io.levee.activemq.XaBrokerCase.codeOf;
+import static io.levee.activemq.XaBrokerCase.xid;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.Session;
+import jakarta.jms.TransactionRolledBackException;
+import jakarta.jms.XAConnection;
+import jakarta.jms.XASession;
+import java.util.List;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.ActiveMQXAConnectionFactory;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.util.ServiceStopper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * An acknowledgement meets the failed store, and its commit arrives before the broker has closed
+ * the connection.
+ */
+@Timeout(120)
+final class LateDisconnectTest extends ReopeningCase {
+
+  private volatile boolean mayDisconnect;
+
+  LateDisconnectTest() {
+    broker =
+        new BrokerService() {
+          @Override
+          public void stopAllConnectors(ServiceStopper stopper) {
+            await()
+                .dontCatchUncaughtExceptions()
+                .until(() -> mayDisconnect || log.has("Suppressing reply to: TransactionInfo"));
+            super.stopAllConnectors(stopper);
+          }
+        };
+    broker.setBrokerName("fault");
+    broker.setUseJmx(false);
+  }
+
+  @AfterEach
+  void allowDisconnect() {
+    mayDisconnect = true;
+  }
+
+  @Test
+  void aTransactedSubscriberGetsItsMessageAgainOnlyOnce() throws Exception {
+    disconnect();
+    Session session = session(Session.SESSION_TRANSACTED);
+    receiveAndFailTheStore(session);
+
+    assertThatThrownBy(session::commit)
+        .isInstanceOf(TransactionRolledBackException.class)
+        .hasMessageContaining("due to failover");
+
+    assertSubscriberResumes(session);
+  }
+
+  @Test
+  void aBranchIsRefusedOnlyAfterTheReconnect() throws Exception {
+    disconnect();
+    XASession session =
+        ((XAConnection) connect(new ActiveMQXAConnectionFactory())).createXASession();
+    XAResource resource = session.getXAResource();
+    resource.start(xid(1), XAResource.TMNOFLAGS);
+    sendResult(session, "rolled back");
+    receiveAndFailTheStore(session);
+    resource.end(xid(1), XAResource.TMSUCCESS);
+
+    assertThat(codeOf(() -> resource.prepare(xid(1)))).isEqualTo(XAException.XA_RBCOMMFAIL);
+
+    assertThat(log.has("Successfully stopped transports")).isTrue();
+    assertThat(resource.recover(XAResource.TMSTARTRSCAN)).isEmpty();
+    disconnect();
+    Session local = session(Session.SESSION_TRANSACTED);
+    subscriber = local.createDurableSubscriber(TOPIC, "results");
+    assertSubscriberResumes(local);
+  }
+
+  @Test
+  void aVmClientGetsItsReplyBecauseItStaysConnected() throws Exception {
+    disconnect();
+    Connection connection =
+        new ActiveMQConnectionFactory("vm://fault?create=false&jms.clientID=client-0")
+            .createConnection();
+    connections.add(connection);
+    connection.start();
+    Session session = connection.createSession(Session.SESSION_TRANSACTED);
+    receiveAndFailTheStore(session);
+
+    assertThatThrownBy(session::commit)
+        .isInstanceOf(JMSException.class)
+        .hasMessageContaining("Input/output error");
+
+    assertSubscriberResumes(session);
+  }
+
+  private void receiveAndFailTheStore(Session session) throws Exception {
+    subscriber = session.createDurableSubscriber(TOPIC, "results");
+    receive(subscriber, 1);
+    failUnnoticed();
+  }
+
+  private void assertSubscriberResumes(Session session) throws Exception {
+    allowDisconnect();
+    awaitReopened();
+    inSession(plain -> sendResult(plain, "later"));
+    for (String text : List.of("earlier", "later")) {
+      assertThat(receive(subscriber, 1)).containsExactly(text);
+      session.commit();
+    }
+    assertThat(drain(broker, RESULTS)).containsExactly("earlier", "later");
+    assertThat(drain(broker, FailoverCase.DEAD_LETTERS)).isEmpty();
+  }
+}
