@@ -338,7 +338,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   protected void doStop(ServiceStopper stopper) throws Exception {
     node.beforeStop(); // an adapter that fails to start stops before its broker does
     usageWatch.ifPresent(UsageWatch::stop);
-    if (handle.current().isPresent() && isRestartRequested()) {
+    if (!replication().isSet() && handle.current().isPresent() && isRestartRequested()) {
       StoreOpening.noteIfVanished(storeDirectory());
     }
     try {
