@@ -84,6 +84,25 @@ final class RunningFaultsTest extends FaultCase {
   }
 
   @Test
+  void aRestartStillWaitsAfterAnAttemptOnAnUnreadableDisk() throws Exception {
+    FutureTask<Void> failing = restartWithoutTheDisk();
+    Files.createDirectory(adapterDirectory());
+    Files.createFile(store()); // exists, but cannot be listed
+    assertThatThrownBy(() -> failing.get(1, TimeUnit.MINUTES))
+        .hasMessageContaining(store().toString());
+    broker.stop();
+    Files.move(adapterDirectory(), directory.resolve("unreadable"));
+
+    FutureTask<Void> restart = restartUntilItWaits();
+    Files.move(directory.resolve("unmounted"), adapterDirectory());
+
+    restart.get(1, TimeUnit.MINUTES);
+    send("later");
+    assertThat(drain()).containsExactly("confirmed", "later");
+    assertThat(drain(broker, FailoverCase.DEAD_LETTERS)).isEmpty();
+  }
+
+  @Test
   void aBrokerThatWaitsForItsDiskCanBeStopped() throws Exception {
     FutureTask<Void> restart = restartWithoutTheDisk();
 
@@ -122,7 +141,12 @@ final class RunningFaultsTest extends FaultCase {
     send("confirmed");
     Files.move(adapterDirectory(), directory.resolve("unmounted"));
     await().until(broker::isStopped);
+    return restartUntilItWaits();
+  }
+
+  private FutureTask<Void> restartUntilItWaits() throws Exception {
     stop();
+    Logged restarting = Logged.fromNowOn();
     FutureTask<Void> restart =
         new FutureTask<>(
             () -> {
@@ -130,7 +154,7 @@ final class RunningFaultsTest extends FaultCase {
               return null;
             });
     new Thread(restart).start();
-    await().until(() -> restart.isDone() || log.has("which vanished while the broker ran"));
+    await().until(() -> restart.isDone() || restarting.has("which vanished while the broker ran"));
     assertThat(adapterDirectory()).doesNotExist();
     return restart;
   }

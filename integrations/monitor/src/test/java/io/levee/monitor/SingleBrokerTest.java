@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -172,7 +173,8 @@ final class SingleBrokerTest {
     waiting.setStartAsync(true);
     waiting.start();
 
-    await().until(http::probes, List.of(200, 503, 503)::equals);
+    // Every starting broker gives these answers for a moment.
+    await().during(Duration.ofSeconds(1)).until(http::probes, List.of(200, 503, 503)::equals);
     Files.move(directory.resolve("unmounted"), store);
     await().until(http::probes, List.of(200, 200, 200)::equals);
     send(waiting, "orders", "b");

@@ -58,10 +58,16 @@ public final class StoreOpening {
 
   /** Whether the store vanished under a broker in this JVM, and has not been seen since. */
   public static boolean hasVanished(Path storeDirectory) {
-    if (VANISHED.contains(storeDirectory) && !isMissing(storeDirectory)) {
+    if (!VANISHED.contains(storeDirectory)) {
+      return false;
+    }
+    if (isMissing(storeDirectory)) {
+      return true;
+    }
+    if (StoreDirectory.hasIndex(storeDirectory)) { // a read error does not prove its return
       VANISHED.remove(storeDirectory);
     }
-    return VANISHED.contains(storeDirectory);
+    return false;
   }
 
   /** Waits for a vanished store. Mounting its disk would hide a store created meanwhile. */
