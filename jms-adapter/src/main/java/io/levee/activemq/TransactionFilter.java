@@ -8,6 +8,7 @@ import io.levee.activemq.failover.ReplayedOutcomes;
 import io.levee.activemq.failover.ReplayedTransactions;
 import io.levee.activemq.failover.SendsOutsideBranches;
 import io.levee.activemq.failover.TransactionPart;
+import io.levee.activemq.limit.Protocols;
 import io.levee.activemq.quota.StoreQuotas;
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.xa.OverlappingAcks;
@@ -275,7 +276,19 @@ final class TransactionFilter extends BrokerFilter {
     }
     if (refusal.isPresent()) {
       rollBack(context, id, parts);
+      suppressReplyIfStoreFailed(context);
       throw refusal.get();
+    }
+  }
+
+  /**
+   * A failed store makes the broker close its connectors. If a refusal arrives just before that,
+   * the client redelivers its own copies as well as the broker's. A {@code vm://} client stays
+   * connected, and needs its reply.
+   */
+  private void suppressReplyIfStoreFailed(ConnectionContext context) {
+    if (Protocols.isRemote(context)) {
+      handle.current().ifPresent(stores -> stores.gate().reportIfFailed());
     }
   }
 

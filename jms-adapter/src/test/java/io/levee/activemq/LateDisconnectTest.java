@@ -24,6 +24,8 @@ import org.apache.activemq.util.ServiceStopper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * An acknowledgement meets the failed store, and its commit arrives before the broker has closed
@@ -39,10 +41,13 @@ final class LateDisconnectTest extends ReopeningCase {
         new BrokerService() {
           @Override
           public void stopAllConnectors(ServiceStopper stopper) {
-            await()
-                .dontCatchUncaughtExceptions()
-                .until(() -> mayDisconnect || log.has("Suppressing reply to: TransactionInfo"));
-            super.stopAllConnectors(stopper);
+            try {
+              await()
+                  .dontCatchUncaughtExceptions()
+                  .until(() -> mayDisconnect || log.has("Suppressing reply to: TransactionInfo"));
+            } finally {
+              super.stopAllConnectors(stopper);
+            }
           }
         };
     broker.setBrokerName("fault");
@@ -54,10 +59,14 @@ final class LateDisconnectTest extends ReopeningCase {
     mayDisconnect = true;
   }
 
-  @Test
-  void aTransactedSubscriberGetsItsMessageAgainOnlyOnce() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTransactedSubscriberGetsItsMessageAgainOnlyOnce(boolean checkForDuplicates)
+      throws Exception {
     disconnect();
-    Session session = session(Session.SESSION_TRANSACTED);
+    ActiveMQConnectionFactory factory = new ActiveMQConnectionFactory();
+    Session session =
+        connect(factory, checkForDuplicates).createSession(Session.SESSION_TRANSACTED);
     receiveAndFailTheStore(session);
 
     assertThatThrownBy(session::commit)

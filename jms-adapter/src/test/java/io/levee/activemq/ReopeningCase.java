@@ -198,10 +198,15 @@ abstract class ReopeningCase extends FaultCase {
   }
 
   final Connection connect(ActiveMQConnectionFactory factory) throws JMSException {
+    return connect(factory, false); // the check would hide the broker's duplicates
+  }
+
+  final Connection connect(ActiveMQConnectionFactory factory, boolean checkForDuplicates)
+      throws JMSException {
     factory.setBrokerURL("failover:(" + address() + ")?maxReconnectDelay=200");
     factory.setClientID("client-" + connections.size());
     factory.setWatchTopicAdvisories(false);
-    factory.setCheckForDuplicates(false); // or the client would hide the broker's duplicates
+    factory.setCheckForDuplicates(checkForDuplicates);
     Connection connection = factory.createConnection();
     connections.add(connection);
     connection.start();

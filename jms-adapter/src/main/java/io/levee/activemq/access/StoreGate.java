@@ -80,6 +80,19 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
     }
   }
 
+  /**
+   * Reports a failed store to the broker, without disk access.
+   *
+   * @throws SuppressReplyException if the broker's handler closes the connectors in response
+   */
+  public void reportIfFailed() {
+    try {
+      run(open -> open.begin().rollback());
+    } catch (IOException e) {
+      LOG.debug("The store is closed, or the broker ignores its failure", e);
+    }
+  }
+
   /** The figures of the store; empty for one that is closed, or whose disk has dropped out. */
   public Optional<StoreStatus> status() {
     try {

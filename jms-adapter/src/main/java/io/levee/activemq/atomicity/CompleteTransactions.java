@@ -11,7 +11,6 @@ import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ConsumerBrokerExchange;
 import org.apache.activemq.broker.ProducerBrokerExchange;
-import org.apache.activemq.broker.SuppressReplyException;
 import org.apache.activemq.broker.region.PrefetchSubscription;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
@@ -99,22 +98,11 @@ public final class CompleteTransactions {
         try {
           open.get().prePrepare(); // throws, and is the only way to read the cause
         } catch (XAException e) {
-          return Optional.of(
-              awaitsDisconnect(context, id, e) ? new SuppressReplyException(e) : explain(id, e));
+          return Optional.of(explain(id, e));
         }
       }
     }
     return Optional.empty();
-  }
-
-  /**
-   * Whether a store failure is about to close this connection. A client that is told of a rollback
-   * first keeps its messages for redelivery, and then also gets the broker's copies. An XA branch
-   * needs no such check, because its outcome meets the failed store itself.
-   */
-  private static boolean awaitsDisconnect(
-      ConnectionContext context, TransactionId id, XAException marked) {
-    return id.isLocalTransaction() && Refusals.isSuppressed(marked) && Protocols.isRemote(context);
   }
 
   private Optional<Transaction> findUnprepared(ConnectionContext context, TransactionId id) {

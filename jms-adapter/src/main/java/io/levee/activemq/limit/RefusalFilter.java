@@ -10,6 +10,7 @@ import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ConsumerBrokerExchange;
 import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.broker.SuppressReplyException;
 import org.apache.activemq.broker.TransportConnection;
 import org.apache.activemq.command.Command;
 import org.apache.activemq.command.Message;
@@ -79,7 +80,7 @@ public final class RefusalFilter extends BrokerFilter {
     if (SENDING.get()) {
       return;
     }
-    if (Refusals.isSuppressed(failure)) {
+    if (isSuppressed(failure)) {
       // The broker would report the send as failed, although it may have been stored.
       disconnect(context, failure);
     } else if (message.isResponseRequired()) {
@@ -89,6 +90,11 @@ public final class RefusalFilter extends BrokerFilter {
           .getConnection()
           .dispatchAsync(new ProducerAck(message.getProducerId(), message.getSize()));
     }
+  }
+
+  private static boolean isSuppressed(Throwable failure) {
+    return failure != null
+        && (failure instanceof SuppressReplyException || isSuppressed(failure.getCause()));
   }
 
   private static void disconnect(ConnectionContext context, Exception failure) {

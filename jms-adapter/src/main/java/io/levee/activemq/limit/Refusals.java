@@ -35,12 +35,6 @@ public final class Refusals {
     return Optional.empty();
   }
 
-  /** Whether the broker closes its connectors because of {@code failure}, instead of replying. */
-  public static boolean isSuppressed(Throwable failure) {
-    return failure != null
-        && (failure instanceof SuppressReplyException || isSuppressed(failure.getCause()));
-  }
-
   /**
    * Creates a refusal by the adapter itself, wrapped as {@link io.levee.activemq.access.StoreGate}
    * wraps those of the store.
