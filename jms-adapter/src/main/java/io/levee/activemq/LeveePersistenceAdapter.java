@@ -16,6 +16,7 @@ import io.levee.activemq.reflect.PrivateMembers;
 import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.registry.LazyTransactionStore;
 import io.levee.activemq.registry.StoreHandle;
+import io.levee.activemq.replication.LeaderFence;
 import io.levee.activemq.replication.LeaderLocker;
 import io.levee.activemq.replication.NodeSettings;
 import io.levee.activemq.replication.ReplicationRules;
@@ -540,7 +541,14 @@ public final class LeveePersistenceAdapter extends AdapterSettings
 
   @Override
   public long getLastProducerSequenceId(ProducerId id) throws IOException {
-    return handle.opened().lastProducerSequence(id);
+    try {
+      return handle.opened().lastProducerSequence(id);
+    } catch (IOException | RuntimeException e) {
+      if (node.isDeposed()) {
+        throw LeaderFence.noReply(e); // a connection calls this outside the filters
+      }
+      throw e;
+    }
   }
 
   /**

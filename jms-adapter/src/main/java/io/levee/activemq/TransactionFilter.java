@@ -4,6 +4,7 @@ import io.levee.activemq.atomicity.CompleteTransactions;
 import io.levee.activemq.failover.AcknowledgedRanges;
 import io.levee.activemq.failover.Client;
 import io.levee.activemq.failover.Clients;
+import io.levee.activemq.failover.FailedReconnects;
 import io.levee.activemq.failover.ReplayedOutcomes;
 import io.levee.activemq.failover.ReplayedTransactions;
 import io.levee.activemq.failover.SendsOutsideBranches;
@@ -325,7 +326,7 @@ final class TransactionFilter extends BrokerFilter {
       clients.add(context, info);
     } catch (IOException | RuntimeException e) {
       next.removeConnection(context, info, e); // the broker would keep the client id reserved
-      throw e;
+      throw FailedReconnects.delayAndTranslate(context, e);
     }
   }
 

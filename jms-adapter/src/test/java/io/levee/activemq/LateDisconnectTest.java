@@ -10,16 +10,20 @@ import static org.awaitility.Awaitility.await;
 
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
+import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import jakarta.jms.TransactionRolledBackException;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.TransportConnection;
 import org.apache.activemq.util.ServiceStopper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -27,10 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * An acknowledgement meets the failed store, and its commit arrives before the broker has closed
- * the connection.
- */
+/** A client goes on after the store has failed, and before the broker has closed its connectors. */
 @Timeout(120)
 final class LateDisconnectTest extends ReopeningCase {
 
@@ -113,6 +114,36 @@ final class LateDisconnectTest extends ReopeningCase {
         .hasMessageContaining("Input/output error");
 
     assertSubscriberResumes(session);
+  }
+
+  @Test
+  void aSendAfterAReconnectWaitsForTheStore() throws Exception {
+    disconnect();
+    Connection connection = connect(new ActiveMQConnectionFactory());
+    List<JMSException> errors = new CopyOnWriteArrayList<>();
+    connection.setExceptionListener(errors::add);
+    Session session = connection.createSession();
+    MessageProducer producer = session.createProducer(RESULTS);
+    failUnnoticed();
+    for (TransportConnection client : broker.getTransportConnectors().get(0).getConnections()) {
+      client.stop();
+    }
+    FutureTask<Void> send =
+        new FutureTask<>(
+            () -> {
+              producer.send(session.createTextMessage("later"));
+              return null;
+            });
+
+    new Thread(send).start();
+    await().until(() -> log.count("Failed to add Connection") >= 2);
+    allowDisconnect();
+
+    send.get();
+    assertThat(errors).isEmpty();
+    awaitReopened();
+    assertThat(drain(broker, RESULTS)).containsExactly("earlier", "later");
+    assertThat(drain(broker, FailoverCase.DEAD_LETTERS)).isEmpty();
   }
 
   private void receiveAndFailTheStore(Session session) throws Exception {

@@ -36,6 +36,10 @@ public final class Logged {
   }
 
   public boolean has(String words) {
-    return lines().stream().anyMatch(line -> line.contains(words));
+    return count(words) > 0;
+  }
+
+  long count(String words) {
+    return lines().stream().filter(line -> line.contains(words)).count();
   }
 }

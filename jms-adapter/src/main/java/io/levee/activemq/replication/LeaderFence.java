@@ -16,8 +16,10 @@ import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.DestinationInfo;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
+import org.apache.activemq.command.MessagePull;
 import org.apache.activemq.command.ProducerInfo;
 import org.apache.activemq.command.RemoveSubscriptionInfo;
+import org.apache.activemq.command.Response;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.transaction.Transaction;
 
@@ -85,7 +87,7 @@ public final class LeaderFence extends BrokerFilter {
   }
 
   /** The cause suppresses the reply, and an {@link IOException} closes the connection. */
-  private static IOException noReply(Exception failure) {
+  public static IOException noReply(Exception failure) {
     return new IOException(
         "This broker is no longer the leader.", new SuppressReplyException(failure));
   }
@@ -170,6 +172,21 @@ public final class LeaderFence extends BrokerFilter {
   @Override
   public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
     return whileLeader(() -> super.addConsumer(context, info));
+  }
+
+  @Override
+  public Response messagePull(ConnectionContext context, MessagePull pull) throws Exception {
+    return whileLeader(() -> super.messagePull(context, pull));
+  }
+
+  /** A success stands, because the broker also removes consumers as it stops. */
+  @Override
+  public void removeConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
+    try {
+      super.removeConsumer(context, info);
+    } catch (Exception e) {
+      throw leader.isDeposed() ? noReply(e) : e;
+    }
   }
 
   @Override

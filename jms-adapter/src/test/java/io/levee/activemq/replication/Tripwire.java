@@ -27,7 +27,8 @@ final class Tripwire implements BrokerPlugin {
     BEFORE_PREPARE,
     BEFORE_ROLLBACK,
     BEFORE_SESSION_CLOSE,
-    BROKER_START
+    BROKER_START,
+    PORTS_OPEN
   }
 
   interface Action {
@@ -50,7 +51,7 @@ final class Tripwire implements BrokerPlugin {
     if (current == null || current.point() != point || !armed.compareAndSet(current, null)) {
       return;
     }
-    if (point != Point.BROKER_START) {
+    if (point != Point.BROKER_START && point != Point.PORTS_OPEN) {
       delayStopUntilDisconnected(broker);
     }
     try {
@@ -79,6 +80,16 @@ final class Tripwire implements BrokerPlugin {
       public void start() throws Exception {
         pass(Point.BROKER_START, getBrokerService());
         super.start();
+      }
+
+      @Override
+      public void brokerServiceStarted() {
+        super.brokerServiceStarted();
+        try {
+          pass(Point.PORTS_OPEN, getBrokerService());
+        } catch (Exception e) {
+          throw new IllegalStateException(e);
+        }
       }
 
       @Override

@@ -1,0 +1,164 @@
+package io.levee.activemq.replication;
+
+import static io.levee.activemq.replication.Clients.connect;
+import static io.levee.activemq.replication.Clients.drain;
+import static io.levee.activemq.replication.Clients.receive;
+import static io.levee.activemq.replication.TestNode.PATIENCE;
+import static java.util.Comparator.comparing;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.levee.leveldb.cluster.Cluster;
+import io.levee.store.cluster.ClusterAdmin;
+import io.levee.store.cluster.ClusterOptions;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.ActiveMQTopic;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A node is deposed just after its election. Its ports stay open until its broker has started, so a
+ * {@code failover:} client reconnects to it.
+ */
+@Timeout(300)
+@Tag("slow")
+final class ShortLeadershipTest {
+
+  private static final Tripwire TRIPWIRE = new Tripwire();
+
+  @TempDir private static Path root;
+  private static List<TestNode> nodes;
+  private static ClusterAdmin admin;
+  private static String url;
+  private static volatile BrokerService brokerOfB;
+
+  private final List<JMSException> errors = new CopyOnWriteArrayList<>();
+  private Connection client;
+  private Session session;
+
+  @BeforeAll
+  static void startCluster() throws Exception {
+    nodes = Stream.of("a", "b", "c").map(id -> new TestNode(root, id)).toList();
+    // Without c, so that the client stays with b while c leads.
+    url = "failover:(%s,%s)?maxReconnectDelay=50".formatted(nodes.get(0).url(), nodes.get(1).url());
+    nodes
+        .get(1)
+        .setPlugin(
+            next -> {
+              brokerOfB = next.getBrokerService();
+              return TRIPWIRE.installPlugin(next);
+            });
+    String peers = nodes.stream().map(TestNode::peer).collect(joining(","));
+    for (TestNode node : nodes) {
+      node.setPeers(peers);
+      node.start();
+    }
+    admin = Cluster.admin(ClusterOptions.of(peers));
+    await().atMost(PATIENCE).until(() -> nodes.stream().anyMatch(TestNode::isActive));
+  }
+
+  @AfterAll
+  static void stopCluster() {
+    admin.close();
+    nodes.stream().sorted(comparing(TestNode::isActive)).forEach(TestNode::close);
+  }
+
+  @BeforeEach
+  void connectToA() throws Exception {
+    admin.transfer("a", PATIENCE);
+    client = connect(url + "&jms.clientID=shop&jms.prefetchPolicy.all=0");
+    client.setExceptionListener(errors::add);
+    session = client.createSession();
+  }
+
+  @AfterEach
+  void disconnect() throws JMSException {
+    client.close();
+  }
+
+  @Test
+  void aSendIsStoredOnceByTheNextLeader() throws Exception {
+    MessageProducer producer = session.createProducer(new ActiveMQQueue("sent"));
+    producer.send(session.createTextMessage("before"));
+
+    onDeposedLeader(
+        () -> {
+          producer.send(session.createTextMessage("during"));
+          return null;
+        });
+
+    producer.send(session.createTextMessage("after"));
+    assertThat(drain(url, "sent")).containsExactly("before", "during", "after");
+  }
+
+  @Test
+  void aConsumerIsCreatedByTheNextLeader() throws Exception {
+    Clients.send(url, "waiting", "kept");
+
+    MessageConsumer consumer =
+        onDeposedLeader(() -> session.createConsumer(new ActiveMQQueue("waiting")));
+
+    assertThat(receive(consumer)).isEqualTo("kept");
+  }
+
+  @Test
+  void aPullIsAnsweredByTheNextLeader() throws Exception {
+    ActiveMQTopic topic = new ActiveMQTopic("pulled");
+    MessageConsumer subscriber = session.createDurableSubscriber(topic, "all");
+    session.createProducer(topic).send(session.createTextMessage("kept"));
+
+    assertThat(onDeposedLeader(() -> receive(subscriber))).isEqualTo("kept");
+  }
+
+  /** Makes a request of b, lets the client reconnect to it twice, and then makes a the leader. */
+  private <T> T onDeposedLeader(Callable<T> call) throws Exception {
+    FutureTask<T> request = new FutureTask<>(call);
+    CompletableFuture<Void> transferred = new CompletableFuture<>();
+    CompletableFuture<Void> deposed =
+        TRIPWIRE.arm(
+            Tripwire.Point.PORTS_OPEN,
+            () -> {
+              transferred.get();
+              await().atMost(PATIENCE).until(() -> brokerOfB.getTotalConnections() > 0);
+              session.createTemporaryQueue().delete(); // waits for the client's replay
+              admin.transfer("c", PATIENCE);
+              long before = brokerOfB.getTotalConnections();
+              new Thread(request).start();
+              await()
+                  .atMost(PATIENCE)
+                  .until(() -> !errors.isEmpty() || brokerOfB.getTotalConnections() >= before + 2);
+            });
+    try {
+      admin.transfer("b", PATIENCE);
+    } finally {
+      transferred.complete(null);
+    }
+    deposed.get();
+    admin.transfer("a", PATIENCE);
+
+    T result = request.get();
+    assertThat(errors).isEmpty();
+    assertThat(drain(url, "ActiveMQ.DLQ")).isEmpty();
+    return result;
+  }
+}
