@@ -545,7 +545,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
       return handle.opened().lastProducerSequence(id);
     } catch (IOException | RuntimeException e) {
       if (node.isDeposed()) {
-        throw LeaderFence.noReply(e); // a connection calls this outside the filters
+        throw LeaderFence.noReply(e); // TransportConnection calls this outside the filters
       }
       throw e;
     }

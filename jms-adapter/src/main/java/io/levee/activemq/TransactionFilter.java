@@ -326,7 +326,7 @@ final class TransactionFilter extends BrokerFilter {
       clients.add(context, info);
     } catch (IOException | RuntimeException e) {
       next.removeConnection(context, info, e); // the broker would keep the client id reserved
-      throw FailedReconnects.delayAndTranslate(context, e);
+      throw FailedReconnects.delayAndTranslate(getBrokerService(), handle, context, e);
     }
   }
 

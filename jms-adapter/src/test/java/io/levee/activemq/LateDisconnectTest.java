@@ -17,13 +17,17 @@ import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
+import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.TransportConnection;
+import org.apache.activemq.transport.DefaultTransportListener;
+import org.apache.activemq.util.DefaultIOExceptionHandler;
 import org.apache.activemq.util.ServiceStopper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -31,7 +35,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A client goes on after the store has failed, and before the broker has closed its connectors. */
+/**
+ * A client sends requests after the store has failed, and before the broker has closed its
+ * connectors.
+ */
 @Timeout(120)
 final class LateDisconnectTest extends ReopeningCase {
 
@@ -124,10 +131,16 @@ final class LateDisconnectTest extends ReopeningCase {
     connection.setExceptionListener(errors::add);
     Session session = connection.createSession();
     MessageProducer producer = session.createProducer(RESULTS);
-    failUnnoticed();
-    for (TransportConnection client : broker.getTransportConnectors().get(0).getConnections()) {
-      client.stop();
-    }
+    CountDownLatch reconnects = new CountDownLatch(2);
+    ((ActiveMQConnection) connection)
+        .addTransportListener(
+            new DefaultTransportListener() {
+              @Override
+              public void transportResumed() {
+                reconnects.countDown();
+              }
+            });
+    failTheStoreAndDropClients();
     FutureTask<Void> send =
         new FutureTask<>(
             () -> {
@@ -136,7 +149,7 @@ final class LateDisconnectTest extends ReopeningCase {
             });
 
     new Thread(send).start();
-    await().until(() -> log.count("Failed to add Connection") >= 2);
+    reconnects.await();
     allowDisconnect();
 
     send.get();
@@ -144,6 +157,33 @@ final class LateDisconnectTest extends ReopeningCase {
     awaitReopened();
     assertThat(drain(broker, RESULTS)).containsExactly("earlier", "later");
     assertThat(drain(broker, FailoverCase.DEAD_LETTERS)).isEmpty();
+  }
+
+  @Test
+  void aSendAfterAReconnectFailsIfTheBrokerIgnoresTheFailure() throws Exception {
+    disconnect();
+    ((DefaultIOExceptionHandler) broker.getIoExceptionHandler()).setIgnoreAllErrors(true);
+    AdapterInternals.handle(adapter).gate().setReopens(false);
+    Session session = session(Session.AUTO_ACKNOWLEDGE);
+    MessageProducer producer = session.createProducer(RESULTS);
+    failTheStoreAndDropClients();
+
+    assertThatThrownBy(() -> producer.send(session.createTextMessage("refused")))
+        .isInstanceOf(JMSException.class);
+
+    allowDisconnect();
+    stop();
+    start();
+    producer.send(session.createTextMessage("later"));
+    assertThat(drain(broker, RESULTS)).containsExactly("earlier", "later");
+    assertThat(drain(broker, FailoverCase.DEAD_LETTERS)).isEmpty();
+  }
+
+  private void failTheStoreAndDropClients() throws Exception {
+    failUnnoticed();
+    for (TransportConnection client : broker.getTransportConnectors().get(0).getConnections()) {
+      client.stop();
+    }
   }
 
   private void receiveAndFailTheStore(Session session) throws Exception {

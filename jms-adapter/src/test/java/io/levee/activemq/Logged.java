@@ -36,10 +36,6 @@ public final class Logged {
   }
 
   public boolean has(String words) {
-    return count(words) > 0;
-  }
-
-  long count(String words) {
-    return lines().stream().filter(line -> line.contains(words)).count();
+    return lines().stream().anyMatch(line -> line.contains(words));
   }
 }

@@ -1,9 +1,9 @@
 package io.levee.activemq.failover;
 
 import io.levee.activemq.limit.Protocols;
-import io.levee.store.StoreException;
-import io.levee.store.StoreException.Category;
+import io.levee.activemq.registry.StoreHandle;
 import java.io.IOException;
+import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.SuppressReplyException;
 
@@ -22,11 +22,12 @@ public final class FailedReconnects {
   private FailedReconnects() {}
 
   /**
-   * Returns the exception to throw from {@code addConnection}. Must run on the transport's thread,
-   * so that no request is read meanwhile.
+   * Returns the exception to throw from {@code addConnection}. Before a disconnect, it blocks the
+   * transport's thread for {@link #REPLAY_MILLIS}, so that no request is read meanwhile.
    */
-  public static Exception delayAndTranslate(ConnectionContext context, Exception failure) {
-    if (!Protocols.isRemote(context) || !isStoreDown(failure)) {
+  public static Exception delayAndTranslate(
+      BrokerService broker, StoreHandle handle, ConnectionContext context, Exception failure) {
+    if (!Protocols.isRemote(context) || !closesConnectors(broker, handle, failure)) {
       return failure;
     }
     try {
@@ -40,8 +41,11 @@ public final class FailedReconnects {
         new SuppressReplyException(failure));
   }
 
-  private static boolean isStoreDown(Exception failure) {
+  /** If the broker ignores the failure, the client needs an error, or it would retry for ever. */
+  private static boolean closesConnectors(
+      BrokerService broker, StoreHandle handle, Exception failure) {
     return failure instanceof SuppressReplyException
-        || (failure.getCause() instanceof StoreException e && e.category() == Category.FATAL);
+        || broker.isStopping()
+        || handle.current().filter(stores -> stores.gate().endsWithReopening(failure)).isPresent();
   }
 }

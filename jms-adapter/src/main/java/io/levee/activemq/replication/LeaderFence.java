@@ -179,7 +179,7 @@ public final class LeaderFence extends BrokerFilter {
     return whileLeader(() -> super.messagePull(context, pull));
   }
 
-  /** A success stands, because the broker also removes consumers as it stops. */
+  /** Translates only failures, because the broker also removes consumers as it stops. */
   @Override
   public void removeConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
     try {

@@ -9,6 +9,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.activemq.Logged;
 import io.levee.leveldb.cluster.Cluster;
 import io.levee.store.cluster.ClusterAdmin;
 import io.levee.store.cluster.ClusterOptions;
@@ -74,7 +75,9 @@ final class ShortLeadershipTest {
       node.start();
     }
     admin = Cluster.admin(ClusterOptions.of(peers));
-    await().atMost(PATIENCE).until(() -> nodes.stream().anyMatch(TestNode::isActive));
+    await()
+        .atMost(PATIENCE)
+        .until(() -> nodes.stream().allMatch(node -> node.status().leaderId().isPresent()));
   }
 
   @AfterAll
@@ -86,7 +89,7 @@ final class ShortLeadershipTest {
   @BeforeEach
   void connectToA() throws Exception {
     admin.transfer("a", PATIENCE);
-    client = connect(url + "&jms.clientID=shop&jms.prefetchPolicy.all=0");
+    client = connect(url + "&jms.clientID=shop&jms.prefetchPolicy.durableTopicPrefetch=0");
     client.setExceptionListener(errors::add);
     session = client.createSession();
   }
@@ -130,8 +133,29 @@ final class ShortLeadershipTest {
     assertThat(onDeposedLeader(() -> receive(subscriber))).isEqualTo("kept");
   }
 
+  /** Closing the consumer deletes its stored position. */
+  @Test
+  void aReplayIsClosedWithoutAnError() throws Exception {
+    ActiveMQTopic topic = new ActiveMQTopic("log.news");
+    String selector = "levee_from = 'beginning'";
+    session.createProducer(topic).send(session.createTextMessage("kept"));
+    MessageConsumer replay = session.createConsumer(topic, selector);
+    assertThat(receive(replay)).isEqualTo("kept");
+
+    MessageConsumer next =
+        onDeposedLeader(
+            () -> {
+              replay.close();
+              return session.createConsumer(topic, selector);
+            });
+
+    assertThat(receive(next)).isEqualTo("kept");
+  }
+
   /** Makes a request of b, lets the client reconnect to it twice, and then makes a the leader. */
   private <T> T onDeposedLeader(Callable<T> call) throws Exception {
+    // A transfer to a can elect b first, and that broker must not trip the wire.
+    await().atMost(PATIENCE).until(() -> brokerOfB == null || brokerOfB.isStopped());
     FutureTask<T> request = new FutureTask<>(call);
     CompletableFuture<Void> transferred = new CompletableFuture<>();
     CompletableFuture<Void> deposed =
@@ -140,8 +164,10 @@ final class ShortLeadershipTest {
             () -> {
               transferred.get();
               await().atMost(PATIENCE).until(() -> brokerOfB.getTotalConnections() > 0);
-              session.createTemporaryQueue().delete(); // waits for the client's replay
+              session.createTemporaryQueue(); // waits for the client's replay
+              Logged log = Logged.fromNowOn();
               admin.transfer("c", PATIENCE);
+              await().atMost(PATIENCE).until(() -> log.has("Stopping the broker on node b"));
               long before = brokerOfB.getTotalConnections();
               new Thread(request).start();
               await()
