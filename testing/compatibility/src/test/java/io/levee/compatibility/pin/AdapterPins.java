@@ -2,6 +2,7 @@ package io.levee.compatibility.pin;
 
 import io.levee.activemq.LeveeFileLocker;
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.StoreQuota;
 import io.levee.activemq.TopicLogPlugin;
 import io.levee.activemq.TopicLogPolicy;
 import io.levee.testkit.process.Ports;
@@ -33,6 +34,7 @@ final class AdapterPins {
         List.of(
             new LeveePersistenceAdapter(),
             new LeveeFileLocker(),
+            new StoreQuota(),
             new TopicLogPlugin(),
             new TopicLogPolicy())) {
       for (PropertyDescriptor property :

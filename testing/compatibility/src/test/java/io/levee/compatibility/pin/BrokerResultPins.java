@@ -2,6 +2,9 @@ package io.levee.compatibility.pin;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.cli.Main;
+import io.levee.compatibility.Archives;
+import io.levee.compatibility.LeveeCommand;
+import io.levee.compatibility.Resources;
 import io.levee.testkit.ForkedJvm;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,13 +17,21 @@ final class BrokerResultPins {
 
   static List<String> results(Path scratch) throws IOException {
     List<String> pins = new ArrayList<>();
-    try (ForkedJvm active = broker(scratch)) {
+    Path data = scratch.resolve("data");
+    Path export = scratch.resolve("orders.jsonl");
+    Archives.unpack(Resources.path("archives/broker-1.zip"), scratch);
+    LeveeCommand.run("export", scratch.resolve("archive"), export, "--destination=orders");
+    try (ForkedJvm active = broker(data)) {
       String ready = active.awaitLineWith("\"event\":\"ready\"");
       pins.addAll(JsonPins.fields("broker ready", ready));
-      try (ForkedJvm standby = broker(scratch)) {
+      try (ForkedJvm standby = broker(data)) {
         String url = "--url=" + new ObjectMapper().readTree(ready).path("address").asText();
         pins.addAll(JsonPins.result("send", "send", url, "--queue=pinned", "--count=1"));
         pins.addAll(JsonPins.result("receive", "receive", url, "--queue=pinned", "--count=1"));
+        pins.addAll(
+            JsonPins.result("resend", "resend", export, url, "--queue=resent", "--expired=renew"));
+        pins.addAll(
+            JsonPins.result("purge --online", "purge", data, "resent", "--online", "--yes"));
         pins.addAll(
             JsonPins.fields("broker standby", standby.awaitLineWith("\"event\":\"standby\"")));
       }

@@ -1,5 +1,6 @@
 package io.levee.compatibility.pin;
 
+import io.levee.compatibility.LeveeCommand;
 import io.levee.compatibility.fixture.Fixture;
 import io.levee.leveldb.cluster.Replica;
 import io.levee.store.cluster.ClusterOptions;
@@ -31,6 +32,10 @@ final class ClusterResultPins {
         pins.addAll(cluster("add", peers.get(1), first, TIMEOUT));
         pins.addAll(cluster("status", first, TIMEOUT));
         pins.addAll(cluster("verify", first, TIMEOUT));
+        // Two members can spare neither.
+        String refusal =
+            LeveeCommand.runExpecting(1, "cluster", "prepare-stop", "b", first, TIMEOUT, "--json");
+        pins.addAll(JsonPins.fields("cluster prepare-stop", refusal));
         pins.addAll(cluster("remove", b.status().nodeId(), first, TIMEOUT));
       }
     }

@@ -3,6 +3,7 @@ package io.levee.compatibility.pin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.StoreQuota;
 import io.levee.testkit.process.Ports;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -37,12 +38,20 @@ final class MonitorPins {
   /** A cluster's leader has the series of a single broker, and those of a node. */
   static List<String> metrics(Path scratch) throws Exception {
     MonitorPins monitor = new MonitorPins();
-    BrokerService broker = monitor.start(AdapterPins.onlyNode(), scratch);
+    StoreQuota quota = new StoreQuota();
+    quota.setQueue("orders");
+    quota.setLimit("1mb");
+    LeveePersistenceAdapter adapter = AdapterPins.onlyNode();
+    adapter.setStoreQuotas(List.of(quota));
+    adapter.setArchiveDirectory(scratch.resolve("archive").toString());
+    BrokerService broker = monitor.start(adapter, scratch.resolve("data"));
     try {
       broker.getDestination(new ActiveMQQueue("orders"));
       broker.getDestination(new ActiveMQTopic("news"));
-      return series(
-          monitor.await("GET", "/metrics", "\"orders\"", "\"news\"", "levee_ready 1").body());
+      String[] sampled = {
+        "\"orders\"", "\"news\"", "levee_ready 1", "levee_archive_", "levee_quota_", "cluster_id="
+      };
+      return series(monitor.await("GET", "/metrics", sampled).body());
     } finally {
       broker.stop();
     }
@@ -57,7 +66,9 @@ final class MonitorPins {
       LABEL
           .matcher(Objects.requireNonNullElse(series.group(2), ""))
           .results()
-          .forEach(label -> pins.add(name + " " + label.group()));
+          // The cluster's id is derived from a free port.
+          .map(label -> label.group().replaceFirst("^(cluster_id)=.*", "$1"))
+          .forEach(label -> pins.add(name + " " + label));
     }
     return pins;
   }

@@ -42,6 +42,7 @@ final class StoreResultPins {
     observer.maintain(broker);
     observer.edit(library, broker);
     observer.rarerStates();
+    observer.delayedJobs();
     observer.repairWithLosses();
     return observer.pins;
   }
@@ -80,6 +81,16 @@ final class StoreResultPins {
     Path jobs = scratch.resolve("openwire-6");
     LeveeCommand.run("import", unpack("exports/e8ec430").resolve("openwire-6.jsonl"), jobs);
     export(jobs);
+  }
+
+  private void delayedJobs() throws IOException {
+    Path store = scratch.resolve("delayed-jobs");
+    Fixture fixture = new Fixture("format-2-e8ec430", "library", "closed");
+    fixture.copyTo(store);
+    fixture.makeWritable(store);
+    observe("browse --delayed", "browse", store, "queue://jobs", "--delayed");
+    observe("browse --retries", "browse", store, "queue://jobs", "--retries");
+    observe("run-now", "run-now", store, "queue://jobs", "--all", "--yes");
   }
 
   private void repairWithLosses() throws IOException {

@@ -10,6 +10,7 @@ enum Surface {
   COMMANDS,
   JSON_FIELDS,
   STORE_RESULTS,
+  ARCHIVE_RESULTS,
   CLUSTER_RESULTS,
   BROKER_RESULTS,
   BEAN_PROPERTIES,
@@ -34,6 +35,7 @@ enum Surface {
           case COMMANDS -> CommandPins.commands();
           case JSON_FIELDS -> JsonPins.outputs(scratch);
           case STORE_RESULTS -> StoreResultPins.results(scratch);
+          case ARCHIVE_RESULTS -> ArchiveResultPins.results(scratch);
           case CLUSTER_RESULTS -> ClusterResultPins.results(scratch);
           case BROKER_RESULTS -> BrokerResultPins.results(scratch);
           case BEAN_PROPERTIES -> AdapterPins.beanProperties();
