@@ -6,7 +6,7 @@
 
   <groupId>io.levee</groupId>
   <artifactId>levee-parent</artifactId>
-  <version>1.1.0</version>
+  <version>1.2.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Levee</name>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.levee</groupId>
     <artifactId>levee-parent</artifactId>
-    <version>1.1.0</version>
+    <version>1.2.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>levee-perf-tests</artifactId>
