@@ -57,7 +57,7 @@
     <levee.test.jvmArgs>-XX:+UseSerialGC</levee.test.jvmArgs>
     <!-- Test JVMs per module; .mvn/maven.config builds two modules at a time. The longest set their own. -->
     <levee.test.jvms>1</levee.test.jvms>
-    <!-- JUnit tags that a plain "mvn verify" leaves out. The profile "ci" runs them too. -->
+    <!-- JUnit tags that a plain "mvn verify" leaves out. See the profiles "ci" and "all-tests". -->
     <levee.test.excludedTags>slow</levee.test.excludedTags>
     <!-- A module whose tests are all slow sets levee.test.skip to ${levee.test.skipSlow}. -->
     <levee.test.skipSlow>true</levee.test.skipSlow>
@@ -69,11 +69,14 @@
     <!-- The profiles "ci" and "artifacts" turn these on. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <levee.format.phase>none</levee.format.phase>
+    <!-- The profiles that build testing/system turn this on. -->
+    <levee.fixtures.phase>none</levee.fixtures.phase>
 
     <activemq.version>6.3.3</activemq.version>
     <!-- ActiveMQ's test classes, launcher, JAAS and runtime configuration, which only tests use. -->
     <activemq.testing.version>6.3.1</activemq.testing.version>
     <activemq.oldest.version>6.1.8</activemq.oldest.version>
+    <activemq.6.2.version>6.2.10</activemq.6.2.version>
     <antlr.version>4.13.2</antlr.version>
     <archunit.version>1.5.1</archunit.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -693,6 +696,32 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Each module's test classes, for the fixtures that testing/system shares with it. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-fixtures</id>
+            <phase>${levee.fixtures.phase}</phase>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/test-fixtures</outputDirectory>
+              <skipIfEmpty>true</skipIfEmpty>
+              <archive combine.self="override" />
+              <includes>
+                <include>io/**</include>
+              </includes>
+              <excludes>
+                <exclude>**/*Test.class</exclude>
+                <exclude>**/*Test$*.class</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- A module without API packages gets no Javadoc jar. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -835,15 +864,32 @@
         <module>testing/clients</module>
       </modules>
     </profile>
-    <!-- Adds the slow tests, Error Prone, the format check and Javadoc. jms-adapter also adds some of ActiveMQ's classes by name. -->
+    <!-- The tests of every tier, without the linters. -->
     <profile>
-      <id>ci</id>
+      <id>all-tests</id>
       <modules>
+        <module>testing/system</module>
         <module>testing/clients</module>
       </modules>
       <properties>
         <levee.test.excludedTags />
         <levee.test.skipSlow>false</levee.test.skipSlow>
+        <levee.fixtures.phase>package</levee.fixtures.phase>
+        <surefire.timeout>1500</surefire.timeout>
+      </properties>
+    </profile>
+    <!-- Adds the slow tests, Error Prone, the format check and Javadoc. -->
+    <profile>
+      <id>ci</id>
+      <modules>
+        <module>testing/system</module>
+        <module>testing/clients</module>
+      </modules>
+      <properties>
+        <!-- .ci/full runs these. -->
+        <levee.test.excludedTags>engines,harnesses,upgrades</levee.test.excludedTags>
+        <levee.test.skipSlow>false</levee.test.skipSlow>
+        <levee.fixtures.phase>package</levee.fixtures.phase>
         <maven.javadoc.skip>false</maven.javadoc.skip>
         <levee.format.phase>verify</levee.format.phase>
         <!-- Ends a test JVM whose test ignores the interrupt. -->

@@ -16,13 +16,6 @@
 
   <properties>
     <levee.module.name>io.levee.activemq</levee.module.name>
-    <!-- Half a minute to four minutes each; the profile slow-tests runs them too. -->
-    <levee.slow.tests>**/*CursorOnLeveeTest.java,**/FailoverXaTransactionOnLeveeTest.java,**/*SchedulerOnLeveeTest.java,**/JobManagementOnLeveeTest.java,**/JmsXaConsumerOnLeveeTest.java,**/VmConcurrentDispatchOnLeveeTest.java,**/*TopicTransactionOnLeveeTest.java,**/DurableSubscriptionOnLeveeTest.java,**/MessagePriorityOnLeveeTest.java</levee.slow.tests>
-    <!-- ActiveMQ's JUnit 3 and 4 suites cannot carry the tag "slow". The profiles below run them. -->
-    <levee.activemq.tests.phase>none</levee.activemq.tests.phase>
-    <levee.newer.tests>none</levee.newer.tests>
-    <!-- How many of ActiveMQ's classes run at a time. -->
-    <levee.test.forks>3</levee.test.forks>
   </properties>
 
   <dependencies>
@@ -84,32 +77,6 @@
       <artifactId>levee-store-ratis</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For the tests of NamedConnectionFactory, which need a broker. -->
-    <dependency>
-      <groupId>org.jboss</groupId>
-      <artifactId>jboss-transaction-spi</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.jboss.narayana.jta</groupId>
-      <artifactId>narayana-jta</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>jakarta.transaction</groupId>
-      <artifactId>jakarta.transaction-api</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>jakarta.resource</groupId>
-      <artifactId>jakarta.resource-api</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.jboss.logging</groupId>
-      <artifactId>jboss-logging</artifactId>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
@@ -120,73 +87,19 @@
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Logged topics under other protocols, security and runtime reconfiguration -->
     <dependency>
       <groupId>org.apache.activemq</groupId>
-      <artifactId>activemq-amqp</artifactId>
-      <version>${activemq.version}</version>
+      <artifactId>activemq-spring</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.apache.activemq</groupId>
-      <artifactId>activemq-mqtt</artifactId>
-      <version>${activemq.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.activemq</groupId>
-      <artifactId>activemq-stomp</artifactId>
-      <version>${activemq.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.activemq</groupId>
-      <artifactId>activemq-jaas</artifactId>
-      <version>${activemq.testing.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.activemq</groupId>
-      <artifactId>activemq-runtime-config</artifactId>
-      <version>${activemq.testing.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.qpid</groupId>
-      <artifactId>qpid-jms-client</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- ActiveMQ's own tests, run against this adapter -->
-    <dependency>
-      <groupId>org.apache.activemq</groupId>
-      <artifactId>activemq-broker</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.activemq</groupId>
-      <artifactId>activemq-unit-tests</artifactId>
-      <type>test-jar</type>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-context</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.vintage</groupId>
-      <artifactId>junit-vintage-engine</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>junit</groupId>
-      <artifactId>junit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.logging.log4j</groupId>
-      <artifactId>log4j-api</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -199,66 +112,10 @@
       <artifactId>log4j-slf4j2-impl</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-context</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-jms</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.commons</groupId>
-      <artifactId>commons-dbcp2</artifactId>
-      <version>2.14.0</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.derby</groupId>
-      <artifactId>derby</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.derby</groupId>
-      <artifactId>derbytools</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.thoughtworks.xstream</groupId>
-      <artifactId>xstream</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Several of ActiveMQ's tests take the default data directory for granted. -->
-            <id>default-data-directory</id>
-            <phase>process-test-classes</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <mkdir dir="${project.build.directory}/fork-1/activemq-data" />
-                <mkdir dir="${project.build.directory}/fork-2/activemq-data" />
-                <mkdir dir="${project.build.directory}/fork-3/activemq-data" />
-                <mkdir dir="${project.build.directory}/fork-4/activemq-data" />
-                <!-- A parallel build numbers the JVMs of all modules together. -->
-                <mkdir dir="${project.build.directory}/fork-5/activemq-data" />
-                <mkdir dir="${project.build.directory}/fork-6/activemq-data" />
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -302,109 +159,49 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Most tests wait more than they compute. ActiveMQ's own write to fixed relative paths. -->
-          <forkCount>${levee.test.forks}</forkCount>
+          <!-- Each JVM has a log file of its own, which tests read. -->
           <workingDirectory>${project.build.directory}/fork-${surefire.forkNumber}</workingDirectory>
-          <!-- These JVMs end before the optimizing compiler pays for itself. -->
-          <argLine>-ea -XX:TieredStopAtLevel=1 ${levee.test.jvmArgs}</argLine>
-          <excludes>
-            <exclude>${levee.slow.tests}</exclude>
-            <exclude>${levee.newer.tests}</exclude>
-          </excludes>
-          <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <systemPropertyVariables>
             <java.net.preferIPv4Stack>true</java.net.preferIPv4Stack>
-            <org.apache.activemq.AutoFailTestSupport.disableSystemExit>true</org.apache.activemq.AutoFailTestSupport.disableSystemExit>
             <org.apache.activemq.broker.jmx.createConnector>false</org.apache.activemq.broker.jmx.createConnector>
           </systemPropertyVariables>
         </configuration>
-        <executions>
-          <!-- Levee's own tests stop their brokers, so they share JVMs. A new JVM costs seconds. -->
-          <execution>
-            <id>default-test</id>
-            <configuration>
-              <excludeJUnit5Engines>junit-vintage</excludeJUnit5Engines>
-              <forkCount>${levee.test.jvms}</forkCount>
-              <!-- Repeatable, and it starts with the long classes in the root package. -->
-              <runOrder>alphabetical</runOrder>
-            </configuration>
-          </execution>
-          <!-- ActiveMQ's JUnit 3 and 4 classes leave threads and statics behind: each gets its own JVM. -->
-          <execution>
-            <id>activemq-tests</id>
-            <phase>${levee.activemq.tests.phase}</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <includeJUnit5Engines>junit-vintage</includeJUnit5Engines>
-              <reuseForks>false</reuseForks>
-              <!-- Starts with the longest class, XaRecoveryOnLeveeTest. -->
-              <runOrder>reversealphabetical</runOrder>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
+  <!-- The same classes and tests on an older ActiveMQ; see docs/internals/testing.md. -->
   <profiles>
     <profile>
-      <id>ci</id>
-      <properties>
-        <levee.activemq.tests.phase>test</levee.activemq.tests.phase>
-        <levee.test.jvms>3</levee.test.jvms>
-        <!-- These classes spend most of their time in receive timeouts and schedules. -->
-        <levee.test.forks>4</levee.test.forks>
-      </properties>
-    </profile>
-    <profile>
-      <id>slow-tests</id>
-      <properties>
-        <levee.slow.tests>none</levee.slow.tests>
-        <levee.activemq.tests.phase>test</levee.activemq.tests.phase>
-        <levee.test.jvms>3</levee.test.jvms>
-        <levee.test.excludedTags />
-        <!-- The cursor tests listen on the same fixed port. -->
-        <levee.test.forks>1</levee.test.forks>
-      </properties>
-    </profile>
-    <!-- The same classes and tests with the oldest ActiveMQ: mvn verify -pl jms-adapter -am -Pactivemq-6.1 -->
-    <profile>
       <id>activemq-6.1</id>
-      <properties>
-        <levee.activemq.tests.phase>test</levee.activemq.tests.phase>
-        <levee.test.jvms>3</levee.test.jvms>
-        <levee.test.excludedTags />
-        <levee.test.forks>2</levee.test.forks>
-        <!-- They are about what only newer versions have. -->
-        <levee.newer.tests>**/RangeRecoveryTest.java,**/OldestActiveMqTest.java,**/LoggedTopicRefusalTest.java</levee.newer.tests>
-      </properties>
       <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
+              <!-- They need a newer version. -->
+              <excludes>
+                <exclude>**/RangeRecoveryTest.java</exclude>
+                <exclude>**/OldestActiveMqTest.java</exclude>
+              </excludes>
               <classpathDependencyExcludes>
                 <exclude>org.apache.activemq:*</exclude>
               </classpathDependencyExcludes>
               <additionalClasspathDependencies>
                 <dependency>
                   <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-unit-tests</artifactId>
+                  <artifactId>activemq-kahadb-store</artifactId>
                   <version>${activemq.oldest.version}</version>
-                  <type>test-jar</type>
                 </dependency>
                 <dependency>
                   <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-broker</artifactId>
+                  <artifactId>activemq-jdbc-store</artifactId>
                   <version>${activemq.oldest.version}</version>
-                  <type>test-jar</type>
                 </dependency>
                 <dependency>
                   <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-amqp</artifactId>
+                  <artifactId>activemq-spring</artifactId>
                   <version>${activemq.oldest.version}</version>
                 </dependency>
               </additionalClasspathDependencies>
@@ -413,55 +210,22 @@
         </plugins>
       </build>
     </profile>
-    <!-- The same with ActiveMQ 6.2: mvn verify -pl jms-adapter -am -Pactivemq-6.2 -->
     <profile>
       <id>activemq-6.2</id>
-      <properties>
-        <activemq.6.2.version>6.2.10</activemq.6.2.version>
-        <activemq.6.2.testing.version>6.2.8</activemq.6.2.testing.version>
-        <levee.activemq.tests.phase>test</levee.activemq.tests.phase>
-        <levee.test.jvms>3</levee.test.jvms>
-        <levee.test.excludedTags />
-        <levee.test.forks>2</levee.test.forks>
-        <!-- It needs the newest version on the class path. -->
-        <levee.newer.tests>**/OldestActiveMqTest.java</levee.newer.tests>
-      </properties>
       <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
+              <!-- It needs the newest version. -->
+              <excludes>
+                <exclude>**/OldestActiveMqTest.java</exclude>
+              </excludes>
               <classpathDependencyExcludes>
                 <exclude>org.apache.activemq:*</exclude>
               </classpathDependencyExcludes>
               <additionalClasspathDependencies>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-broker</artifactId>
-                  <version>${activemq.6.2.version}</version>
-                  <type>test-jar</type>
-                </dependency>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-amqp</artifactId>
-                  <version>${activemq.6.2.version}</version>
-                </dependency>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-mqtt</artifactId>
-                  <version>${activemq.6.2.version}</version>
-                </dependency>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-stomp</artifactId>
-                  <version>${activemq.6.2.version}</version>
-                </dependency>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-spring</artifactId>
-                  <version>${activemq.6.2.version}</version>
-                </dependency>
                 <dependency>
                   <groupId>org.apache.activemq</groupId>
                   <artifactId>activemq-kahadb-store</artifactId>
@@ -472,51 +236,10 @@
                   <artifactId>activemq-jdbc-store</artifactId>
                   <version>${activemq.6.2.version}</version>
                 </dependency>
-                <!-- Older releases, without the broker that they depend on. -->
                 <dependency>
                   <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-console</artifactId>
-                  <version>${activemq.6.2.testing.version}</version>
-                  <exclusions>
-                    <exclusion>
-                      <groupId>*</groupId>
-                      <artifactId>*</artifactId>
-                    </exclusion>
-                  </exclusions>
-                </dependency>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-jaas</artifactId>
-                  <version>${activemq.6.2.testing.version}</version>
-                  <exclusions>
-                    <exclusion>
-                      <groupId>*</groupId>
-                      <artifactId>*</artifactId>
-                    </exclusion>
-                  </exclusions>
-                </dependency>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-runtime-config</artifactId>
-                  <version>${activemq.6.2.testing.version}</version>
-                  <exclusions>
-                    <exclusion>
-                      <groupId>*</groupId>
-                      <artifactId>*</artifactId>
-                    </exclusion>
-                  </exclusions>
-                </dependency>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-unit-tests</artifactId>
-                  <version>${activemq.oldest.version}</version>
-                  <type>test-jar</type>
-                  <exclusions>
-                    <exclusion>
-                      <groupId>*</groupId>
-                      <artifactId>*</artifactId>
-                    </exclusion>
-                  </exclusions>
+                  <artifactId>activemq-spring</artifactId>
+                  <version>${activemq.6.2.version}</version>
                 </dependency>
               </additionalClasspathDependencies>
             </configuration>

@@ -347,7 +347,7 @@
     <profile>
       <id>activemq-6.2</id>
       <properties>
-        <activemq.version>6.2.10</activemq.version>
+        <activemq.version>${activemq.6.2.version}</activemq.version>
         <activemq.testing.version>6.2.8</activemq.testing.version>
         <spring.version>6.2.19</spring.version>
         <levee.test.excludedTags />

@@ -48,7 +48,11 @@ final class BrokerSmokeTest {
     }
   }
 
-  private void withBroker(FaultCase.Work work) throws Exception {
+  private interface Work {
+    void on(Session session) throws Exception;
+  }
+
+  private void withBroker(Work work) throws Exception {
     BrokerService broker = new BrokerService();
     broker.setUseJmx(false);
     broker.setDataDirectoryFile(directory.toFile());

@@ -4,7 +4,7 @@ import static io.levee.ratis.Queues.bodies;
 import static io.levee.ratis.Queues.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.ratis.TestCluster.Leader;
+import io.levee.ratis.TestReplicas.Leader;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
@@ -24,7 +24,7 @@ final class ClusterSmokeTest {
 
   @Test
   void aCommitSurvivesTheStopOfItsLeader(@TempDir Path root) {
-    try (TestCluster cluster = new TestCluster(root, "a", "b", "c")) {
+    try (TestReplicas cluster = new TestReplicas(root, "a", "b", "c")) {
       cluster.startAll().awaitHealthy();
       assertThat(sendAndBrowse(cluster, "before")).containsExactly("before");
       Leader first = cluster.awaitLeader();
@@ -39,7 +39,7 @@ final class ClusterSmokeTest {
   }
 
   /** A deposed leader's commit may have taken effect, so this looks before it sends again. */
-  private static List<String> sendAndBrowse(TestCluster cluster, String body) {
+  private static List<String> sendAndBrowse(TestReplicas cluster, String body) {
     while (true) {
       Leader leader = cluster.awaitLeader();
       try {

@@ -1,6 +1,6 @@
 package io.levee.monitor;
 
-import static io.levee.monitor.Brokers.await;
+import static io.levee.monitor.Http.await;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;

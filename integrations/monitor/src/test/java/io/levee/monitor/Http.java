@@ -10,12 +10,20 @@ import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 
 /** An HTTP client for a port on loopback. */
 record Http(int port) {
 
   record Reply(int status, String body) {}
+
+  /** Ignores exceptions, because a port that is not open yet refuses the connection. */
+  static ConditionFactory await() {
+    return Awaitility.await().atMost(Duration.ofSeconds(90)).ignoreExceptions();
+  }
 
   static Http onFreePort() {
     return new Http(Ports.free());

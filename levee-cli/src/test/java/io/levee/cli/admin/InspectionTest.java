@@ -8,14 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.levee.cli.BranchStore;
 import io.levee.cli.FileTree;
 import io.levee.cli.Levee;
 import io.levee.cli.Main;
-import io.levee.cli.RunningBroker;
 import io.levee.cli.console.Exit;
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
@@ -31,7 +27,6 @@ import io.levee.store.Position;
 import io.levee.store.StoreTransaction;
 import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
-import jakarta.jms.Session;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -39,7 +34,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -49,55 +43,15 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The reading commands on running stores and on backups. */
-final class InspectionTest {
+final class InspectionTest extends InspectionCase {
 
   private static final StoreOptions OPTIONS = StoreOptions.DEFAULT.withDiskReserveBytes(0);
   private static final List<String> READERS =
       List.of("stats DIR", "browse DIR orders", "export DIR FILE", "xa list DIR");
-
-  @TempDir private Path root;
-  private Path store;
-  private Path backup;
-  private Path file;
-
-  @BeforeEach
-  void name() {
-    store = root.resolve("data");
-    backup = root.resolve("backup");
-    file = root.resolve("file");
-  }
-
-  private Levee.Result run(String line, Path directory) {
-    Map<String, Object> paths = Map.of("DIR", directory, "FILE", file);
-    return Levee.run(Stream.of(line.split(" ")).map(it -> paths.getOrDefault(it, it)).toArray());
-  }
-
-  private Levee.Result succeed(String line, Path directory) {
-    Levee.Result result = run(line, directory);
-    assertThat(result.status()).as("%s: %s", line, result).isEqualTo(Exit.DONE);
-    return result;
-  }
-
-  private JsonNode json(String line, Path directory) throws IOException {
-    return new ObjectMapper().readTree(succeed(line + " --json", directory).text());
-  }
-
-  private void assertRefused(String line, Path directory, String... words) {
-    Levee.Result result = run(line, directory);
-    assertThat(result.err()).as(line).singleElement().asString().contains(words);
-    assertThat(result.status()).as(line).isEqualTo(Exit.FAILED);
-  }
-
-  private void backUp() {
-    assertThat(Levee.run("backup", store, backup).status()).isEqualTo(Exit.DONE);
-  }
 
   private void fill(int messages, String body) {
     try (MessageStore open = LevelDbMessageStore.open(store, OPTIONS)) {
@@ -108,85 +62,6 @@ final class InspectionTest {
       }
       sends.commit();
     }
-  }
-
-  /** What the commands show, without what depends on the source. {@code of} is empty if stopped. */
-  private List<Object> contents(Path directory, String of) throws IOException {
-    List<Object> contents = new ArrayList<>();
-    for (String line :
-        List.of(
-            "stats DIR", "check DIR", "browse DIR orders", "export DIR FILE --in-doubt rollback")) {
-      ObjectNode result = (ObjectNode) json(line, directory);
-      assertThat(result.at("/snapshot/of").asText()).as(line).isEqualTo(of);
-      assertThat(result.has("snapshot")).as(line).isEqualTo(!of.isEmpty());
-      if (line.startsWith("export") && !of.isEmpty()) {
-        ArrayNode warnings = (ArrayNode) result.get("warnings");
-        assertThat(warnings.remove(warnings.size() - 1).asText()).contains("are missing");
-      }
-      contents.add(
-          result.remove(
-              List.of(
-                  "snapshot", "scope", "directory", "source", "disk", "diskBytes", "keyBytes")));
-    }
-    for (String line : Files.readAllLines(file)) {
-      contents.add(((ObjectNode) new ObjectMapper().readTree(line)).without("exportedAt"));
-    }
-    Files.delete(file);
-    contents.add(json("xa list DIR", directory));
-    return contents;
-  }
-
-  @Test
-  @Tag("slow")
-  void aRunningBrokerAndItsBackupShowWhatTheStoppedStoreShows() throws Exception {
-    List<Object> running;
-    try (RunningBroker broker = new RunningBroker(store, RunningBroker.levee(), it -> {})) {
-      Session session = broker.connect("jms.clientID=app").createSession();
-      session.createDurableSubscriber(session.createTopic("events"), "audit").close();
-      session
-          .createProducer(session.createTopic("events"))
-          .send(session.createTextMessage("event"));
-      for (String body : List.of("first", "large".repeat(700_000))) {
-        session.createProducer(session.createQueue("orders")).send(session.createTextMessage(body));
-      }
-      running = contents(store, "running store");
-      backUp();
-    }
-    Map<Path, String> before = FileTree.state(backup);
-
-    assertThat(running.toString()).contains("first", "audit");
-    assertThat(contents(backup, "backup")).isEqualTo(running);
-    assertThat(contents(store, "")).isEqualTo(running);
-    assertThat(FileTree.state(backup)).isEqualTo(before);
-  }
-
-  @Test
-  @Tag("slow")
-  void onlyAStoppedStoreIsExportedAsTheBrokersLastState() throws Exception {
-    try (RunningBroker broker = new RunningBroker(store, RunningBroker.levee(), it -> {})) {
-      Session session = broker.connect("jms.clientID=app").createSession();
-      session.createProducer(session.createQueue("orders")).send(session.createTextMessage("1"));
-      backUp();
-
-      assertRefused("export DIR --kahadb FILE", store, "is running", "Stop", "--snapshot");
-      assertThat(root).isDirectoryNotContaining("glob:**/file*");
-      assertStale("export DIR --snapshot --kahadb FILE", store, "still running");
-      assertStale("export DIR FILE", store, "still running");
-    }
-    String takenAt = json("stats DIR", backup).at("/snapshot/takenAt").asText();
-    assertStale("export DIR --kahadb FILE", backup, "the backup of " + takenAt);
-    assertStale("export DIR FILE", backup, "the backup of " + takenAt);
-
-    Levee.Result stopped = succeed("export DIR --kahadb FILE", store);
-    assertThat(stopped.text()).contains("<kahaDB", "Do not start");
-    assertThat(stopped.err()).noneMatch(line -> line.contains("are missing"));
-  }
-
-  private void assertStale(String line, Path directory, String words) throws IOException {
-    Levee.Result result = succeed(line, directory);
-    assertThat(result.err()).anyMatch(it -> it.contains(words) && it.contains("are missing"));
-    assertThat(result.text()).contains("1 message").doesNotContain("<kahaDB", "Do not start");
-    Files.move(file, Files.createTempDirectory(root, "done").resolve("export"));
   }
 
   @Test

@@ -13,11 +13,7 @@ import io.levee.cli.Levee;
 import io.levee.cli.Levee.Result;
 import io.levee.cli.console.Exit;
 import io.levee.leveldb.LevelDbMessageStore;
-import io.levee.store.Destination;
-import io.levee.store.Message;
 import io.levee.store.MessageStore;
-import io.levee.store.PageRequest;
-import io.levee.store.StoredMessage;
 import io.levee.testkit.ForkedJvm;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -102,26 +98,6 @@ final class ExportTest {
     assertThat(fail("export", store, "--kahadb", root.resolve("kahadb")))
         .contains("both are named 'a:b:c'");
     assertThat(root).isDirectoryNotContaining("glob:**/kahadb*");
-  }
-
-  @Test
-  @Tag("slow")
-  void twoMessagesWithOneIdBothReachKahaDb() throws Exception {
-    try (MessageStore open = LevelDbMessageStore.open(store.resolve("store"), Transfers.OPTIONS)) {
-      StoredMessage first =
-          open.browse(Destination.queue("a"), PageRequest.first(1).inLane(1)).items().get(0);
-      io.levee.cli.BranchStore.put(
-          open,
-          Destination.queue("a"),
-          Message.of(first.header(), first.body().orElseThrow()).inLane(1));
-    }
-    succeed("export", store, "--kahadb", root.resolve("kahadb"));
-
-    try (TestBroker broker = TestBroker.onKahaDb(root.resolve("kahadb"))) {
-      List<jakarta.jms.Message> messages = broker.queue("a");
-      assertThat(messages).hasSize(2);
-      assertThat(messages.get(1).getJMSMessageID()).isEqualTo(messages.get(0).getJMSMessageID());
-    }
   }
 
   @Test

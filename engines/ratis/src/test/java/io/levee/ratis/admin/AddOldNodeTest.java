@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.levee.ratis.TestCluster;
+import io.levee.ratis.TestReplicas;
 import io.levee.ratis.control.NodeReport;
 import io.levee.ratis.control.Survey;
 import io.levee.ratis.log.ReplicationFormat;
@@ -27,7 +27,7 @@ class AddOldNodeTest {
 
   @Test
   void aNodeOfAnOlderFormatCannotBeAdded() {
-    try (TestCluster cluster = new TestCluster(root, "a").startAll()) {
+    try (TestReplicas cluster = new TestReplicas(root, "a").startAll()) {
       cluster.awaitLeader();
       List<Peer> members = List.copyOf(cluster.peers());
       Peer added = cluster.addPeer("b");
@@ -35,7 +35,7 @@ class AddOldNodeTest {
       TransportSecurity security = TransportSecurity.forAdmin(cluster.options());
       NodeReport report =
           await()
-              .atMost(TestCluster.LIMIT)
+              .atMost(TestReplicas.LIMIT)
               .until(
                   () -> Survey.of(List.of(added), security, ClusterView.ANSWER_TIME).reports(),
                   reports -> reports.containsKey(added))

@@ -9,7 +9,7 @@ import io.levee.leveldb.StoreCheck;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.cluster.Cluster;
 import io.levee.leveldb.engine.LevelDbEngine;
-import io.levee.ratis.TestCluster;
+import io.levee.ratis.TestReplicas;
 import io.levee.ratis.directory.FileTrees;
 import io.levee.ratis.directory.RaftFiles;
 import io.levee.ratis.directory.RaftLogScan;
@@ -45,7 +45,7 @@ final class DetachTest {
   private static final List<String> ALL = List.of("applied", "small", "split", "last");
 
   @TempDir private static Path root;
-  private static TestCluster cluster;
+  private static TestReplicas cluster;
   private static UUID clusterId;
 
   private Path node;
@@ -53,7 +53,7 @@ final class DetachTest {
   @BeforeAll
   static void createTheNode() throws IOException {
     cluster =
-        new TestCluster(root, "a")
+        new TestReplicas(root, "a")
             .withReplicaOptions(options -> options.withLogRetentionBytes(8 << 20));
     Path store = cluster.directory("a").resolve("store");
     Orders.send(cluster.startAll(), "applied");
@@ -224,7 +224,7 @@ final class DetachTest {
   @Test
   void aNodeWhoseClusterNeverFormedGetsItsStoreBack(@TempDir Path elsewhere) throws IOException {
     detach();
-    try (TestCluster never = new TestCluster(elsewhere, "seed", "empty", "absent")) {
+    try (TestReplicas never = new TestReplicas(elsewhere, "seed", "empty", "absent")) {
       node = Files.move(node, never.directory("seed"));
       for (String id : List.of("seed", "empty")) {
         never.start(id);

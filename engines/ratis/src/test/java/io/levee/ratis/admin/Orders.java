@@ -3,7 +3,7 @@ package io.levee.ratis.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.levee.ratis.TestCluster;
+import io.levee.ratis.TestReplicas;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.Message;
@@ -29,7 +29,7 @@ final class Orders {
     transaction.commit();
   }
 
-  static void send(TestCluster cluster, String header) {
+  static void send(TestReplicas cluster, String header) {
     send(cluster.awaitLeader().leadership().store(), header, 10);
   }
 
@@ -39,7 +39,7 @@ final class Orders {
         .toList();
   }
 
-  static List<String> headers(TestCluster cluster) {
+  static List<String> headers(TestReplicas cluster) {
     return headers(cluster.awaitLeader().leadership().store());
   }
 

@@ -1,6 +1,6 @@
 package io.levee.ratis.node;
 
-import static io.levee.ratis.TestCluster.LIMIT;
+import static io.levee.ratis.TestReplicas.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,7 +14,7 @@ import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.QueueSchedule;
 import io.levee.leveldb.key.RedeliveryRecord;
 import io.levee.ratis.Queues;
-import io.levee.ratis.TestCluster;
+import io.levee.ratis.TestReplicas;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.Message;
@@ -52,12 +52,12 @@ final class DelayedJobsTest {
   private static final Message JOB = Message.of(Bytes.EMPTY, Queues.block(1));
 
   private final ManualClock clock = new ManualClock(Instant.now());
-  private TestCluster cluster;
+  private TestReplicas cluster;
 
   @BeforeEach
   void start(@TempDir Path root) {
     cluster =
-        new TestCluster(root, "a", "b", "c")
+        new TestReplicas(root, "a", "b", "c")
             .withStoreOptions(id -> StoreOptions.DEFAULT.withClock(clock))
             .startAll();
   }
@@ -92,7 +92,7 @@ final class DelayedJobsTest {
     cluster
         .peers()
         .forEach(peer -> new NodeInternals(cluster.node(peer.id())).awaitCurrentFormat());
-    TestCluster.Leader first = cluster.awaitLeader();
+    TestReplicas.Leader first = cluster.awaitLeader();
     assertThat(first.store().replicationFormat()).hasValue(3);
     Queues.send(first.store(), "work", "retried");
     failOnce(first.store(), 1_000);
@@ -121,7 +121,7 @@ final class DelayedJobsTest {
   @Test
   void noNewRecordIsWrittenUntilTheLastMemberIsUpgraded() throws IOException {
     restartWithoutC(2);
-    TestCluster.Leader leader = cluster.awaitLeader();
+    TestReplicas.Leader leader = cluster.awaitLeader();
     MessageStore store = leader.store();
     Engine engine = new NodeInternals(cluster.node(leader.id())).engine();
     assertThat(store.replicationFormat()).hasValue(2);

@@ -1,6 +1,6 @@
 package io.levee.ratis.node;
 
-import static io.levee.ratis.TestCluster.LIMIT;
+import static io.levee.ratis.TestReplicas.LIMIT;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,7 +12,7 @@ import io.levee.engine.EngineException;
 import io.levee.engine.KeyRange;
 import io.levee.engine.WritePipeline;
 import io.levee.engine.WritePipeline.PendingWrite;
-import io.levee.ratis.TestCluster;
+import io.levee.ratis.TestReplicas;
 import io.levee.ratis.log.Command;
 import io.levee.ratis.log.ReplicationFormat;
 import java.io.IOException;
@@ -39,12 +39,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class DeposedPipelineTest {
 
-  private TestCluster cluster;
+  private TestReplicas cluster;
 
   @Test
   void theSurvivorsAgreeOnAPrefixAndContinue(@TempDir Path directory) throws IOException {
     CompletableFuture<Void> resume = new CompletableFuture<>();
-    cluster = new TestCluster(directory, "a", "b", "c");
+    cluster = new TestReplicas(directory, "a", "b", "c");
     try {
       cluster.startAll();
       String leader = awaitLeaderAmong(List.of("a", "b", "c"));

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.levee.leveldb.StoreOptions;
-import io.levee.ratis.TestCluster;
+import io.levee.ratis.TestReplicas;
 import io.levee.ratis.log.ReplicationFormat;
 import io.levee.ratis.security.TransportSecurity;
 import io.levee.store.cluster.ClusterOptions;
@@ -38,7 +38,7 @@ class FollowerSpaceTest {
         ServerSocket unknown = new ServerSocket(0, 9, loopback)) {
       Peer b = new Peer("b", "127.0.0.1", known.getLocalPort());
       Peer c = new Peer("c", "127.0.0.1", unknown.getLocalPort());
-      List<Peer> members = List.of(TestCluster.freePeer("asking"), b, c);
+      List<Peer> members = List.of(TestReplicas.freePeer("asking"), b, c);
       ReplicaOptions options =
           ReplicaOptions.of("asking", ClusterOptions.of(members))
               .withElectionTimeout(Duration.ofMinutes(1));
@@ -51,11 +51,11 @@ class FollowerSpaceTest {
       assertTimeoutPreemptively(
           options.electionTimeout(), () -> new FollowerSpace(node, formats).learnFormats(members));
 
-      unknown.setSoTimeout((int) TestCluster.LIMIT.toMillis());
+      unknown.setSoTimeout((int) TestReplicas.LIMIT.toMillis());
       try (unknown) {
         unknown.accept().close();
       }
-      await().atMost(TestCluster.LIMIT).until(FollowerSpaceTest::surveyHasEnded);
+      await().atMost(TestReplicas.LIMIT).until(FollowerSpaceTest::surveyHasEnded);
       known.setSoTimeout(1);
       assertThatThrownBy(known::accept).isInstanceOf(SocketTimeoutException.class);
     }

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.levee.ratis.TestCluster;
-import io.levee.ratis.TestCluster.Leader;
+import io.levee.ratis.TestReplicas;
+import io.levee.ratis.TestReplicas.Leader;
 import io.levee.ratis.control.ControlException;
 import io.levee.ratis.directory.FileTrees;
 import io.levee.store.Destination;
@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class HealingTest {
   private static final List<String> sent = new ArrayList<>();
-  private static TestCluster cluster;
+  private static TestReplicas cluster;
 
   @TempDir Path scratch;
   private Leader leader;
@@ -56,7 +56,7 @@ class HealingTest {
   @BeforeAll
   static void formCluster(@TempDir Path directory) {
     cluster =
-        new TestCluster(directory, "a", "b", "c")
+        new TestReplicas(directory, "a", "b", "c")
             .withReplicaOptions(HealingTest::options)
             .startAll();
   }
@@ -254,7 +254,7 @@ class HealingTest {
               // The stuck node can win an election, and must then give way again.
               long nextTerm = next.term();
               await()
-                  .atMost(TestCluster.LIMIT)
+                  .atMost(TestReplicas.LIMIT)
                   .dontCatchUncaughtExceptions()
                   .ignoreException(ControlException.class)
                   .until(
@@ -271,7 +271,7 @@ class HealingTest {
 
   private static RaftNode awaitLeaderOtherThan(String stuck, long afterTerm) {
     return await()
-        .atMost(TestCluster.LIMIT)
+        .atMost(TestReplicas.LIMIT)
         .dontCatchUncaughtExceptions()
         .until(
             () ->

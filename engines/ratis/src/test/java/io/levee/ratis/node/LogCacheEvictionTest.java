@@ -1,10 +1,10 @@
 package io.levee.ratis.node;
 
-import static io.levee.ratis.TestCluster.LIMIT;
+import static io.levee.ratis.TestReplicas.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.levee.ratis.TestCluster;
+import io.levee.ratis.TestReplicas;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Set;
@@ -23,7 +23,7 @@ final class LogCacheEvictionTest {
 
   @Test
   void theEvictionThreadEndsBeforeTheLogTakesItsLockToClose(@TempDir Path directory) {
-    try (TestCluster cluster = new TestCluster(directory, "evicting").startAll()) {
+    try (TestReplicas cluster = new TestReplicas(directory, "evicting").startAll()) {
       // No store is opened, because its writes would wait for the lock too.
       cluster.awaitStatus("evicting", status -> status.appliedIndex() >= 0);
       RaftLogBase log = (RaftLogBase) new NodeInternals(cluster.node("evicting")).raft().log();

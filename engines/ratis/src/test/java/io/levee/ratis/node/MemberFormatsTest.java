@@ -4,7 +4,7 @@ import static io.levee.ratis.log.ReplicationFormat.CURRENT;
 import static io.levee.ratis.log.ReplicationFormat.OLDEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.ratis.TestCluster;
+import io.levee.ratis.TestReplicas;
 import io.levee.store.cluster.Peer;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,7 +53,7 @@ class MemberFormatsTest {
   @Test
   @Tag("slow")
   void aNewLeaderKnowsTheFormatOfItsFailedPredecessor(@TempDir Path root) {
-    try (TestCluster cluster = new TestCluster(root, "a", "b", "c").startAll()) {
+    try (TestReplicas cluster = new TestReplicas(root, "a", "b", "c").startAll()) {
       String leader = cluster.awaitLeader().id();
       cluster.awaitCaughtUp();
       for (String id : cluster.others(leader)) {

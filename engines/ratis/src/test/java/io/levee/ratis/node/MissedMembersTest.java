@@ -2,12 +2,12 @@ package io.levee.ratis.node;
 
 import static io.levee.ratis.Queues.bodies;
 import static io.levee.ratis.Queues.send;
-import static io.levee.ratis.TestCluster.LIMIT;
+import static io.levee.ratis.TestReplicas.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.levee.ratis.TestCluster;
+import io.levee.ratis.TestReplicas;
 import io.levee.ratis.directory.Identity;
 import io.levee.ratis.directory.MemberList;
 import io.levee.ratis.directory.NodeState;
@@ -74,7 +74,7 @@ class MissedMembersTest {
   @Tag("slow")
   void theFormatOfAMemberThatIsDownSurvivesARestartButNoRollback(@TempDir Path root)
       throws IOException {
-    try (TestCluster cluster = new TestCluster(root, "a", "b", "c").startAll()) {
+    try (TestReplicas cluster = new TestReplicas(root, "a", "b", "c").startAll()) {
       cluster.awaitHealthy();
       for (String id : List.of("a", "b")) {
         NodeFiles files = new NodeFiles(cluster.directory(id));
@@ -106,7 +106,7 @@ class MissedMembersTest {
   @Test
   @Tag("slow")
   void aNodeVotesForAMemberThatWasAddedWhileItWasDown(@TempDir Path root) {
-    try (TestCluster cluster = new TestCluster(root, "a", "b", "c").startAll()) {
+    try (TestReplicas cluster = new TestReplicas(root, "a", "b", "c").startAll()) {
       ClusterOptions oldPeerList = cluster.options();
       cluster.transferTo("b");
       cluster.awaitCaughtUp();

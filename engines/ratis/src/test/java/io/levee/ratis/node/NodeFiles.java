@@ -3,7 +3,7 @@ package io.levee.ratis.node;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.awaitility.Awaitility.await;
 
-import io.levee.ratis.TestCluster;
+import io.levee.ratis.TestReplicas;
 import io.levee.ratis.directory.FileTrees;
 import io.levee.store.Bytes;
 import java.io.File;
@@ -101,7 +101,7 @@ record NodeFiles(Path root) {
     AtomicReference<Map<Path, Bytes>> previous = new AtomicReference<>();
     Map<Path, Bytes> stable =
         await()
-            .atMost(TestCluster.LIMIT)
+            .atMost(TestReplicas.LIMIT)
             .pollInterval(Duration.ofMillis(1))
             .dontCatchUncaughtExceptions()
             .ignoreException(NoSuchFileException.class)

@@ -6,7 +6,7 @@ import io.levee.engine.Batch;
 import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.leveldb.cluster.Replica;
-import io.levee.ratis.TestCluster;
+import io.levee.ratis.TestReplicas;
 import io.levee.ratis.control.ControlException;
 import io.levee.ratis.log.Command;
 import io.levee.ratis.log.ReplicationFormat;
@@ -34,7 +34,7 @@ final class NodeInternals {
 
   /** Waits until this node's background survey has learned the format of every member. */
   void awaitCurrentFormat() {
-    await().atMost(TestCluster.LIMIT).until(() -> format() == ReplicationFormat.CURRENT);
+    await().atMost(TestReplicas.LIMIT).until(() -> format() == ReplicationFormat.CURRENT);
   }
 
   Engine engine() {
@@ -86,7 +86,7 @@ final class NodeInternals {
   /** Retries, because the timer of an earlier transfer in Ratis can fail the current one. */
   void transferTo(String id) {
     await()
-        .atMost(TestCluster.LIMIT)
+        .atMost(TestReplicas.LIMIT)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(10))
         .pollInSameThread()

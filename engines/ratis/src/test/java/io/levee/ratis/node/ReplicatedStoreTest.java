@@ -2,8 +2,8 @@ package io.levee.ratis.node;
 
 import io.levee.leveldb.StoreCheck;
 import io.levee.leveldb.StoreOptions;
-import io.levee.ratis.TestCluster;
-import io.levee.ratis.TestCluster.Leader;
+import io.levee.ratis.TestReplicas;
+import io.levee.ratis.TestReplicas.Leader;
 import io.levee.store.MessageStore;
 import io.levee.testkit.MessageStoreContract;
 import io.levee.testkit.StoreFixture;
@@ -41,13 +41,13 @@ class ReplicatedStoreTest extends MessageStoreContract {
           .withDiskReserveBytes(0)
           .withHousekeepingIntervalMillis(10);
 
-  private static TestCluster cluster;
+  private static TestReplicas cluster;
   private static volatile InstantSource clock = InstantSource.system();
 
   @BeforeAll
   static void startCluster(@TempDir Path directory) {
     cluster =
-        new TestCluster(directory, NODES.toArray(String[]::new))
+        new TestReplicas(directory, NODES.toArray(String[]::new))
             .withStoreOptions(id -> OPTIONS.withClock(() -> clock.instant()))
             .startAll();
   }

@@ -4,7 +4,7 @@ import static io.levee.ratis.Queues.blocks;
 import static io.levee.ratis.Queues.bodies;
 import static io.levee.ratis.Queues.rawBodies;
 import static io.levee.ratis.Queues.send;
-import static io.levee.ratis.TestCluster.LIMIT;
+import static io.levee.ratis.TestReplicas.LIMIT;
 import static io.levee.testkit.contract.StoreContractCase.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -18,8 +18,8 @@ import io.levee.leveldb.StoreRepair;
 import io.levee.leveldb.cluster.Replica;
 import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.ratis.Queues;
-import io.levee.ratis.TestCluster;
-import io.levee.ratis.TestCluster.Leader;
+import io.levee.ratis.TestReplicas;
+import io.levee.ratis.TestReplicas.Leader;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
@@ -58,7 +58,7 @@ class ReplicationTest {
 
   private static final long RETENTION_BYTES = 1 << 20;
 
-  private static TestCluster cluster;
+  private static TestReplicas cluster;
 
   @TempDir Path scratch;
   private Leader leader;
@@ -67,7 +67,7 @@ class ReplicationTest {
   static void seedCluster(@TempDir Path directory) {
     StoreOptions rocksDb = StoreOptions.DEFAULT.withIndex(IndexType.ROCKSDB);
     cluster =
-        new TestCluster(directory, "a", "b", "c")
+        new TestReplicas(directory, "a", "b", "c")
             // Some cases stall the leader, which must not step down for that.
             .withReplicaOptions(
                 options ->

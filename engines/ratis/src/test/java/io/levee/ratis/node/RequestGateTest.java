@@ -1,12 +1,12 @@
 package io.levee.ratis.node;
 
-import static io.levee.ratis.TestCluster.LIMIT;
+import static io.levee.ratis.TestReplicas.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.leveldb.StoreOptions;
-import io.levee.ratis.TestCluster;
+import io.levee.ratis.TestReplicas;
 import io.levee.ratis.directory.ReplicaDirectory;
 import io.levee.ratis.security.TransportSecurity;
 import io.levee.store.cluster.ClusterOptions;
@@ -64,7 +64,7 @@ final class RequestGateTest {
 
   @BeforeEach
   void start(@TempDir Path path) throws IOException {
-    List<Peer> peers = Stream.of("follower", "old", "new").map(TestCluster::freePeer).toList();
+    List<Peer> peers = Stream.of("follower", "old", "new").map(TestReplicas::freePeer).toList();
     ReplicaOptions options =
         ReplicaOptions.of("follower", ClusterOptions.of(peers))
             .withElectionTimeout(Duration.ofMinutes(1));

@@ -1,10 +1,10 @@
 package io.levee.ratis.node;
 
-import static io.levee.ratis.TestCluster.LIMIT;
+import static io.levee.ratis.TestReplicas.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.levee.ratis.TestCluster;
+import io.levee.ratis.TestReplicas;
 import io.levee.ratis.log.Command;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ final class SubmitOrderTest {
 
   @Test
   void aCommandIsAppendedOrRefusedWhenSubmitReturns(@TempDir Path directory) throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, "a").startAll()) {
+    try (TestReplicas cluster = new TestReplicas(directory, "a").startAll()) {
       cluster.awaitStatus("a", status -> status.appliedIndex() >= 0);
       NodeInternals node = new NodeInternals(cluster.node("a"));
       RaftNode raft = node.raft();

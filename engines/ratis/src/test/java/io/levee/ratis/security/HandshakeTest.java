@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.levee.ratis.TestAuthority;
-import io.levee.ratis.TestCluster;
+import io.levee.ratis.TestReplicas;
 import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.TlsOptions;
@@ -52,7 +52,7 @@ class HandshakeTest {
   private static TlsOptions admin;
   private static TlsOptions foreign;
 
-  private final Peer peer = TestCluster.freePeer("a");
+  private final Peer peer = TestReplicas.freePeer("a");
   private Server server;
 
   @BeforeAll

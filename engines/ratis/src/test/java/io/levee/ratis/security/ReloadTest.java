@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.ratis.TestAuthority;
-import io.levee.ratis.TestCluster;
+import io.levee.ratis.TestReplicas;
 import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaOptions;
@@ -110,7 +110,7 @@ class ReloadTest {
     for (TlsOptions step : List.of(oldTrustingBoth, renewedTrustingBoth, renewed)) {
       a.install(step);
       b.install(step);
-      await().atMost(TestCluster.LIMIT).until(ReloadTest::reconnected);
+      await().atMost(TestReplicas.LIMIT).until(ReloadTest::reconnected);
       commit(group);
     }
 
@@ -262,7 +262,7 @@ class ReloadTest {
   /** With two members, a commit needs the connection between them. */
   private void commit(RaftGroup group) {
     await()
-        .atMost(TestCluster.LIMIT)
+        .atMost(TestReplicas.LIMIT)
         .ignoreExceptions()
         .until(() -> commits(nodes.get(0).server, group) || commits(nodes.get(1).server, group));
   }
@@ -328,7 +328,7 @@ class ReloadTest {
     RaftServer server;
 
     Node(String id, TlsOptions first) throws IOException {
-      peer = TestCluster.freePeer(id);
+      peer = TestReplicas.freePeer(id);
       Path keyStore = directory.resolve(id + "-keys.p12");
       files = new TlsOptions(keyStore, PASSWORD, directory.resolve(id + "-trust.p12"), PASSWORD);
       copy(first);

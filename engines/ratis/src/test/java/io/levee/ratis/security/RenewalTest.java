@@ -1,12 +1,12 @@
 package io.levee.ratis.security;
 
-import static io.levee.ratis.TestCluster.LIMIT;
+import static io.levee.ratis.TestReplicas.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.ratis.TestAuthority;
-import io.levee.ratis.TestCluster;
+import io.levee.ratis.TestReplicas;
 import io.levee.store.cluster.ClusterAdmin;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaRole;
@@ -55,8 +55,8 @@ final class RenewalTest {
     TlsOptions valid = authority.node("valid");
     TlsOptions expired =
         authority.issue("old", "-ext", "san=ip:127.0.0.1", "-startdate", "-9d", "-validity", "1");
-    try (TestCluster cluster =
-        new TestCluster(root, "a", "b", "c")
+    try (TestReplicas cluster =
+        new TestReplicas(root, "a", "b", "c")
             .withTls(valid)
             .withReplicaOptions(own -> own.withElectionTimeout(Duration.ofSeconds(1)))) {
       startExpiredPeers(cluster, expired);
@@ -88,7 +88,7 @@ final class RenewalTest {
   }
 
   /** A node refuses to start with an expired certificate, so bare servers stand in for two. */
-  private void startExpiredPeers(TestCluster cluster, TlsOptions expired) throws IOException {
+  private void startExpiredPeers(TestReplicas cluster, TlsOptions expired) throws IOException {
     for (Peer peer : List.of(cluster.peer("b"), cluster.peer("c"))) {
       expiredPeers.add(
           NettyServerBuilder.forAddress(new InetSocketAddress(peer.host(), peer.port()))
@@ -105,7 +105,7 @@ final class RenewalTest {
     expiredPeers.clear();
   }
 
-  private void awaitWarning(TestCluster cluster, String start, String cause) {
+  private void awaitWarning(TestReplicas cluster, String start, String cause) {
     await()
         .atMost(LIMIT)
         .dontCatchUncaughtExceptions()

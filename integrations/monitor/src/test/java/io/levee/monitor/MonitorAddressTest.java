@@ -1,0 +1,34 @@
+package io.levee.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.levee.activemq.LeveePersistenceAdapter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class MonitorAddressTest {
+
+  @Test
+  void failedStartFreesThePort(@TempDir Path directory) throws Exception {
+    Http http = Http.onFreePort();
+    LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
+    adapter.setDirectory(Files.createFile(directory.resolve("file")).toFile());
+    adapter.setMonitorAddress(String.valueOf(http.port()));
+
+    assertThatThrownBy(adapter::start).hasMessageContaining("file");
+    assertThat(Http.isFree(http.port())).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "65536", "on", "host:", ":9161", "http://host:9161", "::1:9161"})
+  void invalidAddressIsRefused(String address) {
+    assertThatThrownBy(() -> new LeveePersistenceAdapter().setMonitorAddress(address))
+        .hasMessageStartingWith("monitorAddress must be a port")
+        .hasMessageEndingWith("'" + address + "'");
+  }
+}

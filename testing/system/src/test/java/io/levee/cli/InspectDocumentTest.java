@@ -1,0 +1,98 @@
+package io.levee.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.levee.Checkout;
+import io.levee.activemq.schema.codec.BrokerXid;
+import io.levee.cli.console.Exit;
+import jakarta.jms.Message;
+import jakarta.jms.Session;
+import jakarta.jms.XAConnection;
+import jakarta.jms.XASession;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+import org.apache.activemq.ActiveMQXAConnectionFactory;
+import org.apache.activemq.ScheduledMessage;
+import org.apache.activemq.command.ActiveMQMessage;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the commands of {@code docs/operate/inspect.md} in their order, on a broker's store. */
+@Tag("slow")
+final class InspectDocumentTest {
+
+  private static final Path PAGE = Checkout.file("docs/operate/inspect.md");
+  private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|(\\S+)");
+
+  @TempDir private Path data;
+
+  @Test
+  void everyExampleSucceedsAndItsJsonFieldsAreDocumented() throws Exception {
+    fill();
+    String page = Files.readString(PAGE);
+    List<String> examples = page.lines().filter(line -> line.startsWith("levee ")).toList();
+
+    assertThat(examples).isNotEmpty();
+    for (String example : examples) {
+      Levee.Result result = Levee.run(arguments(example));
+      assertThat(result.status()).as("%s: %s", example, result).isEqualTo(Exit.DONE);
+      assertThat(result.text()).as(example).doesNotContain(" 0 messages", "\"changed\" : 0");
+      if (example.contains("--json")) {
+        new ObjectMapper()
+            .readTree(result.text())
+            .fieldNames()
+            .forEachRemaining(field -> assertThat(page).contains("`" + field + "`"));
+      }
+    }
+    assertThat(data.resolve("order.txt")).hasContent("order asia");
+  }
+
+  private Object[] arguments(String line) {
+    return WORD.matcher(line)
+        .results()
+        .skip(1)
+        .map(word -> word.group(1) != null ? word.group(1) : word.group(2))
+        .map(word -> word.startsWith("data/") ? data.resolve(word.substring(5)) : word)
+        .toArray();
+  }
+
+  private void fill() throws Exception {
+    try (RunningBroker broker =
+        new RunningBroker(
+            data.resolve("levee"), RunningBroker.levee(), it -> it.setSchedulerSupport(true))) {
+      Session session = broker.connect("jms.clientID=app").createSession();
+      session.createDurableSubscriber(session.createTopic("events"), "audit").close();
+      for (String region : List.of("eu", "us", "asia")) {
+        Message order = session.createTextMessage("order " + region);
+        order.setStringProperty("region", region);
+        session.createProducer(session.createQueue("orders")).send(order);
+        session.createProducer(session.createTopic("events")).send(order);
+        ((ActiveMQMessage) order).setOriginalDestination(new ActiveMQQueue("orders"));
+        session.createProducer(session.createQueue("ActiveMQ.DLQ")).send(order);
+      }
+      Message job = session.createMessage();
+      job.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 86_400_000);
+      session.createProducer(session.createQueue("orders")).send(job);
+      prepareABranch(broker);
+    }
+  }
+
+  private static void prepareABranch(RunningBroker broker) throws Exception {
+    Xid xid = BrokerXid.xid(BranchStore.branch(1));
+    try (XAConnection connection =
+        new ActiveMQXAConnectionFactory(broker.url()).createXAConnection()) {
+      XASession session = connection.createXASession();
+      session.getXAResource().start(xid, XAResource.TMNOFLAGS);
+      session.createProducer(session.createQueue("orders")).send(session.createMessage());
+      session.getXAResource().end(xid, XAResource.TMSUCCESS);
+      session.getXAResource().prepare(xid);
+    }
+  }
+}

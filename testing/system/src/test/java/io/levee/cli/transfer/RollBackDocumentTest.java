@@ -1,0 +1,188 @@
+package io.levee.cli.transfer;
+
+import static io.levee.cli.transfer.Transfers.succeed;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.levee.Checkout;
+import io.levee.activemq.LeveePersistenceAdapter;
+import jakarta.jms.Message;
+import jakarta.jms.Session;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.activemq.ScheduledMessage;
+import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the two procedures under "Roll back" in docs/operate/install.md. */
+@Tag("slow")
+final class RollBackDocumentTest {
+
+  private static final Path PAGE = Checkout.file("docs/operate/install.md");
+
+  @TempDir Path root;
+
+  /** The numbered steps under {@code heading}. */
+  private static String steps(String heading) throws IOException {
+    Matcher steps =
+        Pattern.compile("(?s)### " + heading + "\n.*?\n(1\\. .*?)\n\n[^ \\d]")
+            .matcher(Files.readString(PAGE));
+    assertThat(steps.find()).isTrue();
+    return steps.group(1);
+  }
+
+  /** Runs the shell blocks of {@code text}, but does not stop or start a broker. */
+  private void run(String text) throws Exception {
+    List<String> blocks =
+        Pattern.compile("(?s)```sh\n(.*?)```")
+            .matcher(text)
+            .results()
+            .map(block -> block.group(1).replace("bin/activemq stop", "").strip())
+            .toList();
+    for (String block : blocks) {
+      if (block.startsWith("bin/levee ")) {
+        succeed(
+            Stream.of(block.split(" "))
+                .skip(1)
+                .map(word -> word.startsWith("data/") ? root.resolve(word) : word)
+                .toArray());
+      } else {
+        ExportDocumentTest.shell("set -e\n" + block, root);
+      }
+    }
+  }
+
+  /** The first shell block under {@code heading}. */
+  private static String firstBlock(String heading) throws IOException {
+    Matcher block =
+        Pattern.compile("(?s)# " + heading + "\n.*?(```sh\n.*?```)")
+            .matcher(Files.readString(PAGE));
+    assertThat(block.find()).isTrue();
+    return block.group(1);
+  }
+
+  private Path configured(String steps, String attribute) {
+    Matcher value = Pattern.compile(attribute + "=\"\\$\\{activemq.data}/([^\"]+)").matcher(steps);
+    assertThat(value.find()).isTrue();
+    return root.resolve("data").resolve(value.group(1));
+  }
+
+  private static void send(TestBroker broker, String text, long delay) throws Exception {
+    try (Session session = broker.session()) {
+      Message message = session.createTextMessage(text);
+      if (delay > 0) {
+        message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, delay);
+      }
+      session.createProducer(session.createQueue("orders")).send(message);
+    }
+  }
+
+  private static List<String> orders(TestBroker broker) throws Exception {
+    List<String> texts = new ArrayList<>();
+    for (Message message : broker.queue("orders")) {
+      texts.add(message.getBody(String.class));
+    }
+    return texts;
+  }
+
+  private LeveePersistenceAdapter migration(String source) {
+    KahaDBPersistenceAdapter kahaDb = new KahaDBPersistenceAdapter();
+    kahaDb.setDirectory(root.resolve("data/" + source).toFile());
+    LeveePersistenceAdapter levee = new LeveePersistenceAdapter();
+    levee.setDirectory(root.resolve("data/levee").toFile());
+    levee.setDiskReserve("0");
+    levee.setCopyFrom(kahaDb);
+    levee.setRetireCopyFrom(true);
+    return levee;
+  }
+
+  @Test
+  void aFailedMigrationIsGivenUpWithEveryMessage() throws Exception {
+    String large = "x".repeat(5_000);
+    try (TestBroker broker = TestBroker.onKahaDb(root.resolve("data/kahadb"))) {
+      send(broker, "small", 0);
+      send(broker, large, 0);
+    }
+    Path conf = Files.createDirectory(root.resolve("conf"));
+    Files.writeString(conf.resolve("activemq-before-levee.xml"), "with KahaDB");
+    LeveePersistenceAdapter failing = migration("kahadb");
+    failing.setMaxMessageSize("4kb");
+    assertThatThrownBy(failing::start).hasMessageContaining("MESSAGE_TOO_LARGE");
+
+    run(steps("Give up a failed migration"));
+
+    assertThat(conf.resolve("activemq.xml")).hasContent("with KahaDB");
+    assertThat(root.resolve("data/levee")).doesNotExist();
+    try (TestBroker broker = TestBroker.onKahaDb(root.resolve("data/kahadb"))) {
+      assertThat(orders(broker)).containsExactly("small", large);
+    }
+  }
+
+  @Test
+  void givingUpASecondMigrationReturnsToTheSecondStore() throws Exception {
+    Path conf = Files.createDirectory(root.resolve("conf")).resolve("activemq.xml");
+    for (String store : List.of("kahadb", "kahadb-new")) {
+      Path kahaDb = root.resolve("data/" + store);
+      try (TestBroker broker = TestBroker.onKahaDb(kahaDb)) {
+        send(broker, store, 0);
+      }
+      Files.writeString(conf, "with " + store);
+      run(firstBlock("Migrate from KahaDB"));
+      Files.writeString(conf, LeveePersistenceAdapter.class.getName());
+      run(firstBlock("Migrate from KahaDB")); // a second attempt
+      LeveePersistenceAdapter migration = migration(store);
+      migration.start();
+      migration.stop();
+      if (store.equals("kahadb")) {
+        Files.move(root.resolve("data/levee"), root.resolve("data/levee-rolled-back"));
+      }
+    }
+
+    run(
+        (steps("Give up a failed migration") + firstBlock("Undo the retirement"))
+            .replace("OLD=data/kahadb", "OLD=data/kahadb-new"));
+
+    assertThat(conf).hasContent("with kahadb-new");
+    assertThat(root.resolve("data/kahadb/db-2147483647.log")).isSymbolicLink();
+    assertThat(root.resolve("data/kahadb/copied-to-levee")).exists();
+    assertThat(root.resolve("data/kahadb-new/copied-to-levee")).doesNotExist();
+    try (TestBroker broker = TestBroker.onKahaDb(root.resolve("data/kahadb-new"))) {
+      assertThat(orders(broker)).containsExactly("kahadb-new");
+    }
+  }
+
+  @Test
+  void aRollBackServesTheCurrentMessagesAndNotTheOldOnes() throws Exception {
+    try (TestBroker broker = TestBroker.onKahaDb(root.resolve("data/kahadb"))) {
+      send(broker, "old", 0);
+    }
+    LeveePersistenceAdapter migration = migration("kahadb");
+    migration.start();
+    migration.stop();
+    try (TestBroker broker = TestBroker.onLevee(root.resolve("data/levee"))) {
+      assertThat(orders(broker)).containsExactly("old");
+      send(broker, "current", 0);
+      send(broker, "later", 3_600_000);
+    }
+
+    String steps = steps("Roll back to KahaDB");
+    run(steps);
+
+    assertThat(root.resolve("data/levee")).doesNotExist();
+    try (TestBroker broker =
+        TestBroker.onKahaDb(
+            configured(steps, "kahaDB directory"), configured(steps, "schedulerDirectory"))) {
+      assertThat(orders(broker)).containsExactly("current");
+      assertThat(broker.service.getJobSchedulerStore().getJobScheduler("JMS").getAllJobs())
+          .hasSize(1);
+    }
+  }
+}

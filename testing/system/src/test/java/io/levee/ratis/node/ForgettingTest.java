@@ -1,0 +1,201 @@
+package io.levee.ratis.node;
+
+import static io.levee.ratis.Queues.bodies;
+import static io.levee.ratis.Queues.send;
+import static io.levee.ratis.Refusals.refusal;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.ratis.TestReplicas;
+import io.levee.ratis.directory.FileTrees;
+import io.levee.store.MessageStore;
+import io.levee.store.StoreException;
+import io.levee.store.cluster.ReplicaRole;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Only a and b have confirmed the last commits, because c was down. Then a power cut stops both,
+ * and b's store loses its unsynced writes. If b votes for c without those commits, they are lost.
+ */
+@Timeout(300)
+@Tag("slow")
+class ForgettingTest {
+  private static final String[] ALL = {"on all nodes", "second to last", "the very last"};
+
+  private static TestReplicas cluster;
+  private static NodeFiles original;
+  private NodeFiles b;
+
+  @BeforeAll
+  static void cutThePower(@TempDir Path root) throws IOException {
+    cluster = new TestReplicas(root, "a", "b", "c").startAll();
+    original = new NodeFiles(Files.createDirectory(root.resolve("original")));
+    send(cluster.transferTo("a").store(), "orders", ALL[0]);
+    cluster.awaitCaughtUp();
+    cluster.stop("b");
+    Path synced = files("b").save("store", root.resolve("b store"));
+    cluster.start("b");
+    cluster.awaitHealthy();
+    Path killed = files("c").saveRunningRaft(root.resolve("c raft"));
+    cluster.stop("c");
+    files("c").restore("raft", killed);
+    MessageStore store = cluster.transferTo("a").store();
+    send(store, "orders", ALL[1]);
+    send(store, "orders", ALL[2]);
+    cluster.awaitCaughtUp();
+    killed = files("b").saveRunningRaft(root.resolve("b raft"));
+    cluster.stop("b");
+    files("b").restore("raft", killed);
+    files("b").restore("store", synced);
+    killed = files("a").saveRunningRaft(root.resolve("a raft"));
+    cluster.stop("a");
+    files("a").restore("raft", killed);
+    for (String id : List.of("a", "b", "c")) {
+      Files.move(cluster.directory(id), original.root().resolve(id));
+    }
+  }
+
+  @BeforeEach
+  void restoreTheDisks() throws IOException {
+    for (String id : List.of("a", "b", "c")) {
+      FileTrees.delete(cluster.directory(id));
+      original.save(id, cluster.directory(id));
+    }
+    b = files("b");
+  }
+
+  @AfterEach
+  void stopCluster() {
+    cluster.close();
+  }
+
+  @Test
+  void damageThatEntriesFollowKeepsTheNodeOut() throws IOException {
+    b.flip("raft", ALL[1]);
+    assertWaitsForA("is damaged at entry", "no leader");
+  }
+
+  @Test
+  void aDamagedLastEntryKeepsTheNodeOut() throws IOException {
+    b.flip("raft", ALL[2]);
+    assertWaitsForA("end of its Raft log is damaged", "Start node a");
+  }
+
+  @Test
+  void aDeletedLastSegmentKeepsTheNodeOut() throws IOException {
+    Files.delete(b.openSegment());
+    assertWaitsForA("Raft log", "a=");
+  }
+
+  private void assertWaitsForA(String damage, String obstacle) {
+    cluster.start("c");
+    assertThat(cluster.start("b").status().role()).isEqualTo(ReplicaRole.INSTALLING);
+    assertThat(cluster.awaitStatus("b", own -> own.detail().contains(obstacle)).detail())
+        .contains(damage);
+
+    assertRecovers();
+  }
+
+  @Test
+  void tornTailsOnAllNodesElectTheLongestLog() throws IOException {
+    b.tear(ALL[1]);
+    for (String id : List.of("a", "c")) {
+      byte[] log = Files.readAllBytes(files(id).openSegment());
+      int end = log.length;
+      while (log[end - 1] == 0) {
+        end--;
+      }
+      System.arraycopy(new byte[] {100, 8, 9, 16}, 0, log, end + 3, 4);
+      Files.write(files(id).openSegment(), log);
+    }
+
+    assertRecovers();
+    assertThat(cluster.peers())
+        .allSatisfy(
+            peer -> assertThat(cluster.directory(peer.id()).resolve("damaged")).doesNotExist());
+  }
+
+  @Test
+  void aTornTailAndAWipedVoteOnTwoNodesRecover() throws IOException {
+    b.tear(ALL[2]);
+    Files.delete(files("c").file("raft-meta"));
+
+    assertRecovers();
+  }
+
+  @Test
+  void damageOnBothHoldersStopsTheClusterAndSaysWhy() throws IOException {
+    b.flip("raft", ALL[1]);
+    files("a").flip("raft", ALL[1]);
+
+    cluster.startAll();
+
+    cluster.awaitStatus("a", own -> own.detail().contains("Node b is damaged too"));
+    cluster.awaitStatus("b", own -> own.detail().contains("Node a is damaged too"));
+    assertThat(cluster.node("c").status().leaderId()).isEmpty();
+    assertThat(b.root().resolve("damaged")).doesNotExist();
+  }
+
+  @Test
+  void twoEmptyDisksSayWhatTheyWaitFor() throws IOException {
+    cluster.wipe("a");
+    cluster.wipe("b");
+    cluster.start("c");
+    try {
+      cluster.withReplicaOptions(own -> own.withRejoinEmpty(true)).startAll();
+    } finally {
+      cluster.withReplicaOptions(UnaryOperator.identity());
+    }
+
+    assertThat(cluster.awaitStatus("a", own -> own.detail().contains("b is damaged too")).detail())
+        .contains("directory is empty", "no leader");
+  }
+
+  /** A disk that is rolled back while the leader is down cannot be told from a node that lags. */
+  @Test
+  void aStoreThatHasDivergedStopsItsNodeAndIsKept() throws IOException {
+    Files.write(b.openSegment(), Files.readAllBytes(files("c").openSegment()));
+    cluster.start("b");
+    cluster.start("c");
+    assertThat(bodies(cluster.awaitLeader().store(), "orders")).containsExactly(ALL[0]);
+
+    cluster.start("a");
+
+    assertThat(cluster.awaitStatus("a", own -> own.role() == ReplicaRole.FAILED).detail())
+        .contains("diverged");
+    cluster.stop("a");
+    assertThat(
+            refusal(
+                StoreException.Code.CLUSTER_CONFIGURATION,
+                cluster.directory("a"),
+                () -> cluster.start("a")))
+        .contains("diverged");
+    try (MessageStore kept =
+        LevelDbMessageStore.openReadOnly(
+            cluster.directory("a").resolve("store"), StoreOptions.DEFAULT)) {
+      assertThat(bodies(kept, "orders")).containsExactly(ALL);
+    }
+  }
+
+  private static void assertRecovers() {
+    assertThat(bodies(cluster.startAll().awaitLeader().store(), "orders")).containsExactly(ALL);
+    cluster.awaitHealthy();
+    cluster.assertEqualStores();
+  }
+
+  private static NodeFiles files(String id) {
+    return new NodeFiles(cluster.directory(id));
+  }
+}
