@@ -22,6 +22,7 @@ import io.levee.leveldb.key.TimelineRecord.Commit;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
 import io.levee.store.ProgressListener;
+import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
@@ -260,10 +261,9 @@ final class ArchivedBrokerTest {
   }
 
   private BrokerService broker(PersistenceAdapter adapter) throws IOException {
-    BrokerService broker = new BrokerService();
+    BrokerService broker = TestBroker.bareService();
     broker.setBrokerName("shop");
     broker.setDataDirectoryFile(root.resolve("data").toFile());
-    broker.setUseJmx(false);
     broker.setUseShutdownHook(false);
     broker.setAdvisorySupport(false);
     broker.setPersistenceAdapter(adapter);

@@ -3,6 +3,8 @@ package io.levee.activemq;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.BrokerSetups;
+import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;
@@ -49,8 +51,8 @@ final class BrokerKillTest {
 
   private record Worker(int sessionMode, Work work) {}
 
-  private static Thread start(BrokerProcess broker, Worker worker) throws JMSException {
-    Connection connection = broker.connections().createConnection();
+  private static Thread start(TestBroker broker, Worker worker) throws JMSException {
+    Connection connection = BrokerSetups.syncClients(broker).createConnection();
     connection.start();
     boolean transacted = worker.sessionMode() == Session.SESSION_TRANSACTED;
     Session session = connection.createSession(transacted, worker.sessionMode());
@@ -116,13 +118,13 @@ final class BrokerKillTest {
   }
 
   private void workUntilKilled(List<Worker> workers, Callable<Boolean> enough) throws Exception {
-    try (BrokerProcess broker = BrokerProcess.start(directory)) {
+    try (TestBroker broker = BrokerSetups.killable(directory).start()) {
       workUntilKilled(broker, workers, enough);
     }
   }
 
   private static void workUntilKilled(
-      BrokerProcess broker, List<Worker> workers, Callable<Boolean> enough) throws Exception {
+      TestBroker broker, List<Worker> workers, Callable<Boolean> enough) throws Exception {
     List<Thread> threads = new ArrayList<>();
     for (Worker worker : workers) {
       threads.add(start(broker, worker));
@@ -137,8 +139,8 @@ final class BrokerKillTest {
   private List<List<String>> drainQueues(List<Integer> certain, ActiveMQQueue... queues)
       throws Exception {
     List<List<String>> drained = new ArrayList<>();
-    try (BrokerProcess broker = BrokerProcess.start(directory);
-        Connection connection = broker.connections().createConnection()) {
+    try (TestBroker broker = BrokerSetups.killable(directory).start();
+        Connection connection = BrokerSetups.syncClients(broker).createConnection()) {
       connection.start();
       Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
       for (ActiveMQQueue queue : queues) {
@@ -208,14 +210,14 @@ final class BrokerKillTest {
 
   @Test
   void aDurableSubscriptionMissesNothingThatWasConfirmed() throws Exception {
-    try (BrokerProcess broker = BrokerProcess.start(directory)) {
+    try (TestBroker broker = BrokerSetups.killable(directory).start()) {
       subscribe(broker).close();
       workUntilKilled(
           broker,
           List.of(new Worker(Session.AUTO_ACKNOWLEDGE, session -> send(session, TOPIC, "p"))),
           () -> sent.size() > 200);
     }
-    try (BrokerProcess broker = BrokerProcess.start(directory);
+    try (TestBroker broker = BrokerSetups.killable(directory).start();
         Connection connection = subscribe(broker)) {
       Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
       MessageConsumer subscriber = session.createDurableSubscriber(TOPIC, "subscription");
@@ -225,8 +227,8 @@ final class BrokerKillTest {
     }
   }
 
-  private static Connection subscribe(BrokerProcess broker) throws JMSException {
-    Connection connection = broker.connections().createConnection();
+  private static Connection subscribe(TestBroker broker) throws JMSException {
+    Connection connection = BrokerSetups.syncClients(broker).createConnection();
     connection.setClientID("client");
     Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
     session.createDurableSubscriber(TOPIC, "subscription").close();

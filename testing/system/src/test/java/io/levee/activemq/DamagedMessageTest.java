@@ -3,6 +3,7 @@ package io.levee.activemq;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.system.TestBroker;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -75,9 +76,7 @@ final class DamagedMessageTest {
 
   private BrokerService start(int pageMessages) throws Exception {
     handler = new Watched(); // it stops one broker and no other after that
-    BrokerService broker = new BrokerService();
-    broker.setUseJmx(false);
-    broker.setDataDirectoryFile(directory.toFile());
+    BrokerService broker = TestBroker.bareService();
     broker.setIoExceptionHandler(handler);
     PolicyEntry pages = new PolicyEntry();
     pages.setMaxPageSize(pageMessages);
@@ -85,12 +84,8 @@ final class DamagedMessageTest {
     policies.setDefaultEntry(pages);
     broker.setDestinationPolicy(policies);
     LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
-    adapter.setDirectory(directory.resolve("levee").toFile());
     adapter.setSkipDamagedMessages(skip);
-    broker.setPersistenceAdapter(adapter);
-    broker.addConnector("tcp://127.0.0.1:0");
-    broker.start();
-    broker.waitUntilStarted();
+    TestBroker.levee(directory).start(broker, adapter);
     return broker;
   }
 

@@ -3,6 +3,8 @@ package io.levee.activemq;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.system.TestBroker;
+import io.levee.system.TestBroker.Store;
 import io.levee.testkit.process.Ports;
 import jakarta.jms.Connection;
 import jakarta.jms.Destination;
@@ -34,17 +36,13 @@ import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
 import org.apache.activemq.transport.failover.FailoverTransport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker on KahaDB or Levee, and failover clients whose connections a test can cut. */
 @Tag("slow")
 public abstract class FailoverCase {
-
-  public enum Store {
-    KAHADB,
-    LEVEE
-  }
 
   public static final ActiveMQQueue A = new ActiveMQQueue("orders.a");
   public static final ActiveMQQueue B = new ActiveMQQueue("orders.b");
@@ -55,9 +53,25 @@ public abstract class FailoverCase {
   final PolicyEntry policy = new PolicyEntry();
   public final VirtualTopic virtualTopic = new VirtualTopic();
   public BrokerService broker;
-  private final String address = "tcp://127.0.0.1:" + Ports.free();
+  private TestBroker server;
   private final int replicationPort = Ports.free();
   private final List<Connection> clients = new ArrayList<>();
+
+  @BeforeEach
+  final void createServer() {
+    server = TestBroker.levee(directory.resolve("data")).with(this::configure);
+  }
+
+  private void configure(BrokerService starting) {
+    PolicyMap policies = new PolicyMap();
+    policies.setDefaultEntry(policy);
+    starting.setSchedulerSupport(true);
+    starting.setDestinationPolicy(policies);
+    VirtualDestinationInterceptor virtual = new VirtualDestinationInterceptor();
+    virtualTopic.setName("VirtualTopic.>");
+    virtual.setVirtualDestinations(new VirtualDestination[] {virtualTopic});
+    starting.setDestinationInterceptors(new DestinationInterceptor[] {virtual});
+  }
 
   final PersistenceAdapter adapter(Store store) {
     PersistenceAdapter adapter = store == Store.LEVEE ? levee() : new KahaDBPersistenceAdapter();
@@ -93,28 +107,9 @@ public abstract class FailoverCase {
   }
 
   final void start(PersistenceAdapter adapter) throws Exception {
-    stopBroker();
-    PolicyMap policies = new PolicyMap();
-    policies.setDefaultEntry(policy);
-    broker = new BrokerService();
-    broker.setUseJmx(false);
-    broker.setDataDirectoryFile(directory.resolve("data").toFile());
-    broker.setPersistenceAdapter(adapter);
-    broker.setSchedulerSupport(true);
-    broker.setDestinationPolicy(policies);
-    VirtualDestinationInterceptor virtual = new VirtualDestinationInterceptor();
-    virtualTopic.setName("VirtualTopic.>");
-    virtual.setVirtualDestinations(new VirtualDestination[] {virtualTopic});
-    broker.setDestinationInterceptors(new DestinationInterceptor[] {virtual});
-    broker.addConnector(address);
-    broker.start();
-  }
-
-  private void stopBroker() throws Exception {
-    if (broker != null) {
-      broker.stop();
-      broker.waitUntilStopped();
-    }
+    server.stop();
+    broker = TestBroker.bareService();
+    server.storeIn(adapter.getDirectory().toPath()).start(broker, adapter);
   }
 
   @AfterEach
@@ -124,13 +119,13 @@ public abstract class FailoverCase {
         client.close();
       }
     } finally {
-      stopBroker();
+      server.stop();
     }
   }
 
   public final String url() {
     return "failover:("
-        + address
+        + server.url()
         + ")?maxReconnectDelay=10&jms.watchTopicAdvisories=false"
         + "&jms.redeliveryPolicy.initialRedeliveryDelay=0";
   }

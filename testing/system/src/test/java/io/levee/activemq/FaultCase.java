@@ -3,7 +3,7 @@ package io.levee.activemq;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.levee.testkit.process.Ports;
+import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageProducer;
@@ -16,6 +16,7 @@ import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.util.DefaultIOExceptionHandler;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,11 +33,15 @@ public abstract class FaultCase {
   }
 
   @TempDir public Path directory;
-  private final int port = Ports.free();
-  private Path adapterDirectory;
+  private TestBroker server;
   public final Logged log = Logged.fromNowOn();
   public LeveePersistenceAdapter adapter = newAdapter();
   public BrokerService broker = newBroker("fault");
+
+  @BeforeEach
+  final void createServer() {
+    server = TestBroker.levee(directory.resolve("data")).storeIn(directory.resolve("levee"));
+  }
 
   LeveePersistenceAdapter newAdapter() {
     LeveePersistenceAdapter fresh = new LeveePersistenceAdapter();
@@ -45,9 +50,8 @@ public abstract class FaultCase {
   }
 
   public BrokerService newBroker(String name) {
-    BrokerService fresh = new BrokerService();
+    BrokerService fresh = TestBroker.bareService();
     fresh.setBrokerName(name);
-    fresh.setUseJmx(false);
     fresh.setIoExceptionHandler(
         new DefaultIOExceptionHandler()); // it stops one broker, and no more
     return fresh;
@@ -55,11 +59,11 @@ public abstract class FaultCase {
 
   /** The directory of the adapter. */
   public final Path adapterDirectory() {
-    return adapterDirectory == null ? directory.resolve("levee") : adapterDirectory;
+    return server.storeDirectory();
   }
 
   public final void moveTo(Path other) {
-    adapterDirectory = other;
+    server.storeIn(other);
   }
 
   public final Path store() {
@@ -67,11 +71,7 @@ public abstract class FaultCase {
   }
 
   public final void start() throws Exception {
-    broker.setDataDirectoryFile(directory.resolve("data").toFile());
-    adapter.setDirectory(adapterDirectory().toFile());
-    broker.setPersistenceAdapter(adapter);
-    broker.addConnector(address());
-    broker.start();
+    server.start(broker, adapter);
     assertThat(broker.waitUntilStarted()).isTrue();
   }
 
@@ -99,7 +99,7 @@ public abstract class FaultCase {
 
   /** The same after a restart of the connectors. */
   public final String address() {
-    return "tcp://127.0.0.1:" + port;
+    return server.url();
   }
 
   public final void inSession(Work work) throws Exception {

@@ -4,8 +4,10 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.BrokerSetups;
 import io.levee.leveldb.heap.HeapReserve;
 import io.levee.store.StoreException;
+import io.levee.system.TestBroker;
 import io.levee.testkit.ForkedJvm;
 import io.levee.testkit.FullHeap;
 import jakarta.jms.Connection;
@@ -20,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.apache.activemq.ActiveMQConnectionFactory;
-import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
@@ -179,15 +180,10 @@ final class FullHeapTest {
   }
 
   private static BrokerService create(Path directory) throws Exception {
-    BrokerService broker = new BrokerService();
-    broker.setBrokerName("full-heap");
-    broker.setUseJmx(false);
-    broker.setDataDirectoryFile(directory.toFile());
-    broker.setPersistenceAdapter(new LeveePersistenceAdapter());
-    TopicLogPlugin plugin = new TopicLogPlugin();
-    plugin.setPolicies(List.of(ReplayCase.policy(LOG_TOPIC.getPhysicalName())));
-    broker.setPlugins(new BrokerPlugin[] {plugin});
-    return broker;
+    return TestBroker.levee(directory)
+        .with(broker -> broker.setBrokerName("full-heap"))
+        .with(BrokerSetups.logTopic(LOG_TOPIC.getPhysicalName()))
+        .newBroker();
   }
 
   /** The broker serves this client's requests on the client's own thread. */

@@ -3,10 +3,13 @@ package io.levee.activemq;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.BrokerSetups;
 import io.levee.engine.Engine;
 import io.levee.leveldb.StoreCheck;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
+import io.levee.system.TestBroker;
+import io.levee.testkit.process.Launcher;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -59,12 +62,29 @@ final class MasterSlaveTest {
     return connection;
   }
 
+  /** Starts one of the pair, which wants to be the master. */
+  private TestBroker launch() throws IOException {
+    return TestBroker.levee(Files.createTempDirectory(directory, "data"))
+        .storeIn(directory.resolve("levee"))
+        .with(broker -> broker.setBrokerName("pair"))
+        .forked(BrokerSetups.LOG_TO_CONSOLE)
+        .launch();
+  }
+
+  private static String address(TestBroker broker) {
+    return broker.url() + "?wireFormat.maxInactivityDuration=0";
+  }
+
+  private static void signal(TestBroker broker, String name) throws IOException {
+    Launcher.of("kill", "-" + name, Long.toString(broker.process().pid())).run();
+  }
+
   /** Gives up a silent broker soon. Only a client that reconnects can afford that. */
-  private static String both(PairedBroker one, PairedBroker other) {
+  private static String both(TestBroker one, TestBroker other) {
     String options =
         "?wireFormat.maxInactivityDuration=2000&wireFormat.maxInactivityDurationInitalDelay=2000";
     return "failover:("
-        + String.join(",", one.address() + options, other.address() + options)
+        + String.join(",", address(one) + options, address(other) + options)
         + ")?randomize=false&initialReconnectDelay=50&maxReconnectDelay=500";
   }
 
@@ -122,8 +142,8 @@ final class MasterSlaveTest {
   }
 
   /** All that was confirmed, and nothing twice; then the store is looked through. */
-  private void assertNothingIsLostOrDoubled(PairedBroker master) throws Exception {
-    try (Connection connection = connect(master.address())) {
+  private void assertNothingIsLostOrDoubled(TestBroker master) throws Exception {
+    try (Connection connection = connect(address(master))) {
       Session session = connection.createSession();
       int certain = confirmed.size() - taken.size();
       taken.addAll(QueueDrain.upToMarker(session, QUEUE, session.createConsumer(QUEUE), certain));
@@ -150,15 +170,15 @@ final class MasterSlaveTest {
 
   @Test
   void theSlaveTakesOverWhenTheMasterIsKilled() throws Exception {
-    try (PairedBroker master = PairedBroker.start(directory)) {
-      master.awaitMaster();
-      try (PairedBroker slave = PairedBroker.start(directory)) {
-        slave.awaitLog("is now in slave mode waiting a lock to be acquired");
+    try (TestBroker master = launch()) {
+      master.awaitStarted();
+      try (TestBroker slave = launch()) {
+        slave.process().awaitLineWith("is now in slave mode waiting a lock to be acquired");
         List<Thread> senders = startSenders(both(master, slave));
         awaitConfirmed(200);
-        take(master.address(), TAKEN_BEFORE);
+        take(address(master), TAKEN_BEFORE);
         master.kill();
-        slave.awaitMaster();
+        slave.awaitStarted();
         awaitConfirmed(200);
         end(senders);
         assertNothingIsLostOrDoubled(slave);
@@ -168,23 +188,25 @@ final class MasterSlaveTest {
 
   @Test
   void aMasterThatWasPausedStopsAndHasWrittenNothingIntoTheStoreOfTheNext() throws Exception {
-    try (PairedBroker master = PairedBroker.start(directory)) {
-      master.awaitMaster();
-      try (PairedBroker slave = PairedBroker.start(directory)) {
-        slave.awaitLog("is now in slave mode waiting a lock to be acquired");
+    try (TestBroker master = launch()) {
+      master.awaitStarted();
+      try (TestBroker slave = launch()) {
+        slave.process().awaitLineWith("is now in slave mode waiting a lock to be acquired");
         List<Thread> senders = startSenders(both(master, slave));
         // One that knows only the first: it is in the middle of a send when that wakes up.
-        senders.add(sender("faithful ", master.address()));
+        senders.add(sender("faithful ", address(master)));
         awaitConfirmed(200);
-        take(master.address(), TAKEN_BEFORE);
-        master.pause();
+        take(address(master), TAKEN_BEFORE);
+        signal(master, "STOP");
         loseTheLocks();
-        slave.awaitMaster();
+        slave.awaitStarted();
         awaitConfirmed(200);
         List<String> before = epochs();
-        master.resume();
-        master.awaitLog("no longer able to keep the exclusive lock so giving up being a master");
-        master.awaitEnd();
+        signal(master, "CONT");
+        master
+            .process()
+            .awaitLineWith("no longer able to keep the exclusive lock so giving up being a master");
+        master.process().exitCode();
         awaitConfirmed(200);
         assertThat(epochs()).isEqualTo(before).hasSize(1);
         end(senders);

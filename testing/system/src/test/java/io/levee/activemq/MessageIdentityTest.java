@@ -3,6 +3,7 @@ package io.levee.activemq;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.limit.DeadLetterSends;
+import io.levee.system.TestBroker.Store;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;

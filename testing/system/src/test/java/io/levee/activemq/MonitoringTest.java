@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.Checkout;
 import io.levee.leveldb.engine.directory.NumberedFiles;
+import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
@@ -40,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class MonitoringTest {
 
-  private final BrokerService broker = new BrokerService();
+  private final BrokerService broker = TestBroker.bareService();
 
   @TempDir private Path directory;
   private MBeanServer server;
@@ -49,10 +50,9 @@ class MonitoringTest {
   @BeforeEach
   void start() throws Exception {
     broker.setBrokerName("watched");
-    broker.setDataDirectoryFile(directory.toFile());
-    broker.setPersistenceAdapter(new LeveePersistenceAdapter());
+    broker.setUseJmx(true);
     broker.setSchedulerSupport(true);
-    broker.start();
+    TestBroker.levee(directory).start(broker, new LeveePersistenceAdapter());
     ObjectName name =
         new ObjectName(broker.getBrokerObjectName() + ",service=PersistenceAdapter,instanceName=*");
     view = broker.getManagementContext().queryNames(name, null).iterator().next();

@@ -2,7 +2,8 @@ package io.levee.activemq;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.testkit.process.Ports;
+import io.levee.BrokerSetups;
+import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -31,12 +32,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 public abstract class ReplayCase {
 
-  public static final String TOPIC = "news";
+  public static final String TOPIC = BrokerSetups.LOG_TOPIC;
   public static final String FROM_BEGINNING = "levee_from = 'beginning'";
 
   private static final long PATIENCE_MILLIS = 60_000;
 
-  private final int port = Ports.free();
+  private TestBroker server;
 
   @TempDir Path directory;
   public LeveePersistenceAdapter adapter;
@@ -47,19 +48,21 @@ public abstract class ReplayCase {
 
   @BeforeEach
   void start() throws Exception {
-    broker = new BrokerService();
-    broker.setUseJmx(false);
-    broker.setDataDirectoryFile(directory.toFile());
-    adapter = new LeveePersistenceAdapter();
-    broker.setPersistenceAdapter(adapter);
-    broker.getSystemUsage().getStoreUsage().setLimit(0); // the disk of a test machine may be full
+    server = TestBroker.levee(directory).with(this::addPlugin).with(this::configure);
+    startAndConnect();
+  }
+
+  private void addPlugin(BrokerService starting) {
+    starting.getSystemUsage().getStoreUsage().setLimit(0); // the disk of a test machine may be full
     plugin = new TopicLogPlugin();
     plugin.setPolicies(List.of(policy(TOPIC + ".>")));
-    broker.setPlugins(new BrokerPlugin[] {plugin});
-    broker.addConnector("tcp://127.0.0.1:" + port);
-    configure(broker);
-    broker.start();
-    broker.waitUntilStarted();
+    starting.setPlugins(new BrokerPlugin[] {plugin});
+  }
+
+  private void startAndConnect() throws Exception {
+    broker = TestBroker.bareService();
+    adapter = new LeveePersistenceAdapter();
+    server.start(broker, adapter);
     connection = connect("");
     session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
   }
@@ -76,17 +79,16 @@ public abstract class ReplayCase {
   @AfterEach
   void stop() throws Exception {
     connection.close();
-    broker.stop();
-    broker.waitUntilStopped();
+    server.stop();
   }
 
   public void restart() throws Exception {
     stop();
-    start();
+    startAndConnect();
   }
 
   public String uri() {
-    return "tcp://127.0.0.1:" + port;
+    return server.url();
   }
 
   /** A started connection. */

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.BrokerSetups;
 import io.levee.activemq.TransactedClient.Kind;
 import io.levee.activemq.schema.BrokerCollections;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.Destination;
 import io.levee.store.DiskHolder;
+import io.levee.system.TestBroker;
 import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,8 +41,8 @@ final class SmallHeapTest {
 
   @TempDir Path directory;
 
-  private static String url(BrokerProcess broker) {
-    return broker.connections().getBrokerURL();
+  private TestBroker startWithHeap(String heap) throws Exception {
+    return BrokerSetups.killable(directory, "-Xmx" + heap, "-XX:+ExitOnOutOfMemoryError").start();
   }
 
   /** Also asserts that housekeeping leaves no uncommitted body. */
@@ -56,15 +58,15 @@ final class SmallHeapTest {
   }
 
   /** Closing the client fails if it has not yet noticed the kill. */
-  private static void kill(BrokerProcess broker, TransactedClient client) {
+  private static void kill(TestBroker broker, TransactedClient client) {
     broker.kill();
     await().until(client.connection::isTransportFailed);
   }
 
   @Test
   void aTransactionOf120MbCommitsIn256Mib() throws Exception {
-    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "256m");
-        TransactedClient client = new TransactedClient(url(broker), Kind.LOCAL)) {
+    try (TestBroker broker = startWithHeap("256m");
+        TransactedClient client = new TransactedClient(broker.url(), Kind.LOCAL)) {
       client.send(QUEUE, 2400, BODY, 0);
       client.commit();
     }
@@ -73,16 +75,16 @@ final class SmallHeapTest {
 
   @Test
   void aBranchOf120MbIsPreparedIn256MibAndCommittedAfterAKill() throws Exception {
-    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "256m");
-        TransactedClient client = new TransactedClient(url(broker), Kind.XA_TWO_PHASE)) {
+    try (TestBroker broker = startWithHeap("256m");
+        TransactedClient client = new TransactedClient(broker.url(), Kind.XA_TWO_PHASE)) {
       client.begin();
       client.send(QUEUE, 2400, BODY, 0);
       client.prepare();
     }
     assertThat(storedAfterRecovery()).isZero();
-    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "256m");
-        TransactedClient manager = new TransactedClient(url(broker), Kind.XA_TWO_PHASE);
-        TransactedClient reader = new TransactedClient(url(broker), Kind.LOCAL)) {
+    try (TestBroker broker = startWithHeap("256m");
+        TransactedClient manager = new TransactedClient(broker.url(), Kind.XA_TWO_PHASE);
+        TransactedClient reader = new TransactedClient(broker.url(), Kind.LOCAL)) {
       manager.resource().commit(XaBrokerCase.xid(1), false);
       Session session = reader.connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
       TransactedClient.expect(session.createConsumer(QUEUE), 2400, BODY, 0);
@@ -91,8 +93,8 @@ final class SmallHeapTest {
 
   @Test
   void aKillBeforeTheCommitLeavesNothing() throws Exception {
-    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "256m");
-        TransactedClient client = new TransactedClient(url(broker), Kind.LOCAL)) {
+    try (TestBroker broker = startWithHeap("256m");
+        TransactedClient client = new TransactedClient(broker.url(), Kind.LOCAL)) {
       client.send(QUEUE, 400, BODY, 0);
       kill(broker, client);
     }
@@ -103,8 +105,8 @@ final class SmallHeapTest {
   @ValueSource(ints = {20, 150})
   void aKillDuringTheCommitLeavesAllOrNothing(int afterMillis) throws Exception {
     Throwable failure;
-    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "256m");
-        TransactedClient client = new TransactedClient(url(broker), Kind.LOCAL)) {
+    try (TestBroker broker = startWithHeap("256m");
+        TransactedClient client = new TransactedClient(broker.url(), Kind.LOCAL)) {
       client.send(QUEUE, 2400, BODY, 0);
       CompletableFuture<Void> killed =
           CompletableFuture.runAsync(
@@ -126,8 +128,8 @@ final class SmallHeapTest {
     client.send(QUEUE, SMALL_SENDS, 1, 0);
   }
 
-  private static void expectSmallSends(BrokerProcess broker) throws Exception {
-    try (TransactedClient reader = new TransactedClient(url(broker), Kind.LOCAL)) {
+  private static void expectSmallSends(TestBroker broker) throws Exception {
+    try (TransactedClient reader = new TransactedClient(broker.url(), Kind.LOCAL)) {
       Session session = reader.connection.createSession(false, Session.DUPS_OK_ACKNOWLEDGE);
       TransactedClient.expect(session.createConsumer(QUEUE), SMALL_SENDS, 1, 0);
     }
@@ -145,8 +147,8 @@ final class SmallHeapTest {
   @ParameterizedTest
   @EnumSource(names = {"LOCAL", "XA_TWO_PHASE"})
   void smallMessagesThatFillMemoryUsageCommitInParts(Kind kind) throws Exception {
-    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "76m");
-        TransactedClient client = new TransactedClient(url(broker), kind)) {
+    try (TestBroker broker = startWithHeap("76m");
+        TransactedClient client = new TransactedClient(broker.url(), kind)) {
       fillMemoryUsage(client);
       client.commit();
       expectSmallSends(broker);
@@ -157,16 +159,16 @@ final class SmallHeapTest {
   @Test
   void aBranchInPartsIsRecoveredAsOneBranchAfterAKill() throws Exception {
     Xid xid;
-    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "76m");
-        TransactedClient client = new TransactedClient(url(broker), Kind.XA_TWO_PHASE)) {
+    try (TestBroker broker = startWithHeap("76m");
+        TransactedClient client = new TransactedClient(broker.url(), Kind.XA_TWO_PHASE)) {
       fillMemoryUsage(client);
       client.prepare();
       xid = client.xid();
       kill(broker, client);
     }
     assertThat(storedAfterRecovery()).isZero();
-    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "76m");
-        TransactedClient manager = new TransactedClient(url(broker), Kind.XA_TWO_PHASE)) {
+    try (TestBroker broker = startWithHeap("76m");
+        TransactedClient manager = new TransactedClient(broker.url(), Kind.XA_TWO_PHASE)) {
       assertThat(manager.resource().recover(XAResource.TMSTARTRSCAN))
           .singleElement()
           .extracting(Xid::getGlobalTransactionId)
@@ -183,9 +185,9 @@ final class SmallHeapTest {
    */
   @Test
   void aSecondPhaseThatWouldExhaustTheHeapStaysInDoubtUntilThereIsRoom() throws Exception {
-    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "104m");
-        TransactedClient branch = new TransactedClient(url(broker), Kind.XA_TWO_PHASE);
-        TransactedClient other = new TransactedClient(url(broker), Kind.LOCAL)) {
+    try (TestBroker broker = startWithHeap("104m");
+        TransactedClient branch = new TransactedClient(broker.url(), Kind.XA_TWO_PHASE);
+        TransactedClient other = new TransactedClient(broker.url(), Kind.LOCAL)) {
       branch.begin();
       branch.send(QUEUE, 26_000, 1, 0);
       branch.prepare();

@@ -15,6 +15,7 @@ import io.levee.leveldb.key.FormatRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
+import io.levee.system.TestBroker;
 import io.levee.testkit.ForkedJvm;
 import jakarta.jms.JMSException;
 import java.nio.file.Files;
@@ -22,7 +23,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.store.kahadb.FilteredKahaDBPersistenceAdapter;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
 import org.apache.activemq.store.kahadb.MultiKahaDBPersistenceAdapter;
@@ -103,14 +103,11 @@ final class StartFaultsTest extends FaultCase {
     FilteredKahaDBPersistenceAdapter each = new FilteredKahaDBPersistenceAdapter();
     each.setPerDestination(true);
     each.setPersistenceAdapter(new KahaDBPersistenceAdapter());
-    former.setDirectory(other.toFile());
     former.setFilteredPersistenceAdapters(List.of(each));
-    BrokerService before = new BrokerService();
-    before.setDataDirectoryFile(other.resolve("data").toFile());
-    before.setUseJmx(false);
-    before.setPersistenceAdapter(former);
-    before.start();
-    before.stop();
+    TestBroker.levee(other.resolve("data"))
+        .storeIn(other)
+        .start(TestBroker.bareService(), former)
+        .stop();
     String[] files = other.toFile().list();
     moveTo(other);
 
@@ -132,7 +129,6 @@ final class StartFaultsTest extends FaultCase {
   void kahaDbsFilesAreAcceptedWithCopyFrom(@TempDir Path other) throws Exception {
     Files.createFile(Files.createDirectories(adapterDirectory()).resolve("db.data"));
     KahaDBPersistenceAdapter former = new KahaDBPersistenceAdapter();
-    former.setDirectory(other.toFile());
     adapter.setCopyFrom(former);
     sendBefore();
 

@@ -2,6 +2,7 @@ package io.levee.activemq;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.system.TestBroker;
 import io.levee.testkit.ForkedJvm;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
@@ -81,15 +82,11 @@ final class WithoutKahaDbTest {
   }
 
   private static BrokerService start(Path directory) throws Exception {
-    BrokerService broker = new BrokerService();
-    broker.setUseJmx(false);
-    broker.setSchedulerSupport(true);
-    broker.setDataDirectoryFile(directory.resolve("data").toFile());
-    broker.setPersistenceAdapter(new LeveePersistenceAdapter());
-    broker.getSystemUsage().getMemoryUsage().setLimit(1 << 20);
-    broker.start();
-    broker.waitUntilStarted();
-    return broker;
+    return TestBroker.levee(directory.resolve("data"))
+        .with(broker -> broker.setSchedulerSupport(true))
+        .with(broker -> broker.getSystemUsage().getMemoryUsage().setLimit(1 << 20))
+        .start()
+        .service();
   }
 
   private static void stop(BrokerService broker) throws Exception {

@@ -3,7 +3,7 @@ package io.levee.activemq;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.levee.testkit.process.Ports;
+import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -42,7 +42,7 @@ public abstract class XaBrokerCase {
   public static final String QUEUE = "orders";
 
   @TempDir public Path directory;
-  private final String address = "tcp://127.0.0.1:" + Ports.free();
+  private TestBroker server;
   public BrokerService broker;
   public LeveePersistenceAdapter adapter;
   public boolean storeAndDispatch = true;
@@ -52,6 +52,16 @@ public abstract class XaBrokerCase {
 
   @BeforeEach
   void start() throws Exception {
+    server =
+        TestBroker.levee(directory)
+            .with(
+                starting -> {
+                  starting.setBrokerName("xa");
+                  starting.setUseJmx(true);
+                  // On a full disk no sender is to wait.
+                  starting.getSystemUsage().getStoreUsage().setLimit(0);
+                  configure(starting);
+                });
     start("0");
   }
 
@@ -59,15 +69,8 @@ public abstract class XaBrokerCase {
     adapter = new LeveePersistenceAdapter();
     adapter.setDiskReserve(diskReserve);
     adapter.setConcurrentStoreAndDispatchQueues(storeAndDispatch);
-    broker = new BrokerService();
-    broker.setBrokerName("xa");
-    broker.setDataDirectoryFile(directory.toFile());
-    broker.setPersistenceAdapter(adapter);
-    broker.getSystemUsage().getStoreUsage().setLimit(0); // on a full disk no sender is to wait
-    broker.addConnector(address);
-    configure(broker);
-    broker.start();
-    broker.waitUntilStarted();
+    broker = TestBroker.bareService();
+    server.start(broker, adapter);
     connect();
   }
 
@@ -82,14 +85,13 @@ public abstract class XaBrokerCase {
   }
 
   public String uri() throws Exception {
-    return broker.getTransportConnectors().get(0).getPublishableConnectString();
+    return server.url();
   }
 
   @AfterEach
   void stop() throws Exception {
     connection.close();
-    broker.stop();
-    broker.waitUntilStopped();
+    server.stop();
   }
 
   public void restart(String diskReserve) throws Exception {

@@ -3,9 +3,12 @@ package io.levee.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.levee.BrokerSetups;
 import io.levee.Checkout;
 import io.levee.activemq.schema.codec.BrokerXid;
 import io.levee.cli.console.Exit;
+import io.levee.system.TestBroker;
+import io.levee.system.TestBroker.Store;
 import jakarta.jms.Message;
 import jakarta.jms.Session;
 import jakarta.jms.XAConnection;
@@ -64,9 +67,10 @@ final class InspectDocumentTest {
   }
 
   private void fill() throws Exception {
-    try (RunningBroker broker =
-        new RunningBroker(
-            data.resolve("levee"), RunningBroker.levee(), it -> it.setSchedulerSupport(true))) {
+    try (TestBroker broker =
+        BrokerSetups.forCommands(Store.LEVEE, data.resolve("levee"))
+            .with(it -> it.setSchedulerSupport(true))
+            .start()) {
       Session session = broker.connect("jms.clientID=app").createSession();
       session.createDurableSubscriber(session.createTopic("events"), "audit").close();
       for (String region : List.of("eu", "us", "asia")) {
@@ -84,7 +88,7 @@ final class InspectDocumentTest {
     }
   }
 
-  private static void prepareABranch(RunningBroker broker) throws Exception {
+  private static void prepareABranch(TestBroker broker) throws Exception {
     Xid xid = BrokerXid.xid(BranchStore.branch(1));
     try (XAConnection connection =
         new ActiveMQXAConnectionFactory(broker.url()).createXAConnection()) {

@@ -18,14 +18,15 @@ final class NodeStartTest {
   @Test
   void nodeThatWaitsForItsPeersIsLiveAndNeverReady(@TempDir Path directory) throws Exception {
     Http http = Http.onFreePort();
-    LeveePersistenceAdapter adapter = Brokers.adapter(directory, http);
+    LeveePersistenceAdapter adapter = Monitored.adapter(directory, http);
     adapter.setNodeId("a");
     adapter.setPeers(
         Stream.of("a", "b", "c")
             .map(id -> id + "=" + Http.onFreePort().address())
             .collect(Collectors.joining(",")));
 
-    try (BrokerSupervisor node = BrokerSupervisor.start(() -> Brokers.broker("waiting", adapter))) {
+    try (BrokerSupervisor node =
+        BrokerSupervisor.start(() -> Monitored.broker("waiting", adapter))) {
       long end = System.nanoTime() + Duration.ofSeconds(1).toNanos();
       while (System.nanoTime() - end < 0) {
         assertThat(http.probes()).containsExactly(200, 503, 503);

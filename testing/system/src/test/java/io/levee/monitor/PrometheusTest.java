@@ -1,8 +1,8 @@
 package io.levee.monitor;
 
-import static io.levee.monitor.Brokers.adapter;
-import static io.levee.monitor.Brokers.send;
 import static io.levee.monitor.Http.await;
+import static io.levee.monitor.Monitored.adapter;
+import static io.levee.monitor.Monitored.send;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -126,7 +126,7 @@ final class PrometheusTest {
     send(broker, "orders", text, "second");
     awaitHealthy("damaged", 1);
 
-    Brokers.overwrite(directory, text);
+    Monitored.overwrite(directory, text);
     MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
     ObjectName name = new ObjectName("*:brokerName=damaged,service=PersistenceAdapter,*");
     beans.invoke(beans.queryNames(name, null).iterator().next(), "startScrub", null, null);
@@ -221,7 +221,7 @@ final class PrometheusTest {
                 quota.setQueue(">");
                 quota.setLimit("1gb");
                 adapter.setStoreQuotas(List.of(quota));
-                return Brokers.broker("cluster", adapter);
+                return Monitored.broker("cluster", adapter);
               });
       running.push(node);
       nodes.add(node);
@@ -230,7 +230,7 @@ final class PrometheusTest {
   }
 
   private BrokerService start(String name, LeveePersistenceAdapter adapter) throws Exception {
-    BrokerService broker = Brokers.broker(name, adapter);
+    BrokerService broker = Monitored.broker(name, adapter);
     broker.setUseJmx(true);
     broker.getManagementContext().setCreateConnector(false);
     running.push(broker::stop);

@@ -1,8 +1,8 @@
 package io.levee.monitor;
 
-import static io.levee.monitor.Brokers.adapter;
-import static io.levee.monitor.Brokers.send;
 import static io.levee.monitor.Http.await;
+import static io.levee.monitor.Monitored.adapter;
+import static io.levee.monitor.Monitored.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -34,7 +34,7 @@ final class SingleBrokerTest {
   private final List<BrokerService> brokers = new ArrayList<>();
 
   private BrokerService broker(LeveePersistenceAdapter adapter) throws Exception {
-    BrokerService broker = Brokers.broker("single", adapter);
+    BrokerService broker = Monitored.broker("single", adapter);
     brokers.add(broker);
     return broker;
   }
@@ -129,12 +129,12 @@ final class SingleBrokerTest {
     first.start();
     send(first, "orders", text);
     first.stop();
-    Brokers.overwrite(directory, text);
+    Monitored.overwrite(directory, text);
 
     LeveePersistenceAdapter adapter = adapter(directory, http);
     BrokerService failing = broker(adapter);
     failing.start();
-    Connection connection = Brokers.connect(failing);
+    Connection connection = Monitored.connect(failing);
     Session session = connection.createSession();
     CompletableFuture<Object> consumer =
         CompletableFuture.supplyAsync(

@@ -3,10 +3,11 @@ package io.levee.activemq.destination;
 import static io.levee.activemq.AdapterInternals.handle;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.activemq.BrokerProcess;
+import io.levee.BrokerSetups;
 import io.levee.activemq.FaultCase;
 import io.levee.activemq.StartedAdapter;
 import io.levee.activemq.schema.BrokerCollections;
+import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
@@ -169,8 +170,8 @@ final class BrokerSequenceTest extends FaultCase {
   void numbersRiseAfterAKillWithoutTheClock() throws Exception {
     storeFromTheFuture();
     long beforeKill;
-    try (BrokerProcess process = BrokerProcess.start(directory)) {
-      beforeKill = nextNumber(process.connections().getBrokerURL());
+    try (TestBroker process = BrokerSetups.killable(directory).start()) {
+      beforeKill = nextNumber(process.url());
       process.kill();
     }
     start();

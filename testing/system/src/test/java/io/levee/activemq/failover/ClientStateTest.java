@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.FailoverCase;
 import io.levee.activemq.XaBrokerCase;
+import io.levee.system.TestBroker.Store;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;

@@ -11,6 +11,7 @@ import io.levee.activemq.FailoverCase;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.xa.XaOutcomes;
 import io.levee.dtx.BranchTurns;
+import io.levee.system.TestBroker.Store;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.FailoverCase;
 import io.levee.dtx.narayana.NamedConnectionFactory;
+import io.levee.system.TestBroker.Store;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import java.io.IOException;

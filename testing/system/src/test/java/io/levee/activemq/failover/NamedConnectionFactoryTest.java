@@ -14,6 +14,7 @@ import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
 import io.levee.activemq.FailoverCase;
 import io.levee.dtx.narayana.NamedConnectionFactory;
 import io.levee.dtx.narayana.NamedResource;
+import io.levee.system.TestBroker.Store;
 import jakarta.jms.IllegalStateException;
 import jakarta.jms.IllegalStateRuntimeException;
 import jakarta.jms.JMSException;

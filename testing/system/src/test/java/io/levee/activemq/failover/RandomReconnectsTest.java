@@ -3,6 +3,7 @@ package io.levee.activemq.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.FailoverCase;
+import io.levee.system.TestBroker.Store;
 import io.levee.testkit.Seeds;
 import jakarta.jms.Connection;
 import jakarta.jms.IllegalStateException;

@@ -9,6 +9,7 @@ import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.XaBrokerCase;
 import io.levee.activemq.schema.BrokerCollections;
 import io.levee.leveldb.StoreOptions;
+import io.levee.system.TestBroker.Store;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.MessageConsumer;

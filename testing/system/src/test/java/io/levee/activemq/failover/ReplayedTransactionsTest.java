@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.levee.activemq.FailoverCase;
 import io.levee.activemq.XaBrokerCase;
+import io.levee.system.TestBroker.Store;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;

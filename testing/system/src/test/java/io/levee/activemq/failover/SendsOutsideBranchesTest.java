@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.FailoverCase;
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.system.TestBroker.Store;
 import jakarta.jms.IllegalStateException;
 import jakarta.jms.Session;
 import java.time.Duration;

@@ -4,8 +4,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.levee.activemq.BrokerProcess;
-import io.levee.testkit.process.Ports;
+import io.levee.BrokerSetups;
+import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -40,16 +40,17 @@ final class FanOutKillTest {
       new ActiveMQQueue("first,topic://VirtualTopic.orders,last");
 
   private final List<String> confirmed = new CopyOnWriteArrayList<>();
-  private final int port = Ports.free();
   private volatile boolean stopped;
 
   @TempDir private Path directory;
+  private TestBroker killable;
 
   @Test
   void everyDestinationHasEveryConfirmedMessageOnce() throws Exception {
+    killable = BrokerSetups.killable(directory);
     List<FutureTask<Void>> producers = new ArrayList<>();
     for (int kill = 0; kill < KILLS; kill++) {
-      try (BrokerProcess broker = BrokerProcess.start(directory, port)) {
+      try (TestBroker broker = killable.start()) {
         if (kill == 0) {
           subscribe(broker);
           IntStream.range(0, 8).forEach(number -> producers.add(startProducer(number)));
@@ -61,7 +62,7 @@ final class FanOutKillTest {
     }
     stopped = true;
 
-    try (BrokerProcess broker = BrokerProcess.start(directory, port);
+    try (TestBroker broker = killable.start();
         Connection connection = connect(broker)) {
       for (FutureTask<Void> producer : producers) {
         producer.get(60, SECONDS);
@@ -82,8 +83,8 @@ final class FanOutKillTest {
     }
   }
 
-  private static Connection connect(BrokerProcess broker) throws JMSException {
-    ActiveMQConnectionFactory factory = broker.connections();
+  private static Connection connect(TestBroker broker) throws JMSException {
+    ActiveMQConnectionFactory factory = BrokerSetups.syncClients(broker);
     factory.setClientID("subscriber");
     factory.setCheckForDuplicates(false);
     factory.setSendAcksAsync(true);
@@ -92,7 +93,7 @@ final class FanOutKillTest {
     return connection;
   }
 
-  private static void subscribe(BrokerProcess broker) throws JMSException {
+  private static void subscribe(TestBroker broker) throws JMSException {
     try (Connection connection = connect(broker)) {
       Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
       session.createDurableSubscriber(VIRTUAL, "all");
@@ -109,7 +110,7 @@ final class FanOutKillTest {
   }
 
   private Void produce(int number) throws JMSException {
-    String url = "failover:(tcp://127.0.0.1:" + port + ")?maxReconnectDelay=200&timeout=60000";
+    String url = "failover:(" + killable.url() + ")?maxReconnectDelay=200&timeout=60000";
     boolean toList = number % 2 == 0;
     try (Connection connection = new ActiveMQConnectionFactory(url).createConnection()) {
       Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.system.TestBroker;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -18,7 +19,6 @@ import java.nio.file.Path;
 import java.util.SplittableRandom;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.broker.TransportConnector;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,7 +38,7 @@ final class StoreUsagePressureTest {
   private static final int BODY_BYTES = 3_000;
 
   private final SplittableRandom random = new SplittableRandom(45);
-  private final BrokerService broker = new BrokerService();
+  private final BrokerService broker = TestBroker.bareService();
   private final LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
 
   @TempDir private Path directory;
@@ -48,14 +48,12 @@ final class StoreUsagePressureTest {
 
   @BeforeEach
   void fillToTheLimit() throws Exception {
-    broker.setUseJmx(false);
     broker.setAdvisorySupport(false);
-    broker.setDataDirectoryFile(directory.toFile());
-    broker.setPersistenceAdapter(adapter);
-    broker.getSystemUsage().setSendFailIfNoSpace(true);
-    TransportConnector connector = broker.addConnector("tcp://127.0.0.1:0");
-    broker.start();
-    connection = new ActiveMQConnectionFactory(connector.getConnectUri()).createConnection();
+    TestBroker server =
+        TestBroker.levee(directory)
+            .with(starting -> starting.getSystemUsage().setSendFailIfNoSpace(true))
+            .start(broker, adapter);
+    connection = new ActiveMQConnectionFactory(server.url()).createConnection();
     connection.start();
     session = connection.createSession(false, Session.CLIENT_ACKNOWLEDGE);
     producer = session.createProducer(null);

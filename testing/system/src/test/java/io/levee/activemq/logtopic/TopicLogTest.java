@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.levee.activemq.ReplayCase;
 import io.levee.activemq.TopicLogPlugin;
 import io.levee.activemq.TopicLogPolicy;
+import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -205,9 +206,8 @@ final class TopicLogTest extends ReplayCase {
 
   @Test
   void withoutALeveeStoreTheBrokerDoesNotStart() {
-    BrokerService other = new BrokerService();
+    BrokerService other = TestBroker.bareService();
     other.setPersistent(false);
-    other.setUseJmx(false);
     other.setPlugins(new BrokerPlugin[] {new TopicLogPlugin()});
     assertThatThrownBy(other::start)
         .hasMessageContaining("set its persistenceAdapter to io.levee.activemq.LeveePersistence")

@@ -3,8 +3,8 @@ package io.levee.activemq.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.levee.activemq.BrokerProcess;
-import io.levee.testkit.process.Ports;
+import io.levee.BrokerSetups;
+import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -39,7 +39,6 @@ final class EarlyAdditionKillTest {
   private static final int KILLS = 2;
 
   @TempDir private Path directory;
-  private final int port = Ports.free();
   private final Set<String> confirmed = ConcurrentHashMap.newKeySet();
   private final Set<String> received = ConcurrentHashMap.newKeySet();
   private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
@@ -47,11 +46,11 @@ final class EarlyAdditionKillTest {
   private final List<Thread> clients = new ArrayList<>();
   private volatile boolean sending = true;
   private volatile boolean receiving = true;
-  private volatile BrokerProcess broker;
+  private TestBroker broker;
 
   @BeforeEach
   void startBroker() throws Exception {
-    broker = BrokerProcess.start(directory, port);
+    broker = BrokerSetups.killable(directory).start();
   }
 
   @AfterEach
@@ -67,8 +66,7 @@ final class EarlyAdditionKillTest {
 
   private void send(String prefix) {
     ActiveMQConnectionFactory factory =
-        new ActiveMQConnectionFactory(
-            "failover:(tcp://127.0.0.1:" + port + ")?maxReconnectDelay=100");
+        new ActiveMQConnectionFactory("failover:(" + broker.url() + ")?maxReconnectDelay=100");
     factory.setWatchTopicAdvisories(false);
     try (Connection connection = factory.createConnection()) {
       connection.start();
@@ -86,7 +84,7 @@ final class EarlyAdditionKillTest {
   /** Connects anew by itself, so that it knows which of its acknowledgements were answered. */
   private void receive() {
     while (receiving) {
-      try (Connection connection = broker.connections().createConnection()) {
+      try (Connection connection = BrokerSetups.syncClients(broker).createConnection()) {
         connection.start();
         Session session = connection.createSession(false, Session.CLIENT_ACKNOWLEDGE);
         receive(session.createConsumer(QUEUE));
@@ -120,7 +118,7 @@ final class EarlyAdditionKillTest {
     for (int kill = 0; kill < KILLS; kill++) {
       awaitMore(300);
       broker.kill();
-      startBroker();
+      broker.start();
     }
     awaitMore(300);
     sending = false;

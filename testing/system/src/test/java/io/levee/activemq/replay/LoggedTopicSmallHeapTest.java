@@ -4,23 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.levee.activemq.BrokerProcess;
+import io.levee.BrokerSetups;
 import io.levee.activemq.ReplayCase;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.MessageStore;
 import io.levee.store.topic.TopicInfo;
-import io.levee.testkit.ForkedJvm;
+import io.levee.system.TestBroker;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
 import org.apache.activemq.command.ActiveMQTopic;
@@ -37,17 +35,16 @@ final class LoggedTopicSmallHeapTest {
   private static final int BODY_BYTES = 50_000;
 
   @TempDir private Path directory;
-  private ForkedJvm broker;
+  private TestBroker broker;
   private String uri;
 
-  private void start() throws IOException {
-    broker = ForkedJvm.start(List.of("-Xmx256m"), BrokerProcess.class, directory.toString(), "0");
-    uri = "tcp://127.0.0.1:" + broker.awaitLine("port ") + "?jms.prefetchPolicy.all=20";
+  private void start() throws Exception {
+    broker = BrokerSetups.killable(directory, "-Xmx256m").start();
+    uri = broker.url() + "?jms.prefetchPolicy.all=20";
   }
 
   @AfterEach
   void kill() {
-    broker.kill();
     broker.close();
   }
 

@@ -2,16 +2,15 @@ package io.levee.activemq.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.activemq.BrokerProcess;
+import io.levee.BrokerSetups;
 import io.levee.activemq.ReplayCase;
+import io.levee.system.TestBroker;
 import io.levee.testkit.Seeds;
-import io.levee.testkit.process.Ports;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import jakarta.jms.TransactionRolledBackException;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,16 +33,14 @@ final class ReplayKillTest {
 
   private static final int KILLS = 3;
 
-  private final int port = Ports.free();
-
   @TempDir private Path directory;
-  private BrokerProcess broker;
+  private TestBroker broker;
   private Connection connection;
 
   @BeforeEach
   void start() throws Exception {
-    broker = BrokerProcess.start(directory, port);
-    connection = ReplayCase.started("failover:(tcp://127.0.0.1:" + port + ")");
+    broker = BrokerSetups.killable(directory).start();
+    connection = ReplayCase.started("failover:(" + broker.url() + ")");
   }
 
   @AfterEach
@@ -52,10 +49,9 @@ final class ReplayKillTest {
     broker.close();
   }
 
-  private void kill() throws IOException {
+  private void kill() throws Exception {
     broker.kill();
-    broker.close();
-    broker = BrokerProcess.start(directory, port);
+    broker.start();
   }
 
   private static MessageConsumer replay(Session session, String from) throws JMSException {

@@ -2,10 +2,12 @@ package io.levee.activemq.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.BrokerSetups;
 import io.levee.activemq.AdapterInternals;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreArchive;
 import io.levee.leveldb.archive.RestorePoint;
+import io.levee.system.TestBroker;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,13 +22,13 @@ final class ArchivedNodeTest {
   @Test
   void theFirstBaseRestoresASingleBrokersDirectoryWithItsName() throws Exception {
     Path restored = root.resolve("restored");
-    try (TestNode node = new TestNode(root, "a")) {
-      Path archive = node.directory.resolve("mounted");
-      node.configure(adapter -> adapter.setArchiveDirectory(archive.toString()));
+    try (TestBroker node = BrokerSetups.cluster(root, "a").node("a")) {
+      Path archive = node.storeDirectory().resolve("mounted");
+      node.withLevee(adapter -> adapter.setArchiveDirectory(archive.toString()));
       node.start();
       LevelDbMessageStore store =
           (LevelDbMessageStore) AdapterInternals.handle(node.adapter()).gate().unguarded();
-      assertThat(store.awaitArchived(TestNode.PATIENCE)).as("%s", store.archiveStatus()).isTrue();
+      assertThat(store.awaitArchived(TestBroker.LIMIT)).as("%s", store.archiveStatus()).isTrue();
 
       StoreArchive.restore(archive, restored, RestorePoint.NEWEST);
     }

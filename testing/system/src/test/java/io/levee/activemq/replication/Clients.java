@@ -2,6 +2,7 @@ package io.levee.activemq.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -42,7 +43,7 @@ final class Clients {
   }
 
   static String receive(MessageConsumer consumer) throws JMSException {
-    Message message = consumer.receive(TestNode.PATIENCE.toMillis());
+    Message message = consumer.receive(TestBroker.LIMIT.toMillis());
     assertThat(message).as("the next message").isNotNull();
     return ((TextMessage) message).getText();
   }

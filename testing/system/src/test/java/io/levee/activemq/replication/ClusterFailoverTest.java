@@ -3,25 +3,23 @@ package io.levee.activemq.replication;
 import static io.levee.activemq.replication.Clients.connect;
 import static io.levee.activemq.replication.Clients.drain;
 import static io.levee.activemq.replication.Clients.receive;
-import static io.levee.activemq.replication.TestNode.PATIENCE;
+import static io.levee.system.TestBroker.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Collections.nCopies;
-import static java.util.Comparator.comparing;
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.BrokerSetups;
 import io.levee.Checkout;
 import io.levee.activemq.replication.Tripwire.Point;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreBackup;
 import io.levee.leveldb.StoreOptions;
-import io.levee.leveldb.cluster.Cluster;
 import io.levee.store.Destination;
-import io.levee.store.cluster.ClusterAdmin;
-import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.ReplicaRole;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -35,7 +33,6 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -44,7 +41,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import javax.transaction.xa.XAResource;
@@ -73,58 +69,37 @@ final class ClusterFailoverTest {
   private static final Tripwire TRIPWIRE = new Tripwire();
 
   @TempDir private static Path root;
-  private static List<TestNode> nodes;
-  private static ClusterAdmin admin;
+  private static TestCluster cluster;
   private static String url;
 
   @BeforeAll
   static void startCluster() throws Exception {
-    nodes = Stream.of("a", "b", "c").map(id -> new TestNode(root, id)).toList();
-    String peers = nodes.stream().map(TestNode::peer).collect(joining(","));
-    url =
-        nodes.stream()
-            .map(TestNode::url)
-            .collect(joining(",", "failover:(", ")?maxReconnectDelay=50"));
-    for (TestNode node : nodes) {
-      node.setPeers(peers);
-      node.setPlugin(TRIPWIRE);
-      node.start();
-    }
-    admin = Cluster.admin(ClusterOptions.of(peers));
-    leader();
+    cluster =
+        BrokerSetups.cluster(root, "a", "b", "c")
+            .each(node -> node.with(broker -> BrokerSetups.addPlugin(broker, TRIPWIRE)));
+    url = cluster.url() + "?maxReconnectDelay=50";
+    cluster.start().awaitLeader();
   }
 
   @AfterAll
   static void stopCluster() {
-    admin.close();
-    nodes.stream().sorted(comparing(TestNode::isActive)).forEach(TestNode::close);
+    cluster.close();
   }
 
-  private static TestNode leader() {
-    return await()
-        .atMost(PATIENCE)
-        .until(
-            () ->
-                nodes.stream()
-                    .filter(node -> node.isActive() && node.status().role() == ReplicaRole.LEADER)
-                    .findFirst(),
-            Optional::isPresent)
-        .orElseThrow();
+  private static ObjectName mbean(TestBroker node, String service) throws Exception {
+    return new ObjectName(
+        "org.apache.activemq:type=Broker,brokerName=node-%s,service=%s"
+            .formatted(cluster.id(node), service));
   }
 
-  private static List<TestNode> standbys() {
-    TestNode leader = leader();
-    return nodes.stream().filter(node -> !node.equals(leader)).toList();
-  }
-
-  private static void transferTo(TestNode next) throws Exception {
-    admin.transfer(next.id, PATIENCE);
-    next.awaitBroker();
+  private static void transferTo(TestBroker next) throws Exception {
+    cluster.admin().transfer(cluster.id(next), LIMIT);
+    next.service();
   }
 
   /** Deposes the leader while a request is at {@code point}. */
   private static CompletableFuture<Void> deposeAt(Point point) {
-    TestNode next = standbys().get(0);
+    TestBroker next = cluster.standbys().get(0);
     return TRIPWIRE.arm(point, () -> transferTo(next));
   }
 
@@ -150,7 +125,7 @@ final class ClusterFailoverTest {
   }
 
   private static long batches() throws Exception {
-    return leader().adapter().metrics().orElseThrow().status().writes();
+    return cluster.awaitLeader().adapter().metrics().orElseThrow().status().writes();
   }
 
   private static List<String> numbers(int count) {
@@ -159,7 +134,7 @@ final class ClusterFailoverTest {
 
   @Test
   void everythingStoredFailsOverAndTheDeposedLeaderCanLeadAgain() throws Exception {
-    TestNode first = leader();
+    TestBroker first = cluster.awaitLeader();
     ActiveMQTopic prices = new ActiveMQTopic("prices");
     Xid branch = xid("prepared");
     try (XAConnection manager = connectXa()) {
@@ -179,7 +154,7 @@ final class ClusterFailoverTest {
       job.setIntProperty(ScheduledMessage.AMQ_SCHEDULED_REPEAT, 5);
       session.createProducer(new ActiveMQQueue("ticks")).send(job);
 
-      transferTo(standbys().get(0));
+      transferTo(cluster.standbys().get(0));
 
       assertThat(receive(session.createDurableSubscriber(prices, "all"))).isEqualTo("price");
       MessageConsumer replay =
@@ -215,7 +190,7 @@ final class ClusterFailoverTest {
       MessageProducer producer = session.createProducer(new ActiveMQQueue("once"));
       CompletableFuture<Void> deposed = deposeAt(point);
       producer.send(session.createTextMessage("first"));
-      assertThat(deposed).succeedsWithin(PATIENCE);
+      assertThat(deposed).succeedsWithin(LIMIT);
       producer.send(session.createTextMessage("second"));
     }
     assertThat(errors).isEmpty();
@@ -229,7 +204,7 @@ final class ClusterFailoverTest {
       Session session = client.createSession();
       CompletableFuture<Void> deposed = deposeAt(Point.BEFORE_SUBSCRIBE);
       session.createDurableSubscriber(topic, "all").close();
-      assertThat(deposed).succeedsWithin(PATIENCE);
+      assertThat(deposed).succeedsWithin(LIMIT);
       session.createProducer(topic).send(session.createTextMessage("kept"));
 
       assertThat(receive(session.createDurableSubscriber(topic, "all"))).isEqualTo("kept");
@@ -246,7 +221,7 @@ final class ClusterFailoverTest {
       assertThatThrownBy(session::commit)
           .isInstanceOf(TransactionRolledBackException.class)
           .hasMessageContaining("in doubt due to failover");
-      assertThat(deposed).succeedsWithin(PATIENCE);
+      assertThat(deposed).succeedsWithin(LIMIT);
     }
     assertThat(drain(url, "local")).isEmpty();
   }
@@ -264,7 +239,7 @@ final class ClusterFailoverTest {
       } else {
         resource.commit(branch, false);
       }
-      assertThat(deposed).succeedsWithin(PATIENCE);
+      assertThat(deposed).succeedsWithin(LIMIT);
       assertThat(resource.recover(XAResource.TMSTARTRSCAN)).isEmpty();
     }
     assertThat(drain(url, "xa")).hasSize(point == Point.BEFORE_ROLLBACK ? 0 : 1);
@@ -272,10 +247,10 @@ final class ClusterFailoverTest {
 
   @Test
   void aNodeThatIsDeposedWhileItsBrokerStartsBecomesAStandby() throws Exception {
-    TestNode first = leader();
-    TestNode second = standbys().get(0);
+    TestBroker first = cluster.awaitLeader();
+    TestBroker second = cluster.standbys().get(0);
     CompletableFuture<Void> deposed = TRIPWIRE.arm(Point.BROKER_START, () -> transferTo(first));
-    admin.transfer(second.id, PATIENCE);
+    cluster.admin().transfer(cluster.id(second), LIMIT);
     deposed.get();
 
     transferTo(second);
@@ -286,15 +261,16 @@ final class ClusterFailoverTest {
 
   @Test
   void aStoppedLeaderHandsOverAndTheOtherTwoKeepTheirMajority() throws Exception {
-    TestNode stopped = leader();
+    TestBroker stopped = cluster.awaitLeader();
     Clients.send(url, "rolling", "one");
     stopped.close();
     assertThat(stopped.status().role()).isEqualTo(ReplicaRole.STOPPED);
-    assertThat(JMX.isRegistered(stopped.mbean("Replication"))).isFalse();
+    assertThat(JMX.isRegistered(mbean(stopped, "Replication"))).isFalse();
     try {
       Clients.send(url, "rolling", "two");
-      TestNode deposed = leader();
-      TestNode next = standbys().stream().filter(node -> !node.equals(stopped)).findAny().get();
+      TestBroker deposed = cluster.awaitLeader();
+      TestBroker next =
+          cluster.standbys().stream().filter(node -> !node.equals(stopped)).findAny().get();
       transferTo(next);
 
       assertThat(drain(url, "rolling")).containsExactly("one", "two");
@@ -302,8 +278,11 @@ final class ClusterFailoverTest {
     } finally {
       stopped.start();
       await()
-          .atMost(PATIENCE)
-          .until(() -> stopped.status().leaderId().isPresent() && leader().status().lag() == 0);
+          .atMost(LIMIT)
+          .until(
+              () ->
+                  stopped.status().leaderId().isPresent()
+                      && cluster.awaitLeader().status().lag() == 0);
     }
   }
 
@@ -335,7 +314,7 @@ final class ClusterFailoverTest {
   @Test
   void aCloseWaitsForTheAsyncSendsAndFailsOnADeposedLeader() throws Exception {
     ActiveMQQueue queue = new ActiveMQQueue("closing");
-    TestNode leader = leader();
+    TestBroker leader = cluster.awaitLeader();
     try (Connection client = connect(leader.url() + "?jms.useAsyncSend=true")) {
       Session session = client.createSession();
       MessageProducer producer = session.createProducer(queue);
@@ -353,7 +332,7 @@ final class ClusterFailoverTest {
 
     assertThatThrownBy(client::close).isInstanceOf(JMSException.class);
     // The broker drops its clients when its leadership ends, which is before the transfer returns.
-    assertThat(deposed).succeedsWithin(PATIENCE);
+    assertThat(deposed).succeedsWithin(LIMIT);
   }
 
   @Test
@@ -389,18 +368,18 @@ final class ClusterFailoverTest {
 
   @Test
   void everyNodeShowsItsRoleInJmx() throws Exception {
-    TestNode leader = leader();
-    for (TestNode node : nodes) {
-      ObjectName view = node.mbean("Replication");
+    TestBroker leader = cluster.awaitLeader();
+    for (TestBroker node : cluster.nodes()) {
+      ObjectName view = mbean(node, "Replication");
       await()
-          .atMost(PATIENCE)
+          .atMost(LIMIT)
           .ignoreExceptions()
           .untilAsserted(
               () -> {
-                assertThat(JMX.getAttribute(view, "NodeId")).isEqualTo(node.id);
+                assertThat(JMX.getAttribute(view, "NodeId")).isEqualTo(cluster.id(node));
                 assertThat(JMX.getAttribute(view, "Role"))
                     .isEqualTo(node.equals(leader) ? "LEADER" : "FOLLOWER");
-                assertThat(JMX.getAttribute(view, "Leader")).isEqualTo(leader.id);
+                assertThat(JMX.getAttribute(view, "Leader")).isEqualTo(cluster.id(leader));
                 assertThat(JMX.getAttribute(view, "Term")).isEqualTo(leader.status().term());
                 assertThat(JMX.getAttribute(view, "Lag")).isEqualTo(0L);
                 JMX.invoke(view, "startScrub", null, null);
@@ -411,11 +390,11 @@ final class ClusterFailoverTest {
                 assertThat((String[]) JMX.getAttribute(view, "FollowerLag"))
                     .hasSize(node.equals(leader) ? 2 : 0);
                 assertThat((String[]) JMX.getAttribute(view, "Members"))
-                    .containsExactlyElementsOf(nodes.stream().map(TestNode::peer).toList());
+                    .containsExactlyElementsOf(cluster.peers());
               });
     }
     String manual = Checkout.page("operate/monitor.md");
-    assertThat(JMX.getMBeanInfo(leader.mbean("Replication")).getAttributes())
+    assertThat(JMX.getMBeanInfo(mbean(leader, "Replication")).getAttributes())
         .allSatisfy(each -> assertThat(manual).contains("`" + each.getName() + "`"));
   }
 
@@ -423,7 +402,9 @@ final class ClusterFailoverTest {
   void aJmxBackupOfTheLeaderIsASingleStore(@TempDir Path backup) throws Exception {
     Clients.send(url, "saved", "one", "two");
     ObjectName view =
-        JMX.queryNames(leader().mbean("PersistenceAdapter,*"), null).iterator().next();
+        JMX.queryNames(mbean(cluster.awaitLeader(), "PersistenceAdapter,*"), null)
+            .iterator()
+            .next();
 
     JMX.invoke(
         view, "backup", new Object[] {backup.toString()}, new String[] {String.class.getName()});

@@ -1,6 +1,7 @@
 package io.levee.activemq.replication;
 
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.system.TestBroker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,14 +75,14 @@ final class LaunchedNode implements BrokerPlugin {
 
   private static final ThreadLocal<LaunchedNode> CURRENT = new ThreadLocal<>();
 
-  private final TestNode node;
+  private final TestBroker node;
   private final Path configuration;
   private final FutureTask<Void> command = new FutureTask<>(this::runCommand);
   private volatile LeveePersistenceAdapter adapter;
   private volatile Point pauseAt;
   private volatile CompletableFuture<Void> pause = CompletableFuture.completedFuture(null);
 
-  LaunchedNode(TestNode node, Path root) throws IOException {
+  LaunchedNode(TestBroker node, Path root) throws IOException {
     this.node = node;
     this.configuration =
         Files.writeString(
@@ -137,7 +138,7 @@ final class LaunchedNode implements BrokerPlugin {
 
   /** Throws what would end the process. */
   void awaitExit() throws ExecutionException, InterruptedException, TimeoutException {
-    command.get(TestNode.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    command.get(TestBroker.LIMIT.toSeconds(), TimeUnit.SECONDS);
   }
 
   void assertRunning() throws Exception {
@@ -155,8 +156,8 @@ final class LaunchedNode implements BrokerPlugin {
   }
 
   /** Called by the configuration. */
-  LeveePersistenceAdapter newAdapter() {
-    LeveePersistenceAdapter next = node.newAdapter();
+  LeveePersistenceAdapter newAdapter() throws Exception {
+    LeveePersistenceAdapter next = (LeveePersistenceAdapter) node.newAdapter();
     // The lock's keep-alive is scheduled between winning the leadership and opening the stores.
     next.setScheduledThreadPoolExecutor(
         new ScheduledThreadPoolExecutor(1) {

@@ -2,13 +2,14 @@ package io.levee.activemq.replication;
 
 import static io.levee.activemq.replication.Clients.connect;
 import static io.levee.activemq.replication.Clients.drain;
-import static io.levee.activemq.replication.TestNode.PATIENCE;
+import static io.levee.system.TestBroker.LIMIT;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.levee.BrokerSetups;
 import io.levee.activemq.AdapterInternals;
 import io.levee.activemq.BrokerSupervisor;
 import io.levee.activemq.LeveePersistenceAdapter;
@@ -22,6 +23,8 @@ import io.levee.store.Bytes;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreTransaction;
 import io.levee.store.cluster.ReplicaRole;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import io.levee.testkit.process.Ports;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -70,11 +73,13 @@ final class ReplicatedBrokerTest {
   }
 
   @TempDir private Path root;
-  private TestNode node;
+  private TestCluster cluster;
+  private TestBroker node;
 
   @BeforeEach
   void configureNode() {
-    node = new TestNode(root, "solo");
+    cluster = BrokerSetups.cluster(root, "solo");
+    node = cluster.node("solo");
   }
 
   @AfterEach
@@ -96,7 +101,7 @@ final class ReplicatedBrokerTest {
     return broker(
         (broker, replicated) -> {
           LeveePersistenceAdapter single = new LeveePersistenceAdapter();
-          single.setDirectory(node.directory.toFile());
+          single.setDirectory(node.storeDirectory().toFile());
           broker.setPersistenceAdapter(single);
           setting.apply(broker, single);
         });
@@ -104,17 +109,17 @@ final class ReplicatedBrokerTest {
 
   @Test
   void storeQuotaHoldsInTheNextTerm() throws Exception {
-    node.configure(adapter -> adapter.setStoreQuotas(List.of(Quotas.shared("orders.>", "1"))));
+    node.withLevee(adapter -> adapter.setStoreQuotas(List.of(Quotas.shared("orders.>", "1"))));
     node.start();
-    node.awaitBroker();
+    node.service();
     sendTo("orders.eu");
     node.close();
     node.start();
-    node.awaitBroker().getSystemUsage().setSendFailIfNoSpace(true);
+    node.service().getSystemUsage().setSendFailIfNoSpace(true);
 
     assertThatThrownBy(() -> sendTo("orders.us")).isInstanceOf(ResourceAllocationException.class);
     sendTo("other");
-    node.awaitBroker().removeDestination(new ActiveMQQueue("orders.eu"));
+    node.service().removeDestination(new ActiveMQQueue("orders.eu"));
     sendTo("orders.us");
   }
 
@@ -165,12 +170,12 @@ final class ReplicatedBrokerTest {
     assertThatThrownBy(() -> BrokerSupervisor.start(() -> broker(setting)))
         .hasMessageContaining(message)
         .hasMessageNotContaining("secret");
-    assertThat(node.directory).doesNotExist();
+    assertThat(node.storeDirectory()).doesNotExist();
   }
 
   @Test
   void anIncompleteMigrationCannotStartACluster() throws Exception {
-    Path place = Files.createDirectories(node.directory).resolve("store");
+    Path place = Files.createDirectories(node.storeDirectory()).resolve("store");
     try (MessageStore store = LevelDbMessageStore.open(place, StoreOptions.DEFAULT)) {
       store.collections().declare(BrokerCollections.MIGRATION);
       StoreTransaction note = store.begin();
@@ -180,7 +185,7 @@ final class ReplicatedBrokerTest {
 
     assertThatThrownBy(() -> BrokerSupervisor.start(() -> broker((broker, adapter) -> {})))
         .hasMessageContaining("holds an incomplete migration");
-    assertThat(node.directory.resolve("replica.properties")).doesNotExist();
+    assertThat(node.storeDirectory().resolve("replica.properties")).doesNotExist();
   }
 
   @Test
@@ -190,7 +195,7 @@ final class ReplicatedBrokerTest {
     Clients.send(node.url(), "orders", "single");
     single.stop();
     node.start();
-    node.awaitBroker();
+    node.service();
     Clients.send(node.url(), "orders", "replicated");
     node.close();
 
@@ -211,7 +216,7 @@ final class ReplicatedBrokerTest {
             });
     assertThatThrownBy(renamed::start).hasMessageContaining("belongs to broker 'node-solo'");
 
-    Cluster.detach(node.directory, StoreOptions.DEFAULT);
+    Cluster.detach(node.storeDirectory(), StoreOptions.DEFAULT);
     BrokerService detached = singleBroker((broker, adapter) -> {});
     detached.start();
     try {
@@ -223,7 +228,8 @@ final class ReplicatedBrokerTest {
 
   @Test
   void aStopEndsTheWaitOfAStandbyAndClosesItsNode() throws Exception {
-    node.setPeers(node.peer() + ",absent=127.0.0.1:" + Ports.free());
+    String peers = cluster.peers().get(0) + ",absent=127.0.0.1:" + Ports.free();
+    node.withLevee(adapter -> adapter.setPeers(peers));
     BrokerService standby = broker((broker, adapter) -> adapter.setDatabaseLockedWaitDelay(10));
     LeveePersistenceAdapter adapter = adapter(standby);
     FutureTask<Void> start =
@@ -233,7 +239,7 @@ final class ReplicatedBrokerTest {
               return null;
             });
     new Thread(start).start();
-    await().atMost(PATIENCE).until(() -> adapter.replicaStatus().isPresent());
+    await().atMost(LIMIT).until(() -> adapter.replicaStatus().isPresent());
     assertThatThrownBy(() -> connect(node.url())).hasRootCauseInstanceOf(ConnectException.class);
 
     standby.stop();
@@ -283,7 +289,7 @@ final class ReplicatedBrokerTest {
   @Test
   void theCopiesOfAFanOutShareOneCommit() throws Exception {
     node.start();
-    node.awaitBroker();
+    node.service();
     Clients.send(node.url(), "a,b,c", "first");
     StoreGate gate = AdapterInternals.handle(node.adapter()).gate();
     long before = gate.metrics().orElseThrow().syncs().count();
@@ -325,7 +331,7 @@ final class ReplicatedBrokerTest {
   void damageStopsTheNodeWithTheCauseWhateverTheHandlerAndCanBeSkipped() throws Exception {
     String body = "damaged-body".repeat(100);
     node.start();
-    node.awaitBroker();
+    node.service();
     Clients.send(node.url(), "orders", body);
     node.close();
     flipABitOf(body);
@@ -335,7 +341,7 @@ final class ReplicatedBrokerTest {
     try (BrokerSupervisor damaged =
         BrokerSupervisor.start(
             () -> broker((broker, adapter) -> broker.setIoExceptionHandler(reopening)))) {
-      BrokerService broker = damaged.awaitActive(PATIENCE).orElseThrow();
+      BrokerService broker = damaged.awaitActive(LIMIT).orElseThrow();
       assertThat(broker.getDestination(new ActiveMQQueue("orders")).browse()).isEmpty();
 
       assertThatThrownBy(damaged::awaitTermination)
@@ -345,20 +351,20 @@ final class ReplicatedBrokerTest {
       assertThat(damaged.replicaStatus().orElseThrow().role()).isEqualTo(ReplicaRole.STOPPED);
     }
 
-    node.configure(adapter -> adapter.setSkipDamagedMessages(true));
+    node.withLevee(adapter -> adapter.setSkipDamagedMessages(true));
     node.start();
-    node.awaitBroker();
+    node.service();
     assertThat(drain(node.url(), "orders")).isEmpty();
   }
 
   @Test
   void aDamagedIndexIsNotRepairedInPlace() throws Exception {
     node.start();
-    node.awaitBroker();
+    node.service();
     node.close();
     Path manifest = storeFiles("MANIFEST-").get(0);
     Files.writeString(manifest, "x".repeat((int) Files.size(manifest)));
-    node.configure(adapter -> adapter.setSkipDamagedMessages(true));
+    node.withLevee(adapter -> adapter.setSkipDamagedMessages(true));
 
     assertThatThrownBy(
             () -> {
@@ -384,7 +390,7 @@ final class ReplicatedBrokerTest {
   }
 
   private List<Path> storeFiles(String prefix) throws IOException {
-    try (Stream<Path> files = Files.list(node.directory.resolve("store"))) {
+    try (Stream<Path> files = Files.list(node.storeDirectory().resolve("store"))) {
       return files.filter(file -> file.getFileName().toString().startsWith(prefix)).toList();
     }
   }

@@ -3,16 +3,13 @@ package io.levee.activemq.replication;
 import static io.levee.activemq.replication.Clients.connect;
 import static io.levee.activemq.replication.Clients.drain;
 import static io.levee.activemq.replication.Clients.receive;
-import static io.levee.activemq.replication.TestNode.PATIENCE;
-import static java.util.Comparator.comparing;
-import static java.util.stream.Collectors.joining;
+import static io.levee.system.TestBroker.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.BrokerSetups;
 import io.levee.activemq.Logged;
-import io.levee.leveldb.cluster.Cluster;
-import io.levee.store.cluster.ClusterAdmin;
-import io.levee.store.cluster.ClusterOptions;
+import io.levee.system.TestCluster;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -24,7 +21,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
-import java.util.stream.Stream;
+import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
@@ -48,8 +45,7 @@ final class ShortLeadershipTest {
   private static final Tripwire TRIPWIRE = new Tripwire();
 
   @TempDir private static Path root;
-  private static List<TestNode> nodes;
-  private static ClusterAdmin admin;
+  private static TestCluster cluster;
   private static String url;
   private static volatile BrokerService brokerOfB;
 
@@ -59,36 +55,32 @@ final class ShortLeadershipTest {
 
   @BeforeAll
   static void startCluster() throws Exception {
-    nodes = Stream.of("a", "b", "c").map(id -> new TestNode(root, id)).toList();
+    cluster = BrokerSetups.cluster(root, "a", "b", "c");
     // Without c, so that the client stays with b while c leads.
-    url = "failover:(%s,%s)?maxReconnectDelay=50".formatted(nodes.get(0).url(), nodes.get(1).url());
-    nodes
-        .get(1)
-        .setPlugin(
-            next -> {
-              brokerOfB = next.getBrokerService();
-              return TRIPWIRE.installPlugin(next);
-            });
-    String peers = nodes.stream().map(TestNode::peer).collect(joining(","));
-    for (TestNode node : nodes) {
-      node.setPeers(peers);
-      node.start();
-    }
-    admin = Cluster.admin(ClusterOptions.of(peers));
+    url =
+        "failover:(%s,%s)?maxReconnectDelay=50"
+            .formatted(cluster.node("a").url(), cluster.node("b").url());
+    BrokerPlugin tripwire =
+        next -> {
+          brokerOfB = next.getBrokerService();
+          return TRIPWIRE.installPlugin(next);
+        };
+    cluster.node("b").with(broker -> BrokerSetups.addPlugin(broker, tripwire));
+    cluster.start();
     await()
-        .atMost(PATIENCE)
-        .until(() -> nodes.stream().allMatch(node -> node.status().leaderId().isPresent()));
+        .atMost(LIMIT)
+        .until(
+            () -> cluster.nodes().stream().allMatch(node -> node.status().leaderId().isPresent()));
   }
 
   @AfterAll
   static void stopCluster() {
-    admin.close();
-    nodes.stream().sorted(comparing(TestNode::isActive)).forEach(TestNode::close);
+    cluster.close();
   }
 
   @BeforeEach
   void connectToA() throws Exception {
-    admin.transfer("a", PATIENCE);
+    cluster.admin().transfer("a", LIMIT);
     client = connect(url + "&jms.clientID=shop&jms.prefetchPolicy.durableTopicPrefetch=0");
     client.setExceptionListener(errors::add);
     session = client.createSession();
@@ -155,7 +147,7 @@ final class ShortLeadershipTest {
   /** Makes a request of b, lets the client reconnect to it twice, and then makes a the leader. */
   private <T> T onDeposedLeader(Callable<T> call) throws Exception {
     // A transfer to a can elect b first, and that broker must not trip the wire.
-    await().atMost(PATIENCE).until(() -> brokerOfB == null || brokerOfB.isStopped());
+    await().atMost(LIMIT).until(() -> brokerOfB == null || brokerOfB.isStopped());
     FutureTask<T> request = new FutureTask<>(call);
     CompletableFuture<Void> transferred = new CompletableFuture<>();
     CompletableFuture<Void> deposed =
@@ -163,24 +155,24 @@ final class ShortLeadershipTest {
             Tripwire.Point.PORTS_OPEN,
             () -> {
               transferred.get();
-              await().atMost(PATIENCE).until(() -> brokerOfB.getTotalConnections() > 0);
+              await().atMost(LIMIT).until(() -> brokerOfB.getTotalConnections() > 0);
               session.createTemporaryQueue(); // waits for the client's replay
               Logged log = Logged.fromNowOn();
-              admin.transfer("c", PATIENCE);
-              await().atMost(PATIENCE).until(() -> log.has("Stopping the broker on node b"));
+              cluster.admin().transfer("c", LIMIT);
+              await().atMost(LIMIT).until(() -> log.has("Stopping the broker on node b"));
               long before = brokerOfB.getTotalConnections();
               new Thread(request).start();
               await()
-                  .atMost(PATIENCE)
+                  .atMost(LIMIT)
                   .until(() -> !errors.isEmpty() || brokerOfB.getTotalConnections() >= before + 2);
             });
     try {
-      admin.transfer("b", PATIENCE);
+      cluster.admin().transfer("b", LIMIT);
     } finally {
       transferred.complete(null);
     }
     deposed.get();
-    admin.transfer("a", PATIENCE);
+    cluster.admin().transfer("a", LIMIT);
 
     T result = request.get();
     assertThat(errors).isEmpty();

@@ -1,16 +1,16 @@
 package io.levee.activemq.replication;
 
-import static io.levee.activemq.replication.TestNode.PATIENCE;
+import static io.levee.system.TestBroker.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.BrokerSetups;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.replication.LaunchedNode.Point;
-import io.levee.leveldb.cluster.Cluster;
-import io.levee.store.cluster.ClusterAdmin;
-import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.ReplicaRole;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -33,20 +33,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class StartCommandTest {
 
-  private TestNode node;
-  private TestNode peer;
+  private TestBroker node;
+  private TestBroker peer;
   private LaunchedNode launched;
-  private ClusterAdmin admin;
+  private TestCluster cluster;
 
   @BeforeEach
   void startCluster(@TempDir Path root) throws Exception {
-    node = new TestNode(root, "launched");
-    peer = new TestNode(root, "peer");
-    String peers = node.peer() + "," + peer.peer();
-    node.setPeers(peers);
-    peer.setPeers(peers);
-    peer.start();
-    admin = Cluster.admin(ClusterOptions.of(peers));
+    cluster = BrokerSetups.cluster(root, "launched", "peer");
+    node = cluster.node("launched");
+    peer = cluster.node("peer").start();
     launched = new LaunchedNode(node, root);
     launched.pauseAt(Point.ADAPTER_START);
     launched.start();
@@ -55,11 +51,10 @@ final class StartCommandTest {
 
   @AfterEach
   void stopCluster() throws Exception {
-    admin.close();
     try {
       launched.stop();
     } finally {
-      peer.close();
+      cluster.close();
     }
   }
 
@@ -70,8 +65,8 @@ final class StartCommandTest {
       leadUntil(point);
       LeveePersistenceAdapter deposed = launched.adapter();
       BrokerService broker = deposed.getBrokerService();
-      admin.transfer(peer.id, PATIENCE);
-      peer.awaitBroker();
+      cluster.admin().transfer(cluster.id(peer), LIMIT);
+      peer.service();
       if (point == Point.STARTED) {
         waitUntil(broker::isStopped); // before the start command has added its shutdown hook
       }
@@ -96,8 +91,8 @@ final class StartCommandTest {
     leadUntil(Point.CONNECTORS);
     // A leader binds its port at once, so it can only be taken from a standby.
     LeveePersistenceAdapter restarted = launched.adapter();
-    admin.transfer(peer.id, PATIENCE);
-    peer.awaitBroker();
+    cluster.admin().transfer(cluster.id(peer), LIMIT);
+    peer.service();
     launched.resume();
     waitUntil(() -> !launched.adapter().equals(restarted));
     waitUntil(() -> launched.adapter().replicaStatus().isPresent());
@@ -114,14 +109,14 @@ final class StartCommandTest {
   private void leadUntil(Point point) throws Exception {
     if (!launched.isPaused()) {
       launched.pauseAt(point);
-      admin.transfer(node.id, PATIENCE);
+      cluster.admin().transfer(cluster.id(node), LIMIT);
     }
     waitUntil(() -> launched.isPaused() && !peer.isActive());
   }
 
   private void waitUntil(Callable<Boolean> condition) {
     await()
-        .atMost(PATIENCE)
+        .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(10))
         .dontCatchUncaughtExceptions()
         .failFast(launched::assertRunning)

@@ -2,6 +2,7 @@ package io.levee.activemq.replication;
 
 import static org.awaitility.Awaitility.await;
 
+import io.levee.system.TestBroker;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.activemq.broker.Broker;
@@ -68,9 +69,7 @@ final class Tripwire implements BrokerPlugin {
     int clients = broker.getCurrentConnections();
     broker.addPreShutdownHook(
         () ->
-            await()
-                .atMost(TestNode.PATIENCE)
-                .until(() -> broker.getCurrentConnections() < clients));
+            await().atMost(TestBroker.LIMIT).until(() -> broker.getCurrentConnections() < clients));
   }
 
   @Override

@@ -3,14 +3,15 @@ package io.levee.activemq.replication;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.BrokerSetups;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.activemq.broker.BrokerService;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,14 +29,11 @@ final class WithoutRatisTest {
             .collect(joining(File.pathSeparator));
     Path output = directory.resolve("output");
     List<String> options =
-        List.of(
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
-            "-Dlog4j2.configurationFile=classpath:log4j2-console.properties");
+        List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", BrokerSetups.LOG_TO_CONSOLE);
     Launcher launcher = Launcher.java(classPath, options, WithoutRatisTest.class);
     ChildProcess process = launcher.arguments(directory.toString()).outputTo(output).start();
     try (process) {
-      assertThat(process.endsWithin(TestNode.PATIENCE)).isTrue();
+      assertThat(process.endsWithin(TestBroker.LIMIT)).isTrue();
     }
 
     assertThat(output)
@@ -48,13 +46,8 @@ final class WithoutRatisTest {
 
   /** The child's side. */
   public static void main(String[] args) throws Exception {
-    BrokerService single = new BrokerService();
-    single.setUseJmx(false);
-    single.setDataDirectory(args[0]);
-    single.setPersistenceAdapter(new LeveePersistenceAdapter());
-    single.start();
-    single.stop();
+    TestBroker.levee(Path.of(args[0])).start().stop();
     System.out.println("The single broker has run.");
-    new TestNode(Path.of(args[0]), "replicated").start();
+    new TestCluster(Path.of(args[0]), "replicated").start();
   }
 }

@@ -3,7 +3,8 @@ package io.levee.activemq.scheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.levee.activemq.BrokerProcess;
+import io.levee.BrokerSetups;
+import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -39,8 +40,8 @@ final class ScheduledKillTest {
 
   @TempDir private Path directory;
 
-  private static void schedule(BrokerProcess broker, List<String> texts) throws JMSException {
-    try (Connection connection = broker.connections().createConnection()) {
+  private static void schedule(TestBroker broker, List<String> texts) throws JMSException {
+    try (Connection connection = BrokerSetups.syncClients(broker).createConnection()) {
       Session session = connection.createSession(true, Session.SESSION_TRANSACTED);
       MessageProducer producer = session.createProducer(QUEUE);
       for (String text : texts) {
@@ -53,8 +54,8 @@ final class ScheduledKillTest {
   }
 
   /** Receives up to the marker, or until the broker is gone. */
-  private void receive(BrokerProcess broker) {
-    try (Connection connection = broker.connections().createConnection()) {
+  private void receive(TestBroker broker) {
+    try (Connection connection = BrokerSetups.syncClients(broker).createConnection()) {
       connection.start();
       Session session = connection.createSession(false, Session.CLIENT_ACKNOWLEDGE);
       MessageConsumer consumer = session.createConsumer(QUEUE);
@@ -73,14 +74,14 @@ final class ScheduledKillTest {
   @Test
   void eachScheduledMessageComesOnceThoughTheBrokerIsKilledTwiceWhileItSendsThem()
       throws Exception {
-    try (BrokerProcess broker = BrokerProcess.start(directory)) {
+    try (TestBroker broker = BrokerSetups.killable(directory).start()) {
       schedule(broker, TEXTS);
       killAfter(broker, COUNT / 4);
     }
-    try (BrokerProcess broker = BrokerProcess.start(directory)) {
+    try (TestBroker broker = BrokerSetups.killable(directory).start()) {
       killAfter(broker, COUNT / 2);
     }
-    try (BrokerProcess broker = BrokerProcess.start(directory)) {
+    try (TestBroker broker = BrokerSetups.killable(directory).start()) {
       schedule(broker, List.of(MARKER)); // jobs fire in order
       receive(broker);
     }
@@ -91,7 +92,7 @@ final class ScheduledKillTest {
     assertThat(missing).as("acknowledged when the broker was killed").hasSizeLessThanOrEqualTo(2);
   }
 
-  private void killAfter(BrokerProcess broker, int count) throws InterruptedException {
+  private void killAfter(TestBroker broker, int count) throws InterruptedException {
     Thread receiver = new Thread(() -> receive(broker));
     receiver.start();
     await().atMost(Duration.ofSeconds(60)).until(() -> acknowledged.size() >= count);

@@ -2,7 +2,7 @@ package io.levee.activemq.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.Message;
 import jakarta.jms.Session;
@@ -58,15 +58,11 @@ final class ScheduledStopTest {
   }
 
   private BrokerService start() throws Exception {
-    BrokerService broker = new BrokerService();
-    broker.setDataDirectoryFile(directory.toFile());
-    broker.setPersistenceAdapter(new LeveePersistenceAdapter());
-    broker.setSchedulerSupport(true);
-    broker.setUseShutdownHook(false);
-    broker.setUseJmx(false);
-    broker.addConnector("tcp://127.0.0.1:0");
-    broker.start();
-    return broker;
+    return TestBroker.levee(directory)
+        .with(broker -> broker.setSchedulerSupport(true))
+        .with(broker -> broker.setUseShutdownHook(false))
+        .start()
+        .service();
   }
 
   private static Connection connect(BrokerService broker) throws Exception {

@@ -4,6 +4,7 @@ import static io.levee.activemq.XaBrokerCase.xid;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.FailoverCase;
+import io.levee.system.TestBroker.Store;
 import jakarta.jms.Destination;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;

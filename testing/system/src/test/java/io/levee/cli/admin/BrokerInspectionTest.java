@@ -2,9 +2,11 @@ package io.levee.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.BrokerSetups;
 import io.levee.cli.FileTree;
 import io.levee.cli.Levee;
-import io.levee.cli.RunningBroker;
+import io.levee.system.TestBroker;
+import io.levee.system.TestBroker.Store;
 import jakarta.jms.Session;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +23,7 @@ final class BrokerInspectionTest extends InspectionCase {
   @Test
   void aRunningBrokerAndItsBackupShowWhatTheStoppedStoreShows() throws Exception {
     List<Object> running;
-    try (RunningBroker broker = new RunningBroker(store, RunningBroker.levee(), it -> {})) {
+    try (TestBroker broker = BrokerSetups.forCommands(Store.LEVEE, store).start()) {
       Session session = broker.connect("jms.clientID=app").createSession();
       session.createDurableSubscriber(session.createTopic("events"), "audit").close();
       session
@@ -43,7 +45,7 @@ final class BrokerInspectionTest extends InspectionCase {
 
   @Test
   void onlyAStoppedStoreIsExportedAsTheBrokersLastState() throws Exception {
-    try (RunningBroker broker = new RunningBroker(store, RunningBroker.levee(), it -> {})) {
+    try (TestBroker broker = BrokerSetups.forCommands(Store.LEVEE, store).start()) {
       Session session = broker.connect("jms.clientID=app").createSession();
       session.createProducer(session.createQueue("orders")).send(session.createTextMessage("1"));
       backUp();

@@ -1,14 +1,20 @@
 package io.levee.cli.archive;
 
+import static io.levee.cli.archive.Archiving.archivingTo;
+import static io.levee.cli.archive.Archiving.awaitArchived;
+import static io.levee.cli.archive.Archiving.drain;
+import static io.levee.cli.archive.Archiving.drainTexts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.levee.Checkout;
 import io.levee.cli.Levee;
+import io.levee.system.TestBroker;
 import io.levee.testkit.process.Launcher;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
+import jakarta.jms.Session;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,39 +49,42 @@ final class ArchiveDocumentTest {
   void thePageRecoversFromEachAccident() throws Exception {
     String page = Files.readString(PAGE);
     assertThat(page).contains("name=\"archiveDirectory\" value=\"/mnt/archive\"");
-    try (ArchivedBroker broker =
-        new ArchivedBroker(root.resolve("data/levee"), root.resolve("mnt/archive"), it -> {})) {
-      values.put("tcp://localhost:61616", broker.running.url());
+    try (TestBroker broker =
+        archivingTo(root.resolve("mnt/archive"), root.resolve("data/levee")).start()) {
+      Session session = broker.connect("jms.clientID=app").createSession();
+      awaitArchived(broker);
+      values.put("tcp://localhost:61616", broker.url());
       values.put("offsite:levee", "mnt/offsite");
-      send(broker, "eu", "too early");
+      send(session, "eu", "too early");
       now("09:00");
-      send(broker, "eu", "eu 1");
-      send(broker, "us", "us 1");
-      send(broker, "eu", "eu 2");
+      send(session, "eu", "eu 1");
+      send(session, "us", "us 1");
+      send(session, "eu", "eu 2");
       now("10:00");
-      assertThat(broker.drain("orders")).hasSize(4);
-      send(broker, "eu", "purged 1");
-      send(broker, "us", "purged 2");
+      assertThat(drain(broker, "orders")).hasSize(4);
+      send(session, "eu", "purged 1");
+      send(session, "us", "purged 2");
       now("12:00");
       now("14:02");
-      Destination orders = broker.running.service().getDestination(new ActiveMQQueue("orders"));
+      Destination orders = broker.service().getDestination(new ActiveMQQueue("orders"));
       ((Queue) orders).purge();
-      send(broker, "eu", "last"); // returns after the purge's asynchronous commits
+      send(session, "eu", "last"); // returns after the purge's asynchronous commits
       now("14:03");
-      broker.awaitArchived();
+      awaitArchived(broker);
 
       for (String line :
           BLOCK.matcher(page).results().flatMap(block -> block.group(1).strip().lines()).toList()) {
         run(line.strip());
       }
 
-      assertThat(broker.drainTexts("orders")).containsExactly("last", "purged 1", "purged 2");
-      assertThat(broker.drainTexts("orders.replay")).containsExactly("eu 1", "eu 2");
-      assertThat(broker.drain("ActiveMQ.DLQ")).isEmpty();
+      assertThat(drainTexts(broker, "orders")).containsExactly("last", "purged 1", "purged 2");
+      assertThat(drainTexts(broker, "orders.replay")).containsExactly("eu 1", "eu 2");
+      assertThat(drain(broker, "ActiveMQ.DLQ")).isEmpty();
     }
-    try (ArchivedBroker elsewhere =
-        new ArchivedBroker(root.resolve("data/restored"), root.resolve("mnt/offsite"), it -> {})) {
-      assertThat(elsewhere.drainTexts("orders")).containsExactly("last");
+    try (TestBroker elsewhere =
+        archivingTo(root.resolve("mnt/offsite"), root.resolve("data/restored")).start()) {
+      awaitArchived(elsewhere);
+      assertThat(drainTexts(elsewhere, "orders")).containsExactly("last");
     }
     for (String directory : List.of("data/earlier", "data/app")) {
       assertThat(Levee.run("browse", root.resolve(directory), "orders").text())
@@ -83,10 +92,10 @@ final class ArchiveDocumentTest {
     }
   }
 
-  private static void send(ArchivedBroker broker, String region, String text) throws JMSException {
-    Message message = broker.session.createTextMessage(text);
+  private static void send(Session session, String region, String text) throws JMSException {
+    Message message = session.createTextMessage(text);
     message.setStringProperty("region", region);
-    broker.session.createProducer(new ActiveMQQueue("orders")).send(message);
+    session.createProducer(new ActiveMQQueue("orders")).send(message);
   }
 
   /** Gives the page's time a millisecond that lies between the earlier and the later commits. */

@@ -1,5 +1,9 @@
 package io.levee.cli.archive;
 
+import static io.levee.cli.archive.Archiving.archivingTo;
+import static io.levee.cli.archive.Archiving.awaitArchived;
+import static io.levee.cli.archive.Archiving.drain;
+import static io.levee.cli.archive.Archiving.drainTexts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +12,7 @@ import io.levee.activemq.TopicLogPlugin;
 import io.levee.activemq.TopicLogPolicy;
 import io.levee.cli.Levee;
 import io.levee.cli.console.Exit;
+import io.levee.system.TestBroker;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.MapMessage;
@@ -53,7 +58,8 @@ final class ResendTest {
   private static final ActiveMQTopic EVENTS = new ActiveMQTopic("events");
 
   @TempDir private Path root;
-  private ArchivedBroker broker;
+  private TestBroker broker;
+  private Session appSession;
   private volatile String refusedCorrelationId = "";
   private volatile long sendsBlockedUntil;
 
@@ -90,13 +96,15 @@ final class ResendTest {
     TopicLogPlugin log = new TopicLogPlugin();
     log.setPolicies(List.of(logged));
     broker =
-        new ArchivedBroker(
-            root.resolve("levee"),
-            root.resolve("archive"),
-            service -> {
-              service.setSchedulerSupport(true);
-              service.setPlugins(new BrokerPlugin[] {log, guard});
-            });
+        archivingTo(root.resolve("archive"), root.resolve("levee"))
+            .with(
+                service -> {
+                  service.setSchedulerSupport(true);
+                  service.setPlugins(new BrokerPlugin[] {log, guard});
+                })
+            .start();
+    appSession = broker.connect("jms.clientID=app").createSession();
+    awaitArchived(broker);
   }
 
   @AfterEach
@@ -105,7 +113,7 @@ final class ResendTest {
   }
 
   private Levee.Result resend(Object file, Object... options) {
-    String url = broker.running.url() + "?jms.userName=anna&jms.password=secret";
+    String url = broker.url() + "?jms.userName=anna&jms.password=secret";
     return Levee.run(
         ArchivedStoreCase.line(Stream.of("resend", file, "--url", url, "--queue", "q"), options));
   }
@@ -116,7 +124,7 @@ final class ResendTest {
   }
 
   private Path export(String destination) {
-    broker.awaitArchived();
+    awaitArchived(broker);
     Path file = root.resolve("export.jsonl");
     ArchivedStoreCase.succeed(
         "export", root.resolve("archive"), file, "--destination", destination);
@@ -125,8 +133,7 @@ final class ResendTest {
 
   @Test
   void aTopicsMessagesArriveWithTheirContentAndNewIds() throws Exception {
-    Session session =
-        broker.running.connect("jms.clientID=z&jms.useCompression=true").createSession();
+    Session session = broker.connect("jms.clientID=z&jms.useCompression=true").createSession();
     MessageConsumer subscriber = session.createDurableSubscriber(EVENTS, "audit");
     byte[] large = new byte[1_200_000];
     new Random(1).nextBytes(large);
@@ -150,7 +157,7 @@ final class ResendTest {
 
     assertThat(resend(file).out()).containsExactly("Resent 4 messages to queue://q.");
     assertThat(resend(file).status()).as("a second run is no duplicate").isZero();
-    List<Message> received = broker.drain("q");
+    List<Message> received = drain(broker, "q");
     assertThat(received).hasSize(8);
     for (int i = 0; i < received.size(); i++) {
       Message original = sent.get(i % 4);
@@ -182,10 +189,7 @@ final class ResendTest {
 
   @Test
   void aLogTopicIsResentFromStandardInput() throws Exception {
-    broker
-        .session
-        .createProducer(new ActiveMQTopic("news"))
-        .send(broker.session.createTextMessage("n"));
+    appSession.createProducer(new ActiveMQTopic("news")).send(appSession.createTextMessage("n"));
     InputStream before = System.in;
     System.setIn(Files.newInputStream(export("log://news")));
     try {
@@ -193,12 +197,12 @@ final class ResendTest {
     } finally {
       System.setIn(before);
     }
-    assertThat(broker.drainTexts("q")).containsExactly("n");
+    assertThat(drainTexts(broker, "q")).containsExactly("n");
   }
 
   @Test
   void aTopicAndItsLogAreNotMerged() throws Exception {
-    Session session = broker.running.connect("jms.clientID=z").createSession();
+    Session session = broker.connect("jms.clientID=z").createSession();
     session.createDurableSubscriber(new ActiveMQTopic("news"), "audit");
     session.createProducer(new ActiveMQTopic("news")).send(session.createTextMessage("n"));
 
@@ -212,10 +216,10 @@ final class ResendTest {
   void aMessageThatLeftItsQueueAndCameBackIsResentOnce() throws Exception {
     ActiveMQQueue orders = new ActiveMQQueue("orders");
     ActiveMQQueue parked = new ActiveMQQueue("parked");
-    MessageProducer producer = broker.session.createProducer(orders);
-    producer.send(broker.session.createTextMessage("returns"));
+    MessageProducer producer = appSession.createProducer(orders);
+    producer.send(appSession.createTextMessage("returns"));
     moveAll(orders, parked);
-    producer.send(broker.session.createTextMessage("stays"));
+    producer.send(appSession.createTextMessage("stays"));
     moveAll(parked, orders);
     Path file = export("orders");
     List<String> lines = Files.readAllLines(file);
@@ -224,11 +228,11 @@ final class ResendTest {
     Levee.Result whole = resend(file, "--json");
     assertThat(whole.err()).containsExactly("Skipped 1 message with the ID of another line.");
     assertThat(new ObjectMapper().readTree(whole.text()).get("repeated").asInt()).isEqualTo(1);
-    assertThat(broker.drainTexts("q")).containsExactly("returns", "stays");
+    assertThat(drainTexts(broker, "q")).containsExactly("returns", "stays");
 
     long secondMessage = lines.stream().takeWhile(line -> !line.contains("stays")).count() + 1;
     assertThat(resend(file, "--from-line", secondMessage).status()).isZero();
-    assertThat(broker.drainTexts("q")).as("a continued run").containsExactly("stays");
+    assertThat(drainTexts(broker, "q")).as("a continued run").containsExactly("stays");
   }
 
   @Test
@@ -243,7 +247,7 @@ final class ResendTest {
         .as("a run that was interrupted after its last commit")
         .isZero();
     assertThat(resend(file, "--from-line", 2).status()).isZero();
-    assertThat(broker.drainTexts("q")).containsExactly("2");
+    assertThat(drainTexts(broker, "q")).containsExactly("2");
   }
 
   @Test
@@ -255,7 +259,7 @@ final class ResendTest {
     resend(write(first, copy.formatted("a", "kept", 0)), "--keep-repeats");
     resend(write(copy.formatted("a", "expired", 1000), first), "--expired", "skip");
 
-    assertThat(broker.drainTexts("q"))
+    assertThat(drainTexts(broker, "q"))
         .containsExactly("first", "other source", "first", "kept", "first");
   }
 
@@ -271,7 +275,7 @@ final class ResendTest {
 
     assertThat(resend(file, "--expired", "skip").err())
         .containsExactly("Skipped 1 expired message.");
-    assertThat(broker.drainTexts("q")).containsExactly("slow", "lasting");
+    assertThat(drainTexts(broker, "q")).containsExactly("slow", "lasting");
   }
 
   @ParameterizedTest
@@ -283,7 +287,7 @@ final class ResendTest {
 
     assertThat(resend(file, "--expired", second, "--from-line", nextLine).status()).isZero();
 
-    assertThat(broker.drainTexts("q")).hasSize(102).containsOnlyOnce("copy");
+    assertThat(drainTexts(broker, "q")).hasSize(102).containsOnlyOnce("copy");
   }
 
   @Test
@@ -291,12 +295,12 @@ final class ResendTest {
     long expiration = System.currentTimeMillis() + 3_000;
     Path file = copiesAroundACommit(expiration);
     int nextLine = resendUntilRefused(file, "skip");
-    List<String> received = new ArrayList<>(broker.drainTexts("q"));
+    List<String> received = new ArrayList<>(drainTexts(broker, "q"));
     await().until(() -> System.currentTimeMillis() > expiration);
 
     assertThat(resend(file, "--expired", "skip", "--from-line", nextLine).status()).isZero();
 
-    received.addAll(broker.drainTexts("q"));
+    received.addAll(drainTexts(broker, "q"));
     assertThat(received).hasSize(102).containsOnlyOnce("copy");
   }
 
@@ -304,7 +308,7 @@ final class ResendTest {
   void anExpiredCopyIsNotRefusedIfAnotherStillLives() throws Exception {
     assertThat(resend(copiesAroundACommit(1000)).status()).isZero();
 
-    assertThat(broker.drainTexts("q")).hasSize(102).containsOnlyOnce("copy");
+    assertThat(drainTexts(broker, "q")).hasSize(102).containsOnlyOnce("copy");
   }
 
   /** The second copy does not expire, like a dead letter that was retried. */
@@ -328,7 +332,7 @@ final class ResendTest {
   }
 
   private void moveAll(ActiveMQQueue from, ActiveMQQueue to) throws Exception {
-    BrokerService service = broker.running.service();
+    BrokerService service = broker.service();
     Queue queue = (Queue) service.getRegionBroker().getDestinationMap().get(from);
     assertThat(queue.moveMatchingMessagesTo(service.getAdminConnectionContext(), "", to)).isOne();
   }
@@ -336,7 +340,7 @@ final class ResendTest {
   @Test
   void aRefusedLoginNamesTheVariables() throws Exception {
     Path file = write("{'destination': 'q', 'body': 'x'}");
-    String url = broker.running.url() + "?jms.userName=stranger";
+    String url = broker.url() + "?jms.userName=stranger";
 
     assertThat(Levee.run("resend", file, "--queue", "q", "--url", url).err())
         .singleElement()
@@ -347,7 +351,7 @@ final class ResendTest {
   @Test
   void noErrorShowsAPassword() throws Exception {
     Path file = write("{'destination': 'q', 'body': 'x'}");
-    String url = broker.running.url();
+    String url = broker.url();
     for (String bad : List.of(url + "?jms.password=se^cret", url + "?password=se)cret")) {
       Levee.Result result = Levee.run("resend", file, "--queue", "q", "--url", bad);
 
@@ -375,14 +379,14 @@ final class ResendTest {
               assertThat(result.err()).singleElement().asString().contains(words);
               assertThat(result.status()).isEqualTo(Exit.FAILED);
             });
-    assertThat(broker.drain("q")).isEmpty();
+    assertThat(drain(broker, "q")).isEmpty();
 
     assertThat(resend(write(good, expired), "--expired", "skip").err())
         .containsExactly("Skipped 1 expired message.");
-    assertThat(broker.drainTexts("q")).as("not scheduled again").containsExactly("good");
+    assertThat(drainTexts(broker, "q")).as("not scheduled again").containsExactly("good");
     String lasting = "{'destination':'b','expiration':'2100-01-01T00:00:00Z'}";
     assertThat(resend(write(expired, lasting), "--expired", "renew", "--merge").status()).isZero();
-    List<Message> received = broker.drain("q");
+    List<Message> received = drain(broker, "q");
     assertThat(received.get(0).getJMSExpiration() - received.get(0).getJMSTimestamp())
         .isEqualTo(86_400_000);
     assertThat(Instant.ofEpochMilli(received.get(1).getJMSExpiration()).toString())
@@ -406,7 +410,7 @@ final class ResendTest {
     assertThat(new ObjectMapper().readTree(refused.text()).get("nextLine").asInt()).isEqualTo(101);
     refusedCorrelationId = "";
     assertThat(resend(file, "--from-line", 101).status()).isZero();
-    assertThat(broker.drainTexts("q")).isEqualTo(numbers);
-    assertThat(broker.drain("ActiveMQ.DLQ")).isEmpty();
+    assertThat(drainTexts(broker, "q")).isEqualTo(numbers);
+    assertThat(drain(broker, "ActiveMQ.DLQ")).isEmpty();
   }
 }

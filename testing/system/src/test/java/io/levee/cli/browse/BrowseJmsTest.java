@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.levee.BrokerSetups;
 import io.levee.activemq.TopicLogPlugin;
 import io.levee.activemq.TopicLogPolicy;
 import io.levee.cli.FileTree;
 import io.levee.cli.Levee;
-import io.levee.cli.RunningBroker;
 import io.levee.cli.console.Exit;
+import io.levee.system.TestBroker;
+import io.levee.system.TestBroker.Store;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.JMSException;
 import jakarta.jms.MapMessage;
@@ -61,8 +63,8 @@ final class BrowseJmsTest {
 
   @BeforeAll
   static void fill() throws Exception {
-    try (RunningBroker broker =
-        new RunningBroker(directory, RunningBroker.levee(), BrowseJmsTest::configure)) {
+    try (TestBroker broker =
+        BrokerSetups.forCommands(Store.LEVEE, directory).with(BrowseJmsTest::configure).start()) {
       sendEachType(broker.connect("jms.useCompression=true").createSession(), "packed");
       Session session = broker.connect("jms.clientID=app").createSession();
       sendEachType(session, "plain");

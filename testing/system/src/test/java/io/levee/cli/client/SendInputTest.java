@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.cli.Levee;
 import io.levee.cli.console.Exit;
 import io.levee.cli.option.BodySizes;
+import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -25,8 +25,6 @@ import java.util.Enumeration;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.broker.TransportConnector;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -42,21 +40,15 @@ final class SendInputTest {
   private static final byte[] NOT_UTF_8 = {'o', 'k', '\n', (byte) 0xff, 0, '\n'};
 
   @TempDir private static Path directory;
-  private static BrokerService broker;
+  private static TestBroker broker;
   private static String url;
 
   private final String queue = UUID.randomUUID().toString();
 
   @BeforeAll
   static void startBroker() throws Exception {
-    broker = new BrokerService();
-    broker.setUseJmx(false);
-    broker.setUseShutdownHook(false);
-    broker.setDataDirectoryFile(directory.toFile());
-    broker.setPersistenceAdapter(new LeveePersistenceAdapter());
-    TransportConnector connector = broker.addConnector("tcp://127.0.0.1:0");
-    broker.start();
-    url = "tcp://127.0.0.1:" + connector.getConnectUri().getPort();
+    broker = TestBroker.levee(directory).start();
+    url = broker.url();
   }
 
   @AfterAll

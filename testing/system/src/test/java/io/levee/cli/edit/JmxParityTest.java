@@ -3,9 +3,11 @@ package io.levee.cli.edit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.BrokerSetups;
 import io.levee.cli.Levee;
-import io.levee.cli.RunningBroker;
 import io.levee.cli.console.Exit;
+import io.levee.system.TestBroker;
+import io.levee.system.TestBroker.Store;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -16,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.region.Queue;
@@ -25,7 +26,6 @@ import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTextMessage;
 import org.apache.activemq.command.ActiveMQTopic;
-import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.store.TopicMessageStore;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
 import org.junit.jupiter.api.Tag;
@@ -46,10 +46,10 @@ final class JmxParityTest {
   @Test
   void moveAndRetryMatchJmxOnKahaDb() throws Exception {
     Path reference = directory.resolve("kahadb");
-    try (RunningBroker broker = start(reference, JmxParityTest::kahaDb)) {
+    try (TestBroker broker = start(reference, Store.KAHADB)) {
       fill(broker);
     }
-    try (RunningBroker broker = start(reference, JmxParityTest::kahaDb)) {
+    try (TestBroker broker = start(reference, Store.KAHADB)) {
       queue(broker, DLQ).getActiveMQDestination().setDLQ(true);
       Queue inbox = queue(broker, "inbox");
       var admin = broker.service().getAdminConnectionContext();
@@ -60,7 +60,7 @@ final class JmxParityTest {
           .moveMatchingMessagesTo(admin, "route = 'fifo'", new ActiveMQQueue("fifo"));
     }
     Path levee = directory.resolve("levee");
-    try (RunningBroker broker = start(levee, RunningBroker::levee)) {
+    try (TestBroker broker = start(levee, Store.LEVEE)) {
       fill(broker);
     }
     edit("dlq", "retry", levee, "--all");
@@ -69,9 +69,9 @@ final class JmxParityTest {
     edit("move", levee, "orders", "--to", "fifo", "--selector", "route = 'fifo'");
     assertThat(Levee.run("check", levee).status()).isEqualTo(Exit.DONE);
 
-    List<String> expected = drain(reference, JmxParityTest::kahaDb);
+    List<String> expected = drain(reference, Store.KAHADB);
 
-    assertThat(drain(levee, RunningBroker::levee)).containsExactlyElementsOf(expected);
+    assertThat(drain(levee, Store.LEVEE)).containsExactlyElementsOf(expected);
     assertThat(expected)
         .anyMatch(line -> line.startsWith("orders: poison") && line.contains("from queue://" + DLQ))
         .anyMatch(line -> line.startsWith("topic: bad news"))
@@ -80,7 +80,7 @@ final class JmxParityTest {
 
   @Test
   void deletedJobsAndMessagesStayDeleted() throws Exception {
-    try (RunningBroker broker = start(directory, RunningBroker::levee, true)) {
+    try (TestBroker broker = start(directory, Store.LEVEE, true)) {
       Session session = broker.connect("").createSession();
       for (String name : List.of("keep", "drop")) {
         send(session, "inbox", name, name, 4);
@@ -98,7 +98,7 @@ final class JmxParityTest {
     assertThat(Levee.run("dlq", "retry", directory, "inbox", "--all", "--yes").lastLine())
         .startsWith("Left 1 message: no original destination");
 
-    try (RunningBroker broker = start(directory, RunningBroker::levee, true)) {
+    try (TestBroker broker = start(directory, Store.LEVEE, true)) {
       assertThat(broker.service().getJobSchedulerStore().getJobScheduler("JMS").getAllJobs())
           .hasSize(1);
       assertThat(queue(broker, "inbox").browse())
@@ -113,42 +113,37 @@ final class JmxParityTest {
     assertThat(result.status()).as("%s", result).isEqualTo(Exit.DONE);
   }
 
-  private static PersistenceAdapter kahaDb() {
-    KahaDBPersistenceAdapter adapter = new KahaDBPersistenceAdapter();
-    adapter.setJournalMaxFileLength(4 << 20);
-    return adapter;
+  private static TestBroker start(Path directory, Store store) throws Exception {
+    return start(directory, store, false);
   }
 
-  private static RunningBroker start(Path directory, Supplier<PersistenceAdapter> adapter)
-      throws Exception {
-    return start(directory, adapter, false);
-  }
-
-  private static RunningBroker start(
-      Path directory, Supplier<PersistenceAdapter> adapter, boolean scheduler) throws Exception {
+  private static TestBroker start(Path directory, Store store, boolean scheduler) throws Exception {
     PolicyEntry prioritized = new PolicyEntry();
     prioritized.setQueue("orders");
     prioritized.setPrioritizedMessages(true);
     PolicyMap policies = new PolicyMap();
     policies.setPolicyEntries(List.of(prioritized));
-    return new RunningBroker(
-        directory,
-        adapter.get(),
-        broker -> {
-          broker.setDestinationPolicy(policies);
-          broker.setSchedulerSupport(scheduler);
-        });
+    return BrokerSetups.forCommands(store, directory)
+        .with(
+            broker -> {
+              broker.setDestinationPolicy(policies);
+              broker.setSchedulerSupport(scheduler);
+              if (broker.getPersistenceAdapter() instanceof KahaDBPersistenceAdapter kahaDb) {
+                kahaDb.setJournalMaxFileLength(4 << 20);
+              }
+            })
+        .start();
   }
 
-  private static Queue queue(RunningBroker broker, String name) throws Exception {
+  private static Queue queue(TestBroker broker, String name) throws Exception {
     return (Queue) broker.service().getDestination(new ActiveMQQueue(name));
   }
 
-  private static long depth(RunningBroker broker, String name) throws Exception {
+  private static long depth(TestBroker broker, String name) throws Exception {
     return queue(broker, name).getDestinationStatistics().getMessages().getCount();
   }
 
-  private static void fill(RunningBroker broker) throws Exception {
+  private static void fill(TestBroker broker) throws Exception {
     Session session =
         broker
             .connect("jms.clientID=app&jms.redeliveryPolicy.maximumRedeliveries=0")
@@ -194,10 +189,9 @@ final class JmxParityTest {
     }
   }
 
-  private static List<String> drain(Path directory, Supplier<PersistenceAdapter> adapter)
-      throws Exception {
+  private static List<String> drain(Path directory, Store store) throws Exception {
     List<String> lines = new ArrayList<>();
-    try (RunningBroker broker = start(directory, adapter)) {
+    try (TestBroker broker = start(directory, store)) {
       Session session = broker.connect("jms.clientID=app").createSession();
       for (String name : QUEUES) {
         long depth = depth(broker, name);

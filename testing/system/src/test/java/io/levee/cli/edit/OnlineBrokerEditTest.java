@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.BrokerSetups;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.StoreQuota;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.cli.Levee;
-import io.levee.cli.RunningBroker;
 import io.levee.cli.console.Exit;
+import io.levee.system.TestBroker;
+import io.levee.system.TestBroker.Setup;
+import io.levee.system.TestBroker.Store;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;
@@ -26,7 +29,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -49,7 +51,6 @@ import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.XATransactionId;
-import org.apache.activemq.store.PersistenceAdapter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -80,17 +81,19 @@ final class OnlineBrokerEditTest {
   }
 
   @TempDir private Path directory;
-  private Consumer<BrokerService> setUp = service -> {};
-  private RunningBroker broker;
+  private final List<Setup<BrokerService>> setUps = new ArrayList<>();
+  private TestBroker broker;
   private Session session;
 
   private void start() throws Exception {
-    start(RunningBroker.levee());
+    start(adapter -> {});
   }
 
-  private void start(PersistenceAdapter adapter) throws Exception {
+  private void start(Setup<LeveePersistenceAdapter> settings) throws Exception {
     stop();
-    broker = new RunningBroker(directory, adapter, setUp);
+    broker = BrokerSetups.forCommands(Store.LEVEE, directory).withLevee(settings);
+    setUps.forEach(broker::with);
+    broker.start();
     Connection connection =
         broker.connect("jms.clientID=app&jms.redeliveryPolicy.maximumRedeliveries=0");
     session = connection.createSession(Session.SESSION_TRANSACTED);
@@ -117,7 +120,7 @@ final class OnlineBrokerEditTest {
     }
     PolicyMap policies = new PolicyMap();
     policies.setDefaultEntry(policy);
-    setUp = setUp.andThen(service -> service.setDestinationPolicy(policies));
+    setUps.add(service -> service.setDestinationPolicy(policies));
     start();
     send(ORDERS, 0, MESSAGES);
     if (backlog == Backlog.FROM_BEFORE_THE_START || backlog == Backlog.PRIORITIZED) {
@@ -297,7 +300,8 @@ final class OnlineBrokerEditTest {
     composite.setForwardTo(List.of(ORDERS, DLQ));
     VirtualDestinationInterceptor virtual = new VirtualDestinationInterceptor();
     virtual.setVirtualDestinations(new VirtualDestination[] {composite});
-    setUp = service -> service.setDestinationInterceptors(new DestinationInterceptor[] {virtual});
+    setUps.add(
+        service -> service.setDestinationInterceptors(new DestinationInterceptor[] {virtual}));
     start();
     send(ORDERS, 0, 2);
     session.createDurableSubscriber(EVENTS, "audit").close();
@@ -336,7 +340,7 @@ final class OnlineBrokerEditTest {
     policy.setDeadLetterStrategy(strategy);
     PolicyMap policies = new PolicyMap();
     policies.put(ORDERS, policy);
-    setUp = service -> service.setDestinationPolicy(policies);
+    setUps.add(service -> service.setDestinationPolicy(policies));
     start();
     send(ORDERS, 0, 1);
     List<String> retry = List.of("dlq retry,dead.orders,--all");
@@ -380,9 +384,7 @@ final class OnlineBrokerEditTest {
     StoreQuota quota = new StoreQuota();
     quota.setQueue("parked");
     quota.setLimit("1");
-    LeveePersistenceAdapter adapter = (LeveePersistenceAdapter) RunningBroker.levee();
-    adapter.setStoreQuotas(List.of(quota));
-    start(adapter);
+    start(adapter -> adapter.setStoreQuotas(List.of(quota)));
     send(PARKED, 0, 1);
     send(ORDERS, 1, 3);
 
@@ -419,7 +421,7 @@ final class OnlineBrokerEditTest {
     assertNothingIsLeft();
   }
 
-  private List<Integer> pending() {
+  private List<Integer> pending() throws InterruptedException {
     RegionBroker region = (RegionBroker) broker.service().getRegionBroker();
     return ((Topic) region.getDestinationMap(EVENTS).get(EVENTS))
         .getDurableTopicSubs().values().stream()
@@ -429,7 +431,7 @@ final class OnlineBrokerEditTest {
 
   @Test
   void scheduledJobsAreDeleted() throws Exception {
-    setUp = service -> service.setSchedulerSupport(true);
+    setUps.add(service -> service.setSchedulerSupport(true));
     start();
     for (int number = 0; number < 3; number++) {
       Message later = message(number);

@@ -39,7 +39,7 @@ final class BrokerRoundTripTest {
 
   private static final long SEED = Long.getLong("levee.seed", 28);
   private static final String EVEN = "n % 2 = 0";
-  private static final String URGENT = TestBroker.PRIORITIZED;
+  private static final String URGENT = TransferClient.PRIORITIZED;
 
   @TempDir static Path root;
   private static Path levee;
@@ -50,11 +50,11 @@ final class BrokerRoundTripTest {
   static void fillKahaDbAndMigrate() throws Exception {
     Path kahaDb = root.resolve("kahadb");
     levee = root.resolve("levee");
-    try (TestBroker broker = TestBroker.onKahaDb(kahaDb)) {
+    try (TransferClient broker = TransferClient.onKahaDb(kahaDb)) {
       fill(broker);
     }
-    TestBroker.migrating(kahaDb, levee).close();
-    try (TestBroker broker = TestBroker.onKahaDb(kahaDb)) {
+    TransferClient.migrating(kahaDb, levee).close();
+    try (TransferClient broker = TransferClient.onKahaDb(kahaDb)) {
       reference = contents(broker);
     }
     PENDING.forEach(
@@ -65,7 +65,7 @@ final class BrokerRoundTripTest {
                 .containsExactlyElementsOf(ids));
   }
 
-  private static void fill(TestBroker broker) throws Exception {
+  private static void fill(TransferClient broker) throws Exception {
     RandomMessages random = new RandomMessages(SEED);
     Session session = broker.session();
     ActiveMQTopic events = new ActiveMQTopic("events");
@@ -104,12 +104,12 @@ final class BrokerRoundTripTest {
 
   /** Acknowledges the chosen messages for a subscription, and returns the ids of the others. */
   private static List<String> acknowledge(
-      TestBroker broker, String name, List<String> ids, Predicate<Integer> chosen)
+      TransferClient broker, String name, List<String> ids, Predicate<Integer> chosen)
       throws Exception {
     List<String> pending = new ArrayList<>();
     try (Session session = broker.session()) {
       List<Message> messages =
-          TestBroker.receive(
+          TransferClient.receive(
               session.createDurableSubscriber(new ActiveMQTopic("events"), name), ids.size());
       for (int i = 0; i < ids.size(); i++) {
         if (chosen.test(i)) {
@@ -122,7 +122,7 @@ final class BrokerRoundTripTest {
     return pending;
   }
 
-  private static Map<String, List<String>> contents(TestBroker broker) throws Exception {
+  private static Map<String, List<String>> contents(TransferClient broker) throws Exception {
     Map<String, List<Message>> received = new TreeMap<>();
     assertThat(broker.service.getPersistenceAdapter().getDestinations())
         .contains(new ActiveMQQueue("empty"));
@@ -157,7 +157,7 @@ final class BrokerRoundTripTest {
     return contents;
   }
 
-  private static void assertSameAsReference(TestBroker started) throws Exception {
+  private static void assertSameAsReference(TransferClient started) throws Exception {
     try (started) {
       Map<String, List<String>> contents = contents(started);
       reference.forEach(
@@ -184,11 +184,11 @@ final class BrokerRoundTripTest {
             "6 subscriptions and 2 scheduled jobs",
             "<kahaDB directory=\"" + back + "\"/>",
             "schedulerDirectory=\"" + back.resolve("scheduler") + "\"");
-    assertSameAsReference(TestBroker.onKahaDb(back));
+    assertSameAsReference(TransferClient.onKahaDb(back));
 
     Path second = root.resolve("second");
     succeed("export", levee, "--kahadb", second, "--prioritized-topic", URGENT);
-    assertSameAsReference(TestBroker.migrating(second, root.resolve("levee-again")));
+    assertSameAsReference(TransferClient.migrating(second, root.resolve("levee-again")));
     assertThat(Transfers.fail("export", levee, "--kahadb", second))
         .contains("from before the migration");
   }
@@ -203,7 +203,7 @@ final class BrokerRoundTripTest {
     assertThat(Transfers.renumbered(Transfers.records(copy)))
         .isEqualTo(Transfers.renumbered(Transfers.records(levee)));
     assertThat(Files.readString(file).replace("\n", "")).doesNotContainPattern("[\\p{Cc}\\p{Zl}]");
-    assertSameAsReference(TestBroker.onLevee(copy));
+    assertSameAsReference(TransferClient.onLevee(copy));
   }
 
   @Test
@@ -221,8 +221,8 @@ final class BrokerRoundTripTest {
   void aLogTopicAndALargeTransactionSurviveAnImportAndAJobKeepsRepeating() throws Exception {
     Path source = root.resolve("logged");
     List<String> bulk;
-    try (TestBroker broker = TestBroker.onLevee(source)) {
-      new RandomMessages(SEED).send(broker.session(), new ActiveMQTopic(TestBroker.LOGGED), 20);
+    try (TransferClient broker = TransferClient.onLevee(source)) {
+      new RandomMessages(SEED).send(broker.session(), new ActiveMQTopic(TransferClient.LOGGED), 20);
       try (Session session = broker.connection.createSession(true, Session.SESSION_TRANSACTED)) {
         MessageProducer producer = session.createProducer(new ActiveMQQueue("bulk"));
         for (int i = 0; i < 1_500; i++) { // enough for the adapter to move headers into the bodies
@@ -244,11 +244,11 @@ final class BrokerRoundTripTest {
                   DetachedContent.layout(stored.header(), stored.bodySize())
                       == DetachedContent.Layout.ALL_IN_BODY);
     }
-    try (TestBroker broker = TestBroker.onLevee(source)) {
+    try (TransferClient broker = TransferClient.onLevee(source)) {
       bulk = broker.queue("bulk").stream().map(RandomMessages::describe).toList();
     }
-    assertThat(Transfers.records(copy, "--destination", TestBroker.LOGGED))
-        .isEqualTo(Transfers.records(source, "--destination", TestBroker.LOGGED))
+    assertThat(Transfers.records(copy, "--destination", TransferClient.LOGGED))
+        .isEqualTo(Transfers.records(source, "--destination", TransferClient.LOGGED))
         .filteredOn(line -> line.contains("\"log-message\"") && line.contains("\"bodyType\""))
         .hasSize(20);
     succeed(
@@ -261,13 +261,14 @@ final class BrokerRoundTripTest {
     assertThat(succeed("export", copy, "--kahadb", back).err())
         .contains(
             "KahaDB cannot hold log topic topic://news: left out 20 messages. An export to a file includes it.");
-    for (Callable<TestBroker> start :
-        List.<Callable<TestBroker>>of(
-            () -> TestBroker.onLevee(copy), () -> TestBroker.onKahaDb(back))) {
-      try (TestBroker broker = start.call()) {
+    for (Callable<TransferClient> start :
+        List.<Callable<TransferClient>>of(
+            () -> TransferClient.onLevee(copy), () -> TransferClient.onKahaDb(back))) {
+      try (TransferClient broker = start.call()) {
         assertThat(broker.queue("bulk")).map(RandomMessages::describe).isEqualTo(bulk);
         assertThat(
-                TestBroker.receive(broker.session().createConsumer(new ActiveMQQueue("tick")), 3))
+                TransferClient.receive(
+                    broker.session().createConsumer(new ActiveMQQueue("tick")), 3))
             .map(Message::getJMSMessageID)
             .doesNotHaveDuplicates();
       }

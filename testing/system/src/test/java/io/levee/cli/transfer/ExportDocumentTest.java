@@ -77,7 +77,7 @@ final class ExportDocumentTest {
     run(block -> !block.contains("jq "));
     succeed("export", root.resolve("data/levee"), "--kahadb", root.resolve("kahadb"));
 
-    try (TestBroker broker = TestBroker.onKahaDb(root.resolve("kahadb"))) {
+    try (TransferClient broker = TransferClient.onKahaDb(root.resolve("kahadb"))) {
       List<jakarta.jms.Message> orders = broker.queue("orders");
       assertThat(orders).hasSize(2);
       assertThat(orders.get(0).getBody(String.class)).isEqualTo("first order");

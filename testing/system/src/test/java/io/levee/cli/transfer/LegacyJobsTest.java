@@ -4,7 +4,9 @@ import static io.levee.cli.transfer.Transfers.records;
 import static io.levee.cli.transfer.Transfers.succeed;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.cli.RunningBroker;
+import io.levee.BrokerSetups;
+import io.levee.system.TestBroker;
+import io.levee.system.TestBroker.Store;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import java.nio.file.Files;
@@ -12,7 +14,6 @@ import java.nio.file.Path;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.ActiveMQQueue;
-import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +32,7 @@ final class LegacyJobsTest {
   @BeforeAll
   static void scheduleARepeatingJob() throws Exception {
     store = root.resolve("levee");
-    try (RunningBroker broker = start(store, RunningBroker.levee())) {
+    try (TestBroker broker = start(store, Store.LEVEE)) {
       Session session = broker.connect("").createSession();
       TextMessage message = session.createTextMessage("renew");
       message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_PERIOD, 500);
@@ -40,20 +41,23 @@ final class LegacyJobsTest {
     }
   }
 
-  private static RunningBroker start(Path directory, PersistenceAdapter adapter) throws Exception {
-    return new RunningBroker(
-        directory,
-        adapter,
-        service -> {
-          service.setStoreOpenWireVersion(6);
-          service.setDataDirectoryFile(root.resolve("broker-data").toFile());
-          service.setSchedulerSupport(true);
-          service.setSchedulerDirectoryFile(directory.resolve("scheduler").toFile());
-        });
+  private static TestBroker start(Path directory, Store kind) throws Exception {
+    return BrokerSetups.forCommands(kind, directory)
+        .with(
+            service -> {
+              service.setStoreOpenWireVersion(6);
+              service.setDataDirectoryFile(root.resolve("broker-data").toFile());
+              service.setSchedulerSupport(true);
+              if (service.getPersistenceAdapter() instanceof KahaDBPersistenceAdapter kahaDb) {
+                kahaDb.setPreallocationScope("none");
+              }
+              service.setSchedulerDirectoryFile(directory.resolve("scheduler").toFile());
+            })
+        .start();
   }
 
-  private static void assertFires(Path directory, PersistenceAdapter adapter) throws Exception {
-    try (RunningBroker broker = start(directory, adapter)) {
+  private static void assertFires(Path directory, Store kind) throws Exception {
+    try (TestBroker broker = start(directory, kind)) {
       ((Queue) broker.service().getDestination(QUEUE)).purge();
       Session session = broker.connect("").createSession();
       TextMessage fired = (TextMessage) session.createConsumer(QUEUE).receive(60_000);
@@ -77,15 +81,13 @@ final class LegacyJobsTest {
     succeed("export", store, file);
     succeed("import", file, root.resolve("imported"));
 
-    assertFires(root.resolve("imported"), RunningBroker.levee());
+    assertFires(root.resolve("imported"), Store.LEVEE);
   }
 
   @Test
   void aJobInAnExportedKahaDbFires() throws Exception {
     succeed("export", store, "--kahadb", root.resolve("kahadb"));
-    KahaDBPersistenceAdapter kahaDb = new KahaDBPersistenceAdapter();
-    kahaDb.setPreallocationScope("none");
 
-    assertFires(root.resolve("kahadb"), kahaDb);
+    assertFires(root.resolve("kahadb"), Store.KAHADB);
   }
 }

@@ -43,7 +43,7 @@ final class RepeatedIdExportTest {
     }
     succeed("export", store, "--kahadb", root.resolve("kahadb"));
 
-    try (TestBroker broker = TestBroker.onKahaDb(root.resolve("kahadb"))) {
+    try (TransferClient broker = TransferClient.onKahaDb(root.resolve("kahadb"))) {
       List<jakarta.jms.Message> messages = broker.queue("a");
       assertThat(messages).hasSize(2);
       assertThat(messages.get(1).getJMSMessageID()).isEqualTo(messages.get(0).getJMSMessageID());

@@ -75,7 +75,7 @@ final class RollBackDocumentTest {
     return root.resolve("data").resolve(value.group(1));
   }
 
-  private static void send(TestBroker broker, String text, long delay) throws Exception {
+  private static void send(TransferClient broker, String text, long delay) throws Exception {
     try (Session session = broker.session()) {
       Message message = session.createTextMessage(text);
       if (delay > 0) {
@@ -85,7 +85,7 @@ final class RollBackDocumentTest {
     }
   }
 
-  private static List<String> orders(TestBroker broker) throws Exception {
+  private static List<String> orders(TransferClient broker) throws Exception {
     List<String> texts = new ArrayList<>();
     for (Message message : broker.queue("orders")) {
       texts.add(message.getBody(String.class));
@@ -107,7 +107,7 @@ final class RollBackDocumentTest {
   @Test
   void aFailedMigrationIsGivenUpWithEveryMessage() throws Exception {
     String large = "x".repeat(5_000);
-    try (TestBroker broker = TestBroker.onKahaDb(root.resolve("data/kahadb"))) {
+    try (TransferClient broker = TransferClient.onKahaDb(root.resolve("data/kahadb"))) {
       send(broker, "small", 0);
       send(broker, large, 0);
     }
@@ -121,7 +121,7 @@ final class RollBackDocumentTest {
 
     assertThat(conf.resolve("activemq.xml")).hasContent("with KahaDB");
     assertThat(root.resolve("data/levee")).doesNotExist();
-    try (TestBroker broker = TestBroker.onKahaDb(root.resolve("data/kahadb"))) {
+    try (TransferClient broker = TransferClient.onKahaDb(root.resolve("data/kahadb"))) {
       assertThat(orders(broker)).containsExactly("small", large);
     }
   }
@@ -131,7 +131,7 @@ final class RollBackDocumentTest {
     Path conf = Files.createDirectory(root.resolve("conf")).resolve("activemq.xml");
     for (String store : List.of("kahadb", "kahadb-new")) {
       Path kahaDb = root.resolve("data/" + store);
-      try (TestBroker broker = TestBroker.onKahaDb(kahaDb)) {
+      try (TransferClient broker = TransferClient.onKahaDb(kahaDb)) {
         send(broker, store, 0);
       }
       Files.writeString(conf, "with " + store);
@@ -154,20 +154,20 @@ final class RollBackDocumentTest {
     assertThat(root.resolve("data/kahadb/db-2147483647.log")).isSymbolicLink();
     assertThat(root.resolve("data/kahadb/copied-to-levee")).exists();
     assertThat(root.resolve("data/kahadb-new/copied-to-levee")).doesNotExist();
-    try (TestBroker broker = TestBroker.onKahaDb(root.resolve("data/kahadb-new"))) {
+    try (TransferClient broker = TransferClient.onKahaDb(root.resolve("data/kahadb-new"))) {
       assertThat(orders(broker)).containsExactly("kahadb-new");
     }
   }
 
   @Test
   void aRollBackServesTheCurrentMessagesAndNotTheOldOnes() throws Exception {
-    try (TestBroker broker = TestBroker.onKahaDb(root.resolve("data/kahadb"))) {
+    try (TransferClient broker = TransferClient.onKahaDb(root.resolve("data/kahadb"))) {
       send(broker, "old", 0);
     }
     LeveePersistenceAdapter migration = migration("kahadb");
     migration.start();
     migration.stop();
-    try (TestBroker broker = TestBroker.onLevee(root.resolve("data/levee"))) {
+    try (TransferClient broker = TransferClient.onLevee(root.resolve("data/levee"))) {
       assertThat(orders(broker)).containsExactly("old");
       send(broker, "current", 0);
       send(broker, "later", 3_600_000);
@@ -177,8 +177,8 @@ final class RollBackDocumentTest {
     run(steps);
 
     assertThat(root.resolve("data/levee")).doesNotExist();
-    try (TestBroker broker =
-        TestBroker.onKahaDb(
+    try (TransferClient broker =
+        TransferClient.onKahaDb(
             configured(steps, "kahaDB directory"), configured(steps, "schedulerDirectory"))) {
       assertThat(orders(broker)).containsExactly("current");
       assertThat(broker.service.getJobSchedulerStore().getJobScheduler("JMS").getAllJobs())

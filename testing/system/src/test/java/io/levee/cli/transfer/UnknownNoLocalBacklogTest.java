@@ -34,12 +34,13 @@ final class UnknownNoLocalBacklogTest {
   }
 
   /** Receives without acknowledging. */
-  private static void assertBacklog(TestBroker started) throws Exception {
-    try (TestBroker broker = started;
+  private static void assertBacklog(TransferClient started) throws Exception {
+    try (TransferClient broker = started;
         Session session = broker.session()) {
       MessageConsumer consumer =
           session.createDurableSubscriber(new ActiveMQTopic("prices"), "all", null, true);
-      assertThat(TestBroker.receive(consumer, 1).get(0).getBody(String.class)).isEqualTo("backlog");
+      assertThat(TransferClient.receive(consumer, 1).get(0).getBody(String.class))
+          .isEqualTo("backlog");
     }
   }
 
@@ -51,15 +52,15 @@ final class UnknownNoLocalBacklogTest {
         .anyMatch(line -> line.contains("client:1:all") && line.contains("connect that consumer"));
 
     Path store = copyOf(migrated);
-    assertBacklog(TestBroker.onLevee(store));
+    assertBacklog(TransferClient.onLevee(store));
 
     assertThat(records(store))
         .anyMatch(line -> line.contains("\"noLocal\":true"))
         .noneMatch(line -> line.contains("noLocalUnknown"));
-    assertBacklog(TestBroker.onLevee(copyOf(store)));
+    assertBacklog(TransferClient.onLevee(copyOf(store)));
     assertThat(succeed("export", store, "--kahadb", root.resolve("kahadb")).err())
         .noneMatch(line -> line.contains("noLocal"));
-    assertBacklog(TestBroker.onKahaDb(root.resolve("kahadb")));
+    assertBacklog(TransferClient.onKahaDb(root.resolve("kahadb")));
 
     succeed("import", write(root, SUBSCRIPTION + ",'noLocal':true}"), store);
     succeed("import", write(root, UNKNOWN), store);

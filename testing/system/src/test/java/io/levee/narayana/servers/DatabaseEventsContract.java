@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.levee.store.BranchId;
 import io.levee.store.topic.Settlement;
+import io.levee.system.Relay;
 import io.levee.testkit.process.database.SqlServer;
 import java.io.IOException;
 import java.io.InputStream;

@@ -12,7 +12,9 @@ import io.levee.store.Receipt;
 import io.levee.store.StoreTransaction;
 import io.levee.store.cluster.ClusterAdmin;
 import io.levee.store.cluster.Peer;
+import io.levee.system.Relay;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -34,9 +36,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class LostReplyTest {
 
+  private static final String BEHIND_RELAY = "127.0.0.2";
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
-  private final Map<String, LossyRelay> relays = new HashMap<>();
+  private final Map<String, Relay> relays = new HashMap<>();
   private TestReplicas cluster;
   private Leader leader;
   private String follower;
@@ -45,9 +48,10 @@ final class LostReplyTest {
   void start(@TempDir Path directory) throws IOException {
     cluster =
         new TestReplicas(directory, "a", "b", "c")
-            .withReplicaOptions(options -> options.withBindAddress(LossyRelay.TARGET));
+            .withReplicaOptions(options -> options.withBindAddress(BEHIND_RELAY));
     for (Peer peer : cluster.peers()) {
-      relays.put(peer.id(), new LossyRelay(peer.port()));
+      relays.put(
+          peer.id(), new Relay(peer.port(), new InetSocketAddress(BEHIND_RELAY, peer.port())));
     }
     leader = cluster.startAll().awaitLeader();
     follower = cluster.others(leader.id()).get(0);
@@ -56,7 +60,7 @@ final class LostReplyTest {
   @AfterEach
   void stop() throws IOException {
     cluster.close();
-    for (LossyRelay relay : relays.values()) {
+    for (Relay relay : relays.values()) {
       relay.close();
     }
   }

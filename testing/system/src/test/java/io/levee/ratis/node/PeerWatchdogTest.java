@@ -4,14 +4,17 @@ import static io.levee.ratis.Queues.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.BrokerSetups;
 import io.levee.ratis.TestReplicas;
 import io.levee.ratis.TestReplicas.Leader;
 import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaRole;
+import io.levee.system.Relay;
 import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -30,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class PeerWatchdogTest {
 
+  private static final String BEHIND_RELAY = "127.0.0.2";
   private static final String UNRESOLVED = "Node a cannot resolve the address of member c";
   private static final String MOVED = "has moved from [127.0.0.1] to [127.0.0.2]";
 
@@ -42,7 +46,7 @@ final class PeerWatchdogTest {
             "-Djdk.net.hosts.file=" + directory.resolve("hosts"),
             "-Dsun.net.inetaddr.ttl=0",
             "-Dsun.net.inetaddr.negative.ttl=0",
-            "-Dlog4j2.configurationFile=classpath:log4j2-console.properties");
+            BrokerSetups.LOG_TO_CONSOLE);
 
     Path log = directory.resolve("log");
     try (ChildProcess scenario =
@@ -70,8 +74,8 @@ final class PeerWatchdogTest {
           ClusterOptions.of(List.of(cluster.peer("a"), cluster.peer("b"), c))
               .withPlaintextAllowed(true);
       cluster.withReplicaOptions(
-          own -> own.self().equals(c) ? own.withBindAddress(LossyRelay.TARGET) : own);
-      try (LossyRelay relay = new LossyRelay(c.port());
+          own -> own.self().equals(c) ? own.withBindAddress(BEHIND_RELAY) : own);
+      try (Relay relay = new Relay(c.port(), new InetSocketAddress(BEHIND_RELAY, c.port()));
           cluster) {
         peers.peers().forEach(peer -> cluster.start(peer.id(), peers));
         cluster.awaitCaughtUp();
@@ -94,7 +98,7 @@ final class PeerWatchdogTest {
         commitWithoutC(cluster, leader);
         awaitLogged(directory, UNRESOLVED);
         Thread.sleep(1000); // further lookups fail, and must not repeat the warning
-        writeHosts(directory, LossyRelay.TARGET + " node-c");
+        writeHosts(directory, BEHIND_RELAY + " node-c");
         awaitLogged(directory, MOVED);
         awaitC(cluster, leader, Duration.ofSeconds(20));
       }

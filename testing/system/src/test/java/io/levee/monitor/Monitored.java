@@ -3,6 +3,7 @@ package io.levee.monitor;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
@@ -15,9 +16,9 @@ import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
 
 /** Brokers with the HTTP endpoint, and their clients. */
-final class Brokers {
+final class Monitored {
 
-  private Brokers() {}
+  private Monitored() {}
 
   static LeveePersistenceAdapter adapter(Path directory, Http endpoint) {
     LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
@@ -26,16 +27,14 @@ final class Brokers {
     return adapter;
   }
 
+  /** Returns a broker that is not started. Its data directory is the adapter's. */
   static BrokerService broker(String name, LeveePersistenceAdapter adapter) throws Exception {
-    BrokerService broker = new BrokerService();
+    Path directory = adapter.getDirectory().toPath();
+    BrokerService broker = TestBroker.bareService();
     broker.setBrokerName(name);
-    broker.setDataDirectoryFile(adapter.getDirectory());
-    broker.setUseJmx(false);
     broker.setUseShutdownHook(false);
     broker.setAdvisorySupport(false);
-    broker.setPersistenceAdapter(adapter);
-    broker.addConnector("tcp://127.0.0.1:0");
-    return broker;
+    return TestBroker.levee(directory).storeIn(directory).configure(broker, adapter);
   }
 
   static Connection connect(BrokerService broker) throws Exception {

@@ -2,54 +2,47 @@ package io.levee.cli.archive;
 
 import static org.awaitility.Awaitility.await;
 
-import io.levee.activemq.LeveePersistenceAdapter;
-import io.levee.cli.RunningBroker;
+import io.levee.BrokerSetups;
+import io.levee.system.TestBroker;
+import io.levee.system.TestBroker.Store;
 import jakarta.jms.Connection;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
-import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQQueue;
 
-/** A broker in this process that writes an archive. */
-final class ArchivedBroker implements AutoCloseable {
+/** The steps that the tests of a broker's archive share. */
+final class Archiving {
 
-  final RunningBroker running;
-  final Session session;
+  private Archiving() {}
 
-  private final LeveePersistenceAdapter adapter = (LeveePersistenceAdapter) RunningBroker.levee();
-
-  ArchivedBroker(Path directory, Path archive, Consumer<BrokerService> setUp) throws Exception {
-    adapter.setArchiveDirectory(archive.toString());
-    running = new RunningBroker(directory, adapter, setUp);
-    session = running.connect("jms.clientID=app").createSession();
-    awaitArchived();
+  static TestBroker archivingTo(Path archive, Path directory) {
+    return BrokerSetups.forCommands(Store.LEVEE, directory)
+        .withLevee(adapter -> adapter.setArchiveDirectory(archive.toString()));
   }
 
-  void awaitArchived() {
+  static void awaitArchived(TestBroker broker) {
     await()
-        .atMost(Duration.ofMinutes(1))
         .until(
             () ->
-                adapter
+                broker
+                    .adapter()
                     .archiveStatus()
                     .filter(status -> status.restorable() && status.lagCommits() == 0)
                     .isPresent());
   }
 
   /** Consumes all messages of a queue, and returns when the broker has stored that. */
-  List<Message> drain(String name) throws Exception {
+  static List<Message> drain(TestBroker broker, String name) throws Exception {
     ActiveMQQueue queue = new ActiveMQQueue(name);
     long count =
-        running.service().getDestination(queue).getDestinationStatistics().getMessages().getCount();
+        broker.service().getDestination(queue).getDestinationStatistics().getMessages().getCount();
     List<Message> messages = new ArrayList<>();
-    try (Connection connection = running.connect("");
+    try (Connection connection = broker.connect("");
         Session transacted = connection.createSession(Session.SESSION_TRANSACTED)) {
       MessageConsumer consumer = transacted.createConsumer(queue);
       while (messages.size() < count) {
@@ -60,16 +53,11 @@ final class ArchivedBroker implements AutoCloseable {
     return messages;
   }
 
-  List<String> drainTexts(String name) throws Exception {
+  static List<String> drainTexts(TestBroker broker, String name) throws Exception {
     List<String> texts = new ArrayList<>();
-    for (Message message : drain(name)) {
+    for (Message message : drain(broker, name)) {
       texts.add(message.getBody(String.class));
     }
     return texts;
-  }
-
-  @Override
-  public void close() {
-    running.close();
   }
 }

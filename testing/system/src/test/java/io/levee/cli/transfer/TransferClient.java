@@ -2,18 +2,18 @@ package io.levee.cli.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.BrokerSetups;
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.system.TestBroker;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.activemq.ActiveMQConnection;
-import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQSession;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
@@ -23,25 +23,23 @@ import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
 
-/** A real broker on a loopback port, with one client connection. */
-final class TestBroker implements AutoCloseable {
+/** One client of a broker that it starts, on the source or the result of a transfer. */
+final class TransferClient implements AutoCloseable {
 
   static final String CLIENT = "client:1";
   static final String PRIORITIZED = "urgent";
   static final String LOGGED = "news";
 
-  final BrokerService service = new BrokerService();
+  final BrokerService service = TestBroker.bareService();
+  private final TestBroker broker;
   final ActiveMQConnection connection;
 
-  private TestBroker(PersistenceAdapter adapter, Path data, Path scheduler) throws Exception {
+  private TransferClient(PersistenceAdapter adapter, Path data, Path scheduler) throws Exception {
     service.setBrokerName("transfer");
-    service.setUseJmx(false);
     service.setUseShutdownHook(false);
     service.setAdvisorySupport(false);
-    service.setDataDirectoryFile(data.resolveSibling("broker-data").toFile());
     service.setSchedulerSupport(true);
     service.setSchedulerDirectoryFile(scheduler.toFile());
-    service.setPersistenceAdapter(adapter);
     PolicyEntry prioritized = new PolicyEntry();
     prioritized.setPrioritizedMessages(true);
     PolicyMap policies = new PolicyMap();
@@ -49,38 +47,30 @@ final class TestBroker implements AutoCloseable {
     policies.put(new ActiveMQTopic(PRIORITIZED), prioritized);
     service.setDestinationPolicy(policies);
     if (adapter instanceof LeveePersistenceAdapter) {
-      io.levee.activemq.TopicLogPolicy logged = new io.levee.activemq.TopicLogPolicy();
-      logged.setTopic(LOGGED);
-      io.levee.activemq.TopicLogPlugin plugin = new io.levee.activemq.TopicLogPlugin();
-      plugin.setPolicies(List.of(logged));
-      service.setPlugins(new org.apache.activemq.broker.BrokerPlugin[] {plugin});
+      BrokerSetups.logTopic(LOGGED).apply(service);
     }
-    var connector = service.addConnector("tcp://127.0.0.1:0");
-    service.start();
-    ActiveMQConnectionFactory factory =
-        new ActiveMQConnectionFactory("tcp://127.0.0.1:" + connector.getConnectUri().getPort());
-    factory.setWatchTopicAdvisories(false);
-    connection = (ActiveMQConnection) factory.createConnection();
-    connection.setClientID(CLIENT);
-    connection.start();
+    broker =
+        TestBroker.levee(data.resolveSibling("broker-data")).storeIn(data).start(service, adapter);
+    connection = (ActiveMQConnection) broker.connect("jms.clientID=" + CLIENT);
   }
 
-  static TestBroker onKahaDb(Path directory) throws Exception {
+  static TransferClient onKahaDb(Path directory) throws Exception {
     return onKahaDb(directory, directory.resolve("scheduler"));
   }
 
-  static TestBroker onKahaDb(Path directory, Path scheduler) throws Exception {
-    return new TestBroker(kahaDb(directory), directory, scheduler);
+  static TransferClient onKahaDb(Path directory, Path scheduler) throws Exception {
+    return new TransferClient(kahaDb(directory), directory, scheduler);
   }
 
-  static TestBroker onLevee(Path directory) throws Exception {
-    return new TestBroker(levee(directory), directory, directory.resolveSibling("no-scheduler"));
+  static TransferClient onLevee(Path directory) throws Exception {
+    return new TransferClient(
+        levee(directory), directory, directory.resolveSibling("no-scheduler"));
   }
 
-  static TestBroker migrating(Path kahaDb, Path directory) throws Exception {
+  static TransferClient migrating(Path kahaDb, Path directory) throws Exception {
     LeveePersistenceAdapter adapter = levee(directory);
     adapter.setCopyFrom(kahaDb(kahaDb));
-    return new TestBroker(adapter, directory, kahaDb.resolve("scheduler"));
+    return new TransferClient(adapter, directory, kahaDb.resolve("scheduler"));
   }
 
   private static KahaDBPersistenceAdapter kahaDb(Path directory) {
@@ -145,12 +135,7 @@ final class TestBroker implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
-    try {
-      connection.close();
-      service.stop();
-    } catch (Exception e) {
-      throw new IOException(e);
-    }
+  public void close() {
+    broker.close();
   }
 }

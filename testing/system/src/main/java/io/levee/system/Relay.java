@@ -1,0 +1,137 @@
+package io.levee.system;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+
+/** Forwards a TCP port on loopback, and loses traffic or connections on request. */
+public final class Relay implements AutoCloseable {
+
+  private static final System.Logger log = System.getLogger(Relay.class.getName());
+
+  private static final class Link {
+    final Socket client;
+    final Socket server = new Socket();
+    volatile boolean losesReplies;
+    volatile boolean hangs;
+
+    Link(Socket client) {
+      this.client = client;
+    }
+  }
+
+  private interface Task {
+    void run() throws IOException;
+  }
+
+  private final ServerSocket listener;
+  private final InetSocketAddress target;
+  private final Set<Link> links = ConcurrentHashMap.newKeySet();
+  private volatile BooleanSupplier losing = () -> false;
+
+  /** Listens on a free port, and forwards to {@code targetPort} of 127.0.0.1. */
+  public Relay(int targetPort) throws IOException {
+    this(0, new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort));
+  }
+
+  /** Listens on {@code port} of 127.0.0.1. */
+  public Relay(int port, InetSocketAddress target) throws IOException {
+    this.listener = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
+    this.target = target;
+    inBackground(this::accept);
+  }
+
+  public int port() {
+    return listener.getLocalPort();
+  }
+
+  /** Discards what the target sends on any connection, while {@code condition} holds. */
+  public void loseRepliesWhile(BooleanSupplier condition) {
+    losing = condition;
+  }
+
+  /** Discards what the target sends on the open connections. New ones work. */
+  public void loseRepliesOnOpenConnections() {
+    links.forEach(link -> link.losesReplies = true);
+  }
+
+  /** The open connections pass nothing more, not even a close, as behind a firewall. */
+  public void hang() {
+    links.forEach(link -> link.hangs = true);
+  }
+
+  /** Breaks the open connections. New ones lose nothing. */
+  public void recover() throws IOException {
+    for (Link link : links) {
+      disconnect(link);
+    }
+    losing = () -> false;
+  }
+
+  private void accept() throws IOException {
+    while (true) {
+      Link link = new Link(listener.accept());
+      links.add(link);
+      try {
+        link.server.connect(target);
+      } catch (IOException e) {
+        log.log(Level.DEBUG, "No connection to " + target, e);
+        disconnect(link);
+        continue;
+      }
+      BooleanSupplier replyIsLost = () -> link.losesReplies || losing.getAsBoolean();
+      inBackground(() -> copy(link, link.client, link.server, () -> false));
+      inBackground(() -> copy(link, link.server, link.client, replyIsLost));
+    }
+  }
+
+  private void copy(Link link, Socket from, Socket to, BooleanSupplier lost) throws IOException {
+    try {
+      to.setTcpNoDelay(true);
+      InputStream in = from.getInputStream();
+      byte[] buffer = new byte[8192];
+      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+        if (!link.hangs && !lost.getAsBoolean()) {
+          to.getOutputStream().write(buffer, 0, count);
+        }
+      }
+    } finally {
+      if (!link.hangs) {
+        disconnect(link);
+      }
+    }
+  }
+
+  private void disconnect(Link link) throws IOException {
+    links.remove(link);
+    link.client.close();
+    link.server.close();
+  }
+
+  private static void inBackground(Task task) {
+    Runnable logged =
+        () -> {
+          try {
+            task.run();
+          } catch (IOException e) {
+            log.log(Level.DEBUG, "A socket of the relay was closed", e);
+          }
+        };
+    Thread thread = new Thread(logged, "relay");
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  @Override
+  public void close() throws IOException {
+    listener.close();
+    recover();
+  }
+}
