@@ -42,7 +42,7 @@ public abstract class XaBrokerCase {
   public static final String QUEUE = "orders";
 
   @TempDir public Path directory;
-  private TestBroker server;
+  public TestBroker server;
   public BrokerService broker;
   public LeveePersistenceAdapter adapter;
   public boolean storeAndDispatch = true;

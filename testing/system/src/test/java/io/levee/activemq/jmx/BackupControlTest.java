@@ -31,10 +31,10 @@ final class BackupControlTest extends XaBrokerCase {
     put("after");
     assertThat((long) result.get("copiedBytes")).isPositive().isEqualTo(result.get("bytes"));
 
-    Path restored = other.resolve(directory.relativize(adapter.getDirectory().toPath()));
+    Path restored = other.resolve("levee");
     StoreBackup.restore(backup, restored);
     assertThat(restored.resolve("broker")).hasContent("xa");
-    directory = other;
+    server.storeIn(restored);
     restart("0");
 
     assertThat(recovered()).containsExactly(xid(1));

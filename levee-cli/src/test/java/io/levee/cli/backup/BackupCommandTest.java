@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.levee.Checkout;
 import io.levee.cli.Levee;
 import io.levee.cli.Main;
 import io.levee.cli.console.Exit;
@@ -26,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class BackupCommandTest {
 
   private static final Path FIXTURES =
-      Checkout.file("testing/compatibility/src/test/resources/fixtures");
+      Path.of("../testing/compatibility/src/test/resources/fixtures");
 
   @TempDir private Path root;
 

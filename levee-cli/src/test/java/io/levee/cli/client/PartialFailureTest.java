@@ -46,7 +46,11 @@ final class PartialFailureTest {
       String url = url(broker);
       String[] send = {"send", "--url", url, "--queue", "q", "--count", "9000000", "--producers=2"};
       try (ForkedJvm sender = ForkedJvm.start(Main.class, send)) {
-        sender.awaitLine("["); // progress
+        // On a busy machine, the first progress line comes before the connection.
+        String progress;
+        do {
+          progress = sender.awaitLine("[");
+        } while (progress.contains("] 0 of "));
         broker.kill();
         assertLastLine(
             sender,

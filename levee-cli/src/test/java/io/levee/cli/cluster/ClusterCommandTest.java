@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.levee.Checkout;
 import io.levee.cli.BranchStore;
 import io.levee.cli.FileTree;
 import io.levee.cli.Levee;
@@ -327,7 +326,7 @@ final class ClusterCommandTest {
   }
 
   private static void assertDocumented(JsonNode report) throws IOException {
-    String page = Checkout.page("operate/commands.md");
+    String page = Files.readString(Path.of("..", "docs", "operate/commands.md"));
     for (JsonNode object : List.of(report, report.get("nodes").get(0))) {
       object.fieldNames().forEachRemaining(field -> assertThat(page).contains("`" + field + "`"));
     }
