@@ -410,7 +410,9 @@
               <includes>
                 <include>${levee.activemq.tests}</include>
               </includes>
+              <!-- Whatever .ci/full passes: the classes have no tags, and a second run replaces their reports. -->
               <groups>any() | none()</groups>
+              <reportNameSuffix>activemq</reportNameSuffix>
               <forkCount>${levee.test.forks}</forkCount>
               <reuseForks>false</reuseForks>
               <!-- Starts with the longest class, XaRecoveryOnLeveeTest. -->

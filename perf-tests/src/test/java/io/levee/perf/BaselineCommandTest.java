@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("harnesses")
 final class BaselineCommandTest {
   private final BaselineTable table = new BaselineTable();
 

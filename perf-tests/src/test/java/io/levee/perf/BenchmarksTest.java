@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that each microbenchmark does what it claims to measure. */
 @Tag("slow")
+@Tag("harnesses")
 class BenchmarksTest {
 
   private final OpenStore open = new OpenStore();

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The arithmetic and the options of {@code failover} and {@code replication}; starts no broker. */
 @Tag("slow")
+@Tag("harnesses")
 class ClusterScenariosTest {
 
   private static final Instant KILL = Instant.parse("2026-01-01T00:00:00Z");

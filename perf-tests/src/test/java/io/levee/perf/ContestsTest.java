@@ -68,6 +68,7 @@ public class ContestsTest {
   }
 
   @Test
+  @Tag("harnesses")
   void stockBrokersRunWithTheSyncDelayAndRecordIt() throws IOException {
     SyncDelayLibraryTest.assumeCompiler();
     Path baseline = directory.resolve("baseline");
@@ -111,6 +112,7 @@ public class ContestsTest {
   }
 
   @ParameterizedTest
+  @Tag("harnesses")
   @CsvSource(
       delimiter = '|',
       quoteCharacter = '"',
@@ -131,6 +133,7 @@ public class ContestsTest {
   }
 
   @Test
+  @Tag("harnesses")
   void aResultIsComparedAndWrittenAsHtmlMarkdownAndCompactResults() throws IOException {
     Path workload = directory.resolve("own.json");
     Files.writeString(
@@ -166,6 +169,7 @@ public class ContestsTest {
   }
 
   @Test
+  @Tag("harnesses")
   void aBrokerThatIsKilledAtWorkHasAMessageForItsNextStart() throws IOException {
     Path workload =
         Files.writeString(
@@ -182,6 +186,7 @@ public class ContestsTest {
   }
 
   @Test
+  @Tag("harnesses")
   void whatOneWorkloadFoundIsKeptWhenAnotherFails() throws IOException {
     String wrong = workload("wrong", "postgres95");
     String right = workload("right", "raw-log");
@@ -194,6 +199,7 @@ public class ContestsTest {
   }
 
   @ParameterizedTest
+  @Tag("harnesses")
   @CsvSource({"goalAtMost, true", "atMost, false"})
   void onlyAMissedRequiredFigureFailsTheRun(String bound, boolean passes) throws IOException {
     Path workload = Path.of(workload("own", "raw-log"));
@@ -224,6 +230,7 @@ public class ContestsTest {
   }
 
   @Test
+  @Tag("harnesses")
   void reportKeepsTheSyncDelaysOfOneWorkloadApartAndInOrder() throws IOException {
     Path compact = directory.resolve("compact");
     for (String delay : List.of("none", "queue-2ms", "overlap-10ms")) {
@@ -240,6 +247,7 @@ public class ContestsTest {
   }
 
   @Test
+  @Tag("harnesses")
   void whatCannotBeReadIsNamedInOneLine() throws IOException {
     Path foreign = Files.writeString(directory.resolve("foreign.json"), "{\"speed\": 1}");
 
@@ -251,6 +259,7 @@ public class ContestsTest {
   }
 
   @Test
+  @Tag("harnesses")
   void theListNamesEveryWorkload() {
     assertThat(run("list"))
         .contains(

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A generated store reads through the adapter as its description says. */
 @Tag("slow")
+@Tag("harnesses")
 final class GenerateCommandTest {
 
   @TempDir private Path directory;

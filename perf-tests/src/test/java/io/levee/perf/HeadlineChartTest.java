@@ -22,6 +22,7 @@ import picocli.CommandLine;
 
 /** Runs {@code report --svg} on synthetic results of {@code headline-stock}. */
 @Tag("slow")
+@Tag("harnesses")
 class HeadlineChartTest {
 
   private static final List<String> TRIALS =

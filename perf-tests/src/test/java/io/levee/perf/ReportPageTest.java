@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Opens the report of a real run in a real browser. */
 @Tag("slow")
+@Tag("harnesses")
 class ReportPageTest {
 
   private static final Pattern FOUND = Pattern.compile("<pre id=\"found\">(.*?)</pre>");

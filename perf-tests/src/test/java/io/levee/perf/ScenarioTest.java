@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("harnesses")
 class ScenarioTest {
   private final Scenario scenario = new ManyQueues();
 

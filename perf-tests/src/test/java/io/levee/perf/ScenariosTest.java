@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that every scenario completes and reports its metrics, but not the values. */
 @Tag("slow")
+@Tag("harnesses")
 class ScenariosTest {
 
   @TempDir private Path directory;

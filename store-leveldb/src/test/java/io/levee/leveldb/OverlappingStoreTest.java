@@ -8,6 +8,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 
 /** The store keeps its contract with overlapping syncs, as on a cloud disk. */
 @Tag("slow")
+@Tag("engines")
 @EnabledIf(
     value = "io.levee.testkit.process.Platform#canOverlapSyncs",
     disabledReason = Platform.NEEDS_OVERLAPPING_SYNCS)

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Trials that share their peers' JVMs, have their own lengths, and pace by an earlier trial. */
 @Tag("slow")
+@Tag("harnesses")
 class ReusedJvmsTest {
 
   private static final String WORKLOAD =

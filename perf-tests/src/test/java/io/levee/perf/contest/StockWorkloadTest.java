@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** How a workload of stock brokers is planned and judged. Nothing is run. */
 @Tag("slow")
+@Tag("harnesses")
 final class StockWorkloadTest {
 
   @TempDir private Path directory;

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The delay as a JVM sees it. */
 @Tag("slow")
+@Tag("harnesses")
 public final class SyncDelayLibraryTest {
 
   @TempDir private Path directory;

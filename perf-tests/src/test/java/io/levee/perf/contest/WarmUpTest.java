@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("harnesses")
 final class WarmUpTest {
 
   private final List<Double> windows = new ArrayList<>();

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks on a small scale that every peer can run its workloads. Speed is not checked. */
 @Tag("slow")
+@Tag("harnesses")
 class WorkloadsTest {
 
   private static final double SECONDS = 0.05;

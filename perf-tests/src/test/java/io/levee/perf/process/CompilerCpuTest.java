@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("harnesses")
 final class CompilerCpuTest {
 
   @TempDir private Path tasks;

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 
 /** Parsing the output of {@code -Xlog:gc} and of {@code ss}. */
 @Tag("slow")
+@Tag("harnesses")
 class ProcessOutputTest {
 
   @Test

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the kinds of work count as operations, through a real broker. */
 @Tag("slow")
+@Tag("harnesses")
 class BrokerWorkTest {
 
   @TempDir private Path directory;

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
+@Tag("harnesses")
 final class InterleavedBacklogTest {
 
   private static final Setting SETTING =

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("harnesses")
 class StallWatchTest {
 
   /** Keeps a thread busy in one frame, because a sample holds only the innermost three. */

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("harnesses")
 class ComparisonTest {
 
   private static final ListedClass TEST = new ListedClass("a.B", false, false, false, Map.of());

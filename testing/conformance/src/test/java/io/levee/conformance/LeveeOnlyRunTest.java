@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The program on a fresh clone, where only the document has KahaDB's results. */
 @Tag("slow")
+@Tag("harnesses")
 class LeveeOnlyRunTest {
 
   private static final String FIRST = "JMSConsumerTest";

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /** The classes of ActiveMQ that notice most, as they were published, on Levee. */
 @Tag("slow")
+@Tag("harnesses")
 class ShortSetTest {
 
   private static final int SIDE_BY_SIDE = 3; // they wait more than they work

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** A few rounds of the campaigns that need no root. {@code -Dlevee.faults.seed} varies them. */
 @Execution(ExecutionMode.CONCURRENT) // an I/O error can leave a store idle for 20 s
 @Tag("slow")
+@Tag("harnesses")
 class ShortCampaignsTest {
 
   private static final Path FIXTURES =

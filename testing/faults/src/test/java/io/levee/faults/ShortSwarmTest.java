@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
  * varies them.
  */
 @Tag("slow")
+@Tag("harnesses")
 class ShortSwarmTest {
 
   @Test

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The store keeps its contract with a RocksDB index. */
 @Tag("slow")
+@Tag("engines")
 class RocksDbStoreTest extends MessageStoreContract {
 
   @Override

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** An engine that is not armed is an engine; what it does when armed is below. */
 @Tag("slow")
+@Tag("harnesses")
 final class FaultyEngineTest extends EngineContract {
 
   private final MemoryDisk disk = new MemoryDisk();

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
+@Tag("harnesses")
 final class MemoryEngineTest extends EngineContract {
 
   private final MemoryDisk disk = new MemoryDisk();

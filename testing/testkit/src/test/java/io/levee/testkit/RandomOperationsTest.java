@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** The random operations pass what is right, and find what is wrong. */
 @Tag("slow")
+@Tag("harnesses")
 class RandomOperationsTest extends RandomOperationsContract {
 
   @Override

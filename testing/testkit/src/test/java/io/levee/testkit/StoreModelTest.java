@@ -4,6 +4,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The model keeps the contract that it is there to judge others by. */
 @Tag("slow")
+@Tag("harnesses")
 class StoreModelTest extends MessageStoreContract {
 
   @Override

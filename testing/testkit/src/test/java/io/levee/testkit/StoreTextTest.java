@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Everything that a store holds is in the text, and the text is the same for the same things. */
 @Tag("slow")
+@Tag("harnesses")
 class StoreTextTest {
 
   private static final Destination ORDERS = Destination.queue("orders");

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * moves the leader to the next node, and every node's copy is checked.
  */
 @Tag("slow")
+@Tag("engines")
 class ReplicatedStoreTest extends MessageStoreContract {
 
   private static final List<String> NODES =

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The short form of {@code scripts/client-matrix}. It has no control, so every finding fails it.
  */
 @Tag("slow")
+@Tag("harnesses")
 class ShortClientMatrixTest {
 
   @Test

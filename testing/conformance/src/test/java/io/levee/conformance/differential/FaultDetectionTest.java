@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The comparison accepts a correct store and reports a faulty one. */
 @Tag("slow")
+@Tag("harnesses")
 class FaultDetectionTest {
 
   /** Without the cursor cache, so that consumers read what the store has. */

@@ -19,12 +19,14 @@ class XaCrashesTest {
 
   @Test
   @Tag("slow")
+  @Tag("harnesses")
   void theStoreAndTheDatabaseAgreeWhereverAProcessDies() throws Exception {
     assertThat(failedRounds(Rig.STORE, 9, 3)).isZero();
   }
 
   @Test
   @Tag("slow")
+  @Tag("harnesses")
   void theBrokerAndTheDatabaseAgreeWhereverAProcessDies() throws Exception {
     assertThat(failedRounds(Rig.BROKER, 3, 9)).isZero();
   }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @DisabledOnOs(OS.WINDOWS)
 @Tag("slow")
+@Tag("harnesses")
 class LauncherTest {
 
   private static final Duration LIMIT = Duration.ofMinutes(1);

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("harnesses")
 final class PortsTest {
 
   private static final int FIRST_EPHEMERAL = 32_768;

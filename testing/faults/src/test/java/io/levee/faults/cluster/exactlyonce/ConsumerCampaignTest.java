@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The short form of {@code scripts/exactly-once --consumer}. */
 @Tag("slow")
+@Tag("harnesses")
 class ConsumerCampaignTest {
 
   private final long seed = Long.getLong("levee.faults.seed", 1);

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The short form of {@code scripts/exactly-once}. */
 @Tag("slow")
+@Tag("harnesses")
 class ExactlyOnceCampaignTest {
 
   /** With three kills and one manager kill, some connections fail over three times. */

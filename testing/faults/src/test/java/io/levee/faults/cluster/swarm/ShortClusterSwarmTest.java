@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** A few rounds of {@code scripts/cluster-campaign swarm}, which sets up the namespaces. */
 @Tag("slow")
+@Tag("harnesses")
 class ShortClusterSwarmTest {
 
   /** {@link PlanTest} lists the faults of these rounds. */

@@ -14,6 +14,7 @@ class XaCampaignTest {
 
   @Test
   @Tag("slow")
+  @Tag("harnesses")
   void bothResourcesAgreeAtEveryStepOfATwoPhaseCommit(
       @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
     assertThat(new XaCampaign().run(new ClusterCampaign.Run(directory, 1, 0, System.out)))

@@ -37,6 +37,7 @@ class RepairCampaignTest {
 
   @Test
   @Tag("slow")
+  @Tag("harnesses")
   void aFewRoundsOnSmallStoresOfEveryShape() throws IOException, InterruptedException {
     Arguments arguments =
         new Arguments(
