@@ -6,14 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.arjuna.ats.arjuna.common.CoordinatorEnvironmentBean;
-import com.arjuna.ats.arjuna.common.CoreEnvironmentBean;
-import com.arjuna.ats.arjuna.common.ObjectStoreEnvironmentBean;
-import com.arjuna.ats.internal.arjuna.utils.UuidProcessId;
-import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
 import io.levee.activemq.FailoverCase;
 import io.levee.dtx.narayana.NamedConnectionFactory;
 import io.levee.dtx.narayana.NamedResource;
+import io.levee.narayana.Narayana;
 import io.levee.system.TestBroker.Store;
 import jakarta.jms.IllegalStateException;
 import jakarta.jms.IllegalStateRuntimeException;
@@ -195,33 +191,26 @@ final class NamedConnectionFactoryTest extends FailoverCase {
   @Test
   void aSessionWithAnAcknowledgementModeSendsAtAnyTimeButAfterATimeout(@TempDir Path log)
       throws Exception {
-    TransactionManager narayana = narayana(log);
     activeMq.setXaAckMode(Session.AUTO_ACKNOWLEDGE);
     open();
     send(session, B, "before");
-    narayana.setTransactionTimeout(1);
-    narayana.begin();
-    narayana.getTransaction().enlistResource(resource);
-    eventually(hasRolledBack(narayana.getTransaction()));
-    assertThatThrownBy(() -> send(session, B, "too late")).hasMessageContaining("not enlisted");
-    narayana.rollback();
+    // Narayana reads some settings once per JVM, so all tests must start it in the same way.
+    try (Narayana runtime = Narayana.builder(log, "named").start()) {
+      TransactionManager narayana = runtime.transactionManager();
+      narayana.setTransactionTimeout(1);
+      narayana.begin();
+      narayana.setTransactionTimeout(0); // it is kept per thread
+      narayana.getTransaction().enlistResource(resource);
+      eventually(hasRolledBack(narayana.getTransaction()));
+      assertThatThrownBy(() -> send(session, B, "too late")).hasMessageContaining("not enlisted");
+      narayana.rollback();
+    }
     send(session, B, "an error report");
     assertThat(stored(B)).isEqualTo(2);
   }
 
   private static Callable<Boolean> hasRolledBack(Transaction transaction) {
     return () -> transaction.getStatus() == Status.STATUS_ROLLEDBACK;
-  }
-
-  /** Its settings are static. No other test of this module uses it. */
-  private static TransactionManager narayana(Path log) {
-    BeanPopulator.getDefaultInstance(ObjectStoreEnvironmentBean.class)
-        .setObjectStoreDir(log.toString());
-    BeanPopulator.getDefaultInstance(CoreEnvironmentBean.class)
-        .setProcessImplementationClassName(UuidProcessId.class.getName()); // others take a port
-    BeanPopulator.getDefaultInstance(CoordinatorEnvironmentBean.class)
-        .setTransactionStatusManagerEnable(false);
-    return com.arjuna.ats.jta.TransactionManager.transactionManager();
   }
 
   @Test

@@ -146,6 +146,7 @@ final class LoggedTopicProtocolsTest extends ReplayCase {
     BlockingConnection refused = mqtt("refused", true);
     assertThatThrownBy(() -> refused.publish(topic, new byte[200_000], QoS.AT_LEAST_ONCE, false))
         .isInstanceOf(IOException.class);
+    refused.kill(); // or a thread of the client spins on the closed socket until the JVM ends
     send(session, topic, "accepted");
     assertThat(next(subscriber)).isEqualTo("accepted");
     subscriber.disconnect();
