@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -23,11 +24,17 @@ class GuaranteesDocumentTest {
           "@(?:Parameterized|Repeated)?Test\\b(?:(?!\\bvoid\\b).)*\\bvoid (\\w+)\\(",
           Pattern.DOTALL);
 
+  /** From a tag of {@code .ci/full} to the end of the class or method that has it. */
+  private static final Pattern FULL_TIER =
+      Pattern.compile("(?ms)^( *)@Tag\\(\"(?:engines|harnesses|upgrades)\"\\).*?^\\1}");
+
   @Test
   void everyTestThatIsNamedIsThere() {
     Set<String> named = matches(NAMED_TEST, DOCUMENT + TESTS);
 
-    assertThat(named).hasSizeGreaterThan(20).isSubsetOf(testsOfAllModules());
+    assertThat(named)
+        .hasSizeGreaterThan(20)
+        .isSubsetOf(testsOfAllModules(UnaryOperator.identity()));
   }
 
   @Test
@@ -40,11 +47,20 @@ class GuaranteesDocumentTest {
         .allSatisfy(row -> assertThat(matches(NAMED_TEST, row)).as(row).isNotEmpty());
   }
 
-  private static Set<String> testsOfAllModules() {
+  @Test
+  void everyPromiseHasATestOutsideTheFullTier() {
+    Set<String> inCi = testsOfAllModules(source -> FULL_TIER.matcher(source).replaceAll(""));
+
+    assertThat(TESTS.lines().filter(line -> line.startsWith("| P")))
+        .allSatisfy(
+            row -> assertThat(matches(NAMED_TEST, row)).as(row).containsAnyElementsOf(inCi));
+  }
+
+  private static Set<String> testsOfAllModules(UnaryOperator<String> filter) {
     Set<String> tests = new TreeSet<>();
     for (Path source : Documents.javaSources()) {
       String className = source.getFileName().toString().replace(".java", "");
-      matches(TEST_METHOD, Documents.read(source))
+      matches(TEST_METHOD, filter.apply(Documents.read(source)))
           .forEach(method -> tests.add(className + "#" + method));
     }
     return tests;

@@ -25,7 +25,8 @@ final class BomTest {
           "testing/clients",
           "testing/compatibility",
           "testing/conformance",
-          "testing/faults");
+          "testing/faults",
+          "testing/system");
 
   @Test
   void itListsEveryLibrary() throws IOException {

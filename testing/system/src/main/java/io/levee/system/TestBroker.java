@@ -83,6 +83,10 @@ public final class TestBroker implements AutoCloseable {
     return this;
   }
 
+  boolean isForked() {
+    return forked;
+  }
+
   /** Runs the broker in a JVM of its own. */
   public TestBroker forked(String... options) {
     forked = true;
@@ -138,7 +142,18 @@ public final class TestBroker implements AutoCloseable {
 
   /** Waits for a launched broker. If its process ends first, the error has its output. */
   public void awaitStarted() throws IOException {
-    process().awaitLineWith(ForkedBroker.STARTED);
+    ask(ForkedBroker.STARTED);
+  }
+
+  private String ask(String request) throws IOException {
+    if (isAlive(process())) {
+      process.sendLine(request);
+    }
+    return process.awaitLineWith(request);
+  }
+
+  private static boolean isAlive(ForkedJvm jvm) {
+    return ProcessHandle.of(jvm.pid()).filter(ProcessHandle::isAlive).isPresent();
   }
 
   /** Returns a broker without directories, adapter and connector. */
@@ -196,11 +211,13 @@ public final class TestBroker implements AutoCloseable {
     return part;
   }
 
-  /** Returns whether the broker has started and, in a cluster, leads. */
+  /**
+   * Returns whether the broker has started and, in a cluster, leads. Skips the output so far of a
+   * forked one, and waits for a paused one.
+   */
   public boolean isActive() throws IOException {
     if (process != null) {
-      process.sendLine(ForkedBroker.ACTIVE);
-      return process.awaitLineWith(ForkedBroker.ACTIVE).endsWith("true");
+      return isAlive(process) && ask(ForkedBroker.ACTIVE).endsWith("true");
     }
     return supervisor != null ? leads(supervisor) : service != null && service.isStarted();
   }
@@ -243,7 +260,9 @@ public final class TestBroker implements AutoCloseable {
     if (process != null) {
       try (ForkedJvm ending = process) {
         process = null;
-        ending.sendLine(ForkedBroker.STOP);
+        if (isAlive(ending)) {
+          ending.sendLine(ForkedBroker.STOP);
+        }
         List<String> output = ending.readAll();
         if (ending.exitCode() != 0) {
           throw new IllegalStateException("The broker's stop failed: " + String.join("\n", output));

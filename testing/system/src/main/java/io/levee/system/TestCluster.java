@@ -1,6 +1,7 @@
 package io.levee.system;
 
 import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.partitioningBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.leveldb.cluster.Cluster;
@@ -12,8 +13,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assertions;
 
 /**
  * Brokers that replicate one store, with an election timeout of 3 s. Each node is a {@link
@@ -123,11 +127,11 @@ public final class TestCluster implements AutoCloseable {
     if (admin != null) {
       admin.close();
     }
-    try {
-      // The standbys first, so that the leader has no role to hand over.
-      nodes.stream().filter(node -> !isActive(node)).forEach(TestBroker::close);
-    } finally {
-      nodes.forEach(TestBroker::close);
-    }
+    // The standbys first, so that the leader has no role to hand over.
+    Map<Boolean, List<TestBroker>> leads =
+        nodes.stream().collect(partitioningBy(node -> !node.isForked() && isActive(node)));
+    Assertions.assertAll(
+        Stream.concat(leads.get(false).stream(), leads.get(true).stream())
+            .map(node -> node::close));
   }
 }

@@ -129,6 +129,7 @@ final class StartFaultsTest extends FaultCase {
   void kahaDbsFilesAreAcceptedWithCopyFrom(@TempDir Path other) throws Exception {
     Files.createFile(Files.createDirectories(adapterDirectory()).resolve("db.data"));
     KahaDBPersistenceAdapter former = new KahaDBPersistenceAdapter();
+    former.setDirectory(other.toFile());
     adapter.setCopyFrom(former);
     sendBefore();
 

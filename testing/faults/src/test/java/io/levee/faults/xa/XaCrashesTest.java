@@ -19,7 +19,6 @@ class XaCrashesTest {
 
   @Test
   @Tag("slow")
-  @Tag("harnesses")
   void theStoreAndTheDatabaseAgreeWhereverAProcessDies() throws Exception {
     assertThat(failedRounds(Rig.STORE, 9, 3)).isZero();
   }

@@ -111,7 +111,7 @@ final class StartCommandTest {
       launched.pauseAt(point);
       cluster.admin().transfer(cluster.id(node), LIMIT);
     }
-    waitUntil(() -> launched.isPaused() && !peer.isActive());
+    waitUntil(() -> launched.isPaused() && peer.supervisor().activeBroker().isEmpty());
   }
 
   private void waitUntil(Callable<Boolean> condition) {

@@ -14,7 +14,6 @@ class NetworkCampaignTest {
 
   @Test
   @Tag("slow")
-  @Tag("harnesses")
   void eachMessageCrossesTheBridgeOnce(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
       throws Exception {
     NetworkCampaign campaign = NetworkCampaign.withAudit().onSingleNodes();
