@@ -68,8 +68,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- All later modules wait for this one, so it keeps two JVMs in a parallel build. -->
-          <forkCount>2</forkCount>
+          <!-- All later modules wait for this one, and its tests often wait for an fsync. -->
+          <forkCount>3</forkCount>
         </configuration>
       </plugin>
     </plugins>

@@ -57,11 +57,6 @@
     </dependency>
     <dependency>
       <groupId>io.levee</groupId>
-      <artifactId>levee-store-ratis</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.levee</groupId>
       <artifactId>levee-store-rocksdb</artifactId>
       <scope>test</scope>
     </dependency>

@@ -395,7 +395,8 @@
             <id>default-test</id>
             <configuration>
               <excludeJUnit5Engines>junit-vintage</excludeJUnit5Engines>
-              <runOrder>alphabetical</runOrder>
+              <!-- The clusters and databases, which mostly wait, run while other modules still need the cores. -->
+              <runOrder>reversealphabetical</runOrder>
             </configuration>
           </execution>
           <!-- ActiveMQ's JUnit 3 and 4 classes leave threads and statics behind: each gets its own JVM. -->

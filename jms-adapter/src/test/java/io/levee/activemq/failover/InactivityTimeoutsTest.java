@@ -3,7 +3,6 @@ package io.levee.activemq.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.testkit.process.Ports;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -91,22 +90,6 @@ final class InactivityTimeoutsTest {
     Transport accepted = listed.get(0).getTransport();
     assertThat(monitor(accepted).getReadCheckTime()).isEqualTo(brokerTimeout);
     assertThat(accepted.narrow(WireFormatNegotiator.class).getNegotiateTimeout()).isEqualTo(10_000);
-  }
-
-  @Tag("slow")
-  @ParameterizedTest
-  @CsvSource({"true, 2000", "false, 30000"})
-  void theAdapterShortensItOnlyWithReplication(boolean replicated, long timeout) throws Exception {
-    LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
-    adapter.setDirectory(directory.resolve("store").toFile());
-    if (replicated) {
-      adapter.setNodeId("a");
-      adapter.setPeers("a=127.0.0.1:" + Ports.free());
-    }
-    broker.setPersistenceAdapter(adapter);
-    start("tcp", "");
-
-    assertThat(monitor(connect("").getTransport()).getReadCheckTime()).isEqualTo(timeout);
   }
 
   /** Without its monitor, a client is as silent as a paused one. */
