@@ -298,6 +298,38 @@ final class StoreQuotaTest extends FaultCase {
     send.get();
   }
 
+  /** The broker skips this removal for a topic that a {@code DestinationFilter} wraps. */
+  @Test
+  void movingASubscriptionToAnotherTopicFreesTheQuota() throws Exception {
+    StoreQuota quota = oneMessageEach(null);
+    quota.setTopic("news");
+    startWith(quota);
+    ActiveMQTopic topic = new ActiveMQTopic("news");
+    Session session = session("&jms.clientID=reader", Session.AUTO_ACKNOWLEDGE);
+    session.createDurableSubscriber(topic, "s").close();
+    sendTo(topic, "first");
+
+    session.createDurableSubscriber(new ActiveMQTopic("other"), "s").close();
+
+    await().untilAsserted(() -> assertThat(storedBytes(topic)).isZero());
+  }
+
+  /** A copy has the same context as a move, but adds to the store. */
+  @Test
+  void quotaRefusesAnOperatorsCopy() throws Exception {
+    startWith(oneMessageEach("orders.>"));
+    broker.getSystemUsage().setSendFailIfNoSpace(true);
+    sendTo(EU, "first");
+    sendTo(FREE, "copied");
+    Queue source = (Queue) broker.getDestination(FREE);
+
+    assertThatThrownBy(
+            () -> source.copyMatchingMessagesTo(broker.getAdminConnectionContext(), "", EU))
+        .isInstanceOf(ResourceAllocationException.class);
+
+    assertThat(stored(EU)).isEqualTo(1);
+  }
+
   private long sweepsThatKeptUs() {
     return log.lines().stream().filter(line -> line.contains("orders.us is kept")).count();
   }
