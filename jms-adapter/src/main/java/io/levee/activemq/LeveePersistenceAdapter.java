@@ -13,6 +13,7 @@ import io.levee.activemq.limit.UsageWatch;
 import io.levee.activemq.migration.FormerLimits;
 import io.levee.activemq.monitor.MonitorEndpoint;
 import io.levee.activemq.reflect.PrivateMembers;
+import io.levee.activemq.reflect.QuotaCallers;
 import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.registry.LazyTransactionStore;
 import io.levee.activemq.registry.StoreHandle;
@@ -179,6 +180,9 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   @Override
   public void init() throws IOException {
     PrivateMembers.requireAll();
+    if (!quotaRules().isEmpty()) {
+      QuotaCallers.requireAll();
+    }
     checkArchive(home());
     StoreOpening.requireNotABackup(storeDirectory());
     if (copyFrom().isEmpty()) {

@@ -2,10 +2,10 @@ package io.levee.activemq.quota;
 
 import io.levee.activemq.limit.DestinationSettings;
 import io.levee.activemq.limit.InternalSend;
+import io.levee.activemq.reflect.QuotaCallers;
 import io.levee.activemq.reflect.WaitingSends;
 import io.levee.activemq.scheduler.FiredJob;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -15,31 +15,16 @@ import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.BaseDestination;
 import org.apache.activemq.broker.region.Queue;
-import org.apache.activemq.broker.region.Topic;
-import org.apache.activemq.broker.scheduler.SchedulerBroker;
 import org.apache.activemq.usage.StoreUsage;
 
 /**
  * The {@code storeUsage} of a destination with a quota. It is full when the broker's is, or when
  * the quota is reached, and the destination then applies its own flow control.
+ *
+ * <p>A {@code DestinationFilter} cannot replace it. The broker leaves a moved durable subscription
+ * in a wrapped topic, and a filter would block the sends that the memory limit only postpones.
  */
 final class QuotaUsage extends StoreUsage {
-
-  /**
-   * The callers that a quota never holds back. A destination runs the sends that its memory limit
-   * has postponed on its dispatch thread, and a move pauses the target's dispatch, so no consumer
-   * could make room for either. A move also adds nothing to the store. The scheduler drops a job
-   * that fails, unless the job is in our store.
-   */
-  private static final Set<String> EXEMPT_CALLERS =
-      Set.of(
-          Queue.class.getName() + ".iterate",
-          Topic.class.getName() + ".iterate",
-          Queue.class.getName() + ".moveMessageTo",
-          SchedulerBroker.class.getName() + ".scheduledJob",
-          "io.levee.activemq.edit.EditTransaction.resend");
-
-  private static final Set<String> QUEUE_SEND = Set.of(Queue.class.getName() + ".checkUsage");
 
   private final BrokerService broker;
   private final BaseDestination destination;
@@ -85,7 +70,7 @@ final class QuotaUsage extends StoreUsage {
 
   /** A queue would count a refused send for ever, so a send does not count until it has room. */
   private void countAsPending(int sends) {
-    if (destination instanceof Queue queue && isCalledBy(QUEUE_SEND)) {
+    if (destination instanceof Queue queue && QuotaCallers.isQueueSend()) {
       WaitingSends.addPending(queue, sends);
     }
   }
@@ -100,16 +85,7 @@ final class QuotaUsage extends StoreUsage {
       job.get().noteRoom(false, true);
       return false;
     }
-    return !isCalledBy(EXEMPT_CALLERS);
-  }
-
-  private static boolean isCalledBy(Set<String> methods) {
-    return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames
-                    .map(frame -> frame.getClassName() + "." + frame.getMethodName())
-                    .anyMatch(methods::contains));
+    return !QuotaCallers.isExempt();
   }
 
   /** Waits for both limits at once, so that neither is exceeded and the timeout runs only once. */

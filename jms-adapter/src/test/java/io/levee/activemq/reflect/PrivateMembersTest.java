@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.StoreQuota;
 import jakarta.jms.JMSException;
 import java.io.File;
 import java.io.IOException;
@@ -89,6 +90,32 @@ final class PrivateMembersTest {
   }
 
   @Test
+  void theStartWithQuotasNamesEveryMissingCaller() throws Exception {
+    ClassLoader loader =
+        new OtherActiveMq("iterate", "moveMessageTo", "scheduledJob", "checkUsage");
+    Class<?> quotaType = loader.loadClass(StoreQuota.class.getName());
+    Object quota = quotaType.getConstructor().newInstance();
+    quotaType.getMethod("setQueue", String.class).invoke(quota, ">");
+    quotaType.getMethod("setLimit", String.class).invoke(quota, "1gb");
+    Class<?> type = loader.loadClass(LeveePersistenceAdapter.class.getName());
+    Object adapter = type.getConstructor().newInstance();
+    type.getMethod("setDirectory", File.class).invoke(adapter, directory.toFile());
+    type.getMethod("setStoreQuotas", List.class).invoke(adapter, List.of(quota));
+
+    assertThatThrownBy(() -> type.getMethod("start").invoke(adapter))
+        .cause()
+        .isInstanceOf(IOException.class)
+        .hasMessageContainingAll(
+            "ActiveMQ 7.0.0 is not supported",
+            "Queue.iterate()",
+            "Topic.iterate()",
+            "Queue.moveMessageTo()",
+            "SchedulerBroker.scheduledJob()",
+            "Queue.checkUsage()");
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
   void theOldestSupportedActiveMqHasEveryMember() throws Exception {
     List<URL> classPath = new ArrayList<>();
     for (Class<?> type : List.of(PrivateMembers.class, Logger.class, JMSException.class)) {
@@ -103,8 +130,10 @@ final class PrivateMembersTest {
 
     try (URLClassLoader loader =
         new URLClassLoader(classPath.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
-      Method check = loader.loadClass(PrivateMembers.class.getName()).getMethod("requireAll");
-      assertThatCode(() -> check.invoke(null)).doesNotThrowAnyException();
+      for (Class<?> type : List.of(PrivateMembers.class, QuotaCallers.class)) {
+        Method check = loader.loadClass(type.getName()).getMethod("requireAll");
+        assertThatCode(() -> check.invoke(null)).doesNotThrowAnyException();
+      }
     }
   }
 }
