@@ -14,7 +14,7 @@ public final class WaitingSends {
   private static final VarHandle PENDING_SENDS =
       new MemberLookup().field(Queue.class, "pendingSends", AtomicInteger.class);
 
-  /** Null in ActiveMQ 6.1, where a send locks the topic's monitor. */
+  /** Null before ActiveMQ 6.3, where a send locks the topic's monitor. */
   private static final VarHandle SEND_LOCK =
       new MemberLookup().field(Topic.class, "sendLock", ReentrantLock.class);
 
