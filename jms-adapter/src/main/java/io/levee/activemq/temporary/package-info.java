@@ -1,6 +1,6 @@
 /**
- * Temporary storage for non-persistent messages that overflow memory. It has its own database,
- * which is never synced and is deleted when the broker stops, so it does not delay commits. This
+ * Temporary storage for non-persistent messages that overflow memory. It has its own files, which
+ * are never synced and are deleted when the broker stops, so it does not delay commits. This
  * package knows nothing about messages.
  */
 @Internal

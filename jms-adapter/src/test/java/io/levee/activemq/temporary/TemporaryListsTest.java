@@ -2,22 +2,25 @@ package io.levee.activemq.temporary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.apache.activemq.store.PList;
+import org.apache.activemq.store.PListEntry;
 import org.apache.activemq.util.ByteSequence;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What ActiveMQ's own tests of temporary lists leave out: their disk space. */
 final class TemporaryListsTest {
@@ -61,7 +64,6 @@ final class TemporaryListsTest {
   }
 
   @Test
-  @Tag("slow")
   void aListThatIsNearlyDrainedGivesItsDiskSpaceBack() throws IOException {
     PList list = lists.getPList("queue");
     List<Object> locators = fill(list);
@@ -71,7 +73,7 @@ final class TemporaryListsTest {
       assertThat(list.remove(locator)).isTrue();
     }
 
-    await().until(() -> lists.size() < (long) ENTRIES * ENTRY_BYTES / 2);
+    assertThat(lists.size()).isBetween((long) ENTRY_BYTES, 2L << 20);
     assertThat(list.iterator().next().getId()).isEqualTo("id 0");
     list.remove(locators.get(0));
     assertThat(lists.size()).isZero();
@@ -152,6 +154,67 @@ final class TemporaryListsTest {
         .hasMessageContaining("reserve");
     assertThat(list.size()).isOne();
     assertThat(list.remove(locator)).isTrue();
+  }
+
+  @Test
+  void aDamagedEntryIsReportedAndNotReturned() throws IOException {
+    PList list = lists.getPList("queue");
+    list.addLast("id", new ByteSequence(new byte[100]));
+    Path file = database().resolve("1.list");
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[50] ^= 1;
+    Files.write(file, bytes);
+
+    assertThatThrownBy(() -> list.iterator().next())
+        .rootCause()
+        .hasMessageContaining("1.list is damaged at offset 0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void aListBehavesLikeOneInMemory(long seed) throws IOException {
+    Random random = new Random(seed);
+    PList list = lists.getPList("queue");
+    List<PListEntry> model = new ArrayList<>();
+    for (int step = 0; step < 1_500; step++) {
+      int choice = random.nextInt(20);
+      if (choice < 14) {
+        byte[] bytes = new byte[random.nextInt(1 << random.nextInt(19))];
+        random.nextBytes(bytes);
+        ByteSequence content = new ByteSequence(bytes);
+        String id = "id " + step;
+        Object locator = choice == 0 ? list.addFirst(id, content) : list.addLast(id, content);
+        model.add(choice == 0 ? 0 : model.size(), new PListEntry(id, content, locator));
+      } else if (choice < 17 && !model.isEmpty()) {
+        Object locator = model.remove(random.nextInt(model.size())).getLocator();
+        assertThat(list.remove(locator)).isTrue();
+        assertThat(list.remove(locator)).isFalse();
+      } else {
+        walk(list, model, random);
+      }
+      assertThat(list.size()).isEqualTo(model.size());
+    }
+    list.destroy();
+    assertThat(lists.size()).isZero();
+    assertThat(database()).isEmptyDirectory();
+  }
+
+  private static void walk(PList list, List<PListEntry> model, Random random) throws IOException {
+    Iterator<PListEntry> actual = list.iterator();
+    Iterator<PListEntry> expected = model.iterator();
+    for (int left = random.nextInt(12); left > 0 && expected.hasNext(); left--) {
+      PListEntry entry = actual.next();
+      PListEntry same = expected.next();
+      ByteSequence content = entry.getByteSequence();
+      assertThat(entry.getId()).isEqualTo(same.getId());
+      assertThat(ByteBuffer.wrap(content.getData(), content.getOffset(), content.getLength()))
+          .isEqualTo(ByteBuffer.wrap(same.getByteSequence().getData()));
+      if (random.nextBoolean()) {
+        actual.remove();
+        expected.remove();
+      }
+    }
+    assertThat(actual.hasNext()).isEqualTo(expected.hasNext());
   }
 
   @Test
