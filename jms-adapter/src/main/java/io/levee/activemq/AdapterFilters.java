@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import io.levee.activemq.edit.QueueFactory;
 import io.levee.activemq.failover.Clients;
 import io.levee.activemq.failover.InactivityTimeouts;
 import io.levee.activemq.failover.ReconnectFilter;
@@ -51,6 +52,7 @@ final class AdapterFilters {
         (Own)
             next -> {
               uninstall(broker); // the chain is complete, and programs index getPlugins()
+              QueueFactory.install(broker);
               handle.quotas().attach();
               Broker chain = abovePlugins(next, handle, clients);
               return mayReplicate(handle)

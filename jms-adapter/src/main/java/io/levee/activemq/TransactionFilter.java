@@ -133,7 +133,6 @@ final class TransactionFilter extends BrokerFilter {
       outcomes.inTurn(ack.getTransactionId(), () -> applyAcknowledgement(consumer, ack));
     } else {
       applyAcknowledgement(consumer, ack);
-      handle.current().ifPresent(stores -> stores.memory().acknowledged(ack));
     }
   }
 

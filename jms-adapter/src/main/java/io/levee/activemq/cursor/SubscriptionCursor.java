@@ -1,6 +1,5 @@
 package io.levee.activemq.cursor;
 
-import io.levee.activemq.memory.TopicMemory;
 import io.levee.activemq.schema.PriorityBand;
 import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.store.StoredMessage;
@@ -41,7 +40,8 @@ public final class SubscriptionCursor {
       int left = wanted;
       for (PriorityBand band : bands()) {
         LaneScan scan = pending.after(pagedIn.after(band.lane()));
-        while (left > 0 && scan.advance(left)) {
+        // Without space a page ends at its first message, so read only as far as that may be.
+        for (int read = 1; left > 0 && scan.advance(listener.hasSpace() ? left : read); read++) {
           StoredMessage stored = scan.current();
           boolean inBand = isInBand(band, stored);
           if (inBand && delivery.handOut(stored, listener)) {
@@ -49,7 +49,7 @@ public final class SubscriptionCursor {
           }
           pagedIn.advance(band.lane(), stored.position().sequence());
           // Checked after the delivery: the broker might not ask again after an empty page.
-          if (inBand && !TopicMemory.hasSpace(listener)) {
+          if (inBand && !listener.hasSpace()) {
             return;
           }
         }

@@ -316,12 +316,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   protected final boolean handOut(
       StoredMessage stored, MessageRecoveryListener listener, Predicate<Message> wanted)
       throws Exception {
-    Optional<Message> message = Optional.empty();
-    try {
-      message = session.messages().toJms(stored);
-    } catch (IOException | RuntimeException e) {
-      gate().unreadable(describe(stored), e);
-    }
+    Optional<Message> message = toJms(stored);
     if (message.isEmpty()) {
       return false;
     }
@@ -332,6 +327,16 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     renumbering.apply(listener, message.get().getMessageId(), band, stored.position().sequence());
     markHandedOut(message.get());
     return wanted.test(message.get()) && offer(message.get(), listener);
+  }
+
+  /** Returns empty if the message was removed meanwhile, or is unreadable and may be skipped. */
+  public final Optional<Message> toJms(StoredMessage stored) throws Exception {
+    try {
+      return session.messages().toJms(stored);
+    } catch (IOException | RuntimeException e) {
+      gate().unreadable(describe(stored), e);
+      return Optional.empty();
+    }
   }
 
   /** Offers a message from the store to {@code listener}, and returns whether it took it. */

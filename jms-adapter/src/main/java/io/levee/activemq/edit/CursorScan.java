@@ -2,10 +2,12 @@ package io.levee.activemq.edit;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
+import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
 
 /**
@@ -42,6 +44,23 @@ final class CursorScan {
       cursor.release();
     }
     return taken;
+  }
+
+  /** Returns a message of a cursor that does not page, and leaves it there. */
+  static Optional<Message> find(PendingMessageCursor cursor, MessageId id) {
+    try {
+      cursor.reset();
+      while (cursor.hasNext()) {
+        MessageReference message = cursor.next();
+        message.decrementReferenceCount();
+        if (message.getMessageId().equals(id)) {
+          return Optional.of(message.getMessage());
+        }
+      }
+      return Optional.empty();
+    } finally {
+      cursor.release();
+    }
   }
 
   private static boolean wouldPageIn(PendingMessageCursor cursor) {

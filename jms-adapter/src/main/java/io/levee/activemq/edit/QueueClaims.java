@@ -27,6 +27,11 @@ import org.apache.activemq.command.MessageId;
  */
 final class QueueClaims {
 
+  /** What an operator does with one message. */
+  interface Action {
+    void apply(QueueMessageReference message) throws Exception;
+  }
+
   private final Queue queue;
   private final QueueStoreAdapter store;
   private final PendingMessageCursor cursor;
@@ -119,6 +124,31 @@ final class QueueClaims {
     if (reference == null || reference.dropIfLive()) { // or it has expired meanwhile
       queue.getDestinationStatistics().getDequeues().increment();
       queue.getDestinationStatistics().getMessages().decrement();
+    }
+  }
+
+  /**
+   * Ends the claim on a message by one of the queue's own removals, which also counts it.
+   *
+   * @param read a reference to the claimed message as it was read from the store
+   */
+  void removeBy(QueueMessageReference read, Action removal) throws Exception {
+    QueueMessageReference own = claims.get(read.getMessageId());
+    QueueMessageReference reference = own == null ? read : own;
+    if (own == null) {
+      read.incrementReferenceCount(); // the queue's, which it releases
+    }
+    try {
+      removal.apply(reference);
+    } finally {
+      if (reference.isDropped()) {
+        claims.remove(read.getMessageId());
+        if (own == null) {
+          store.endClaim(position(read.getMessage()), false);
+        }
+      } else if (own == null) {
+        read.decrementReferenceCount();
+      }
     }
   }
 

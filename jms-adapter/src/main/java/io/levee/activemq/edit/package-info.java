@@ -1,4 +1,7 @@
-/** Applies an operator's edits to a running broker, so that its cursors and counters follow. */
+/**
+ * Applies an operator's commands and JMX operations to a running broker, so that its cursors and
+ * counters follow.
+ */
 @Internal
 package io.levee.activemq.edit;
 

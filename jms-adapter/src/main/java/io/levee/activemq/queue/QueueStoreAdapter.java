@@ -7,7 +7,8 @@ import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.destination.PendingSend;
 import io.levee.activemq.destination.SendPath;
 import io.levee.activemq.destination.StoreSession;
-import io.levee.activemq.memory.QueueMemory;
+import io.levee.activemq.memory.BudgetedCursor;
+import io.levee.activemq.memory.BudgetedQueue;
 import io.levee.activemq.schema.PriorityBand;
 import io.levee.store.DestinationInfo;
 import io.levee.store.PageRequest;
@@ -43,7 +44,6 @@ public final class QueueStoreAdapter extends DestinationStore {
   private final DeliveredWatermark delivered = feed().delivered();
   private final ExpiredAhead expiredAhead;
   private final long sequenceAtStart;
-  private volatile Optional<QueueMemory> memory = Optional.empty();
   private boolean otherBandsUsed = true;
 
   public QueueStoreAdapter(ActiveMQQueue queue, DestinationInfo declared, StoreSession session) {
@@ -57,7 +57,7 @@ public final class QueueStoreAdapter extends DestinationStore {
   @Override
   public void setMemoryUsage(MemoryUsage usage) {
     if (indexListener instanceof Queue queue) {
-      memory = QueueMemory.install(queue, session().memory());
+      BudgetedCursor.install(queue, session().memory());
     }
   }
 
@@ -153,34 +153,24 @@ public final class QueueStoreAdapter extends DestinationStore {
         handOutEach(cursor.appeared(), wanted, listener);
         return;
       }
-      wanted = withinBudget(wanted);
+      boolean onlyExpired = wantsOnlyExpired();
+      if (onlyExpired && wanted > 0 && indexListener instanceof Queue queue) {
+        long dequeues = queue.getDestinationStatistics().getDequeues().getCount();
+        wanted = expiredAhead.count(wanted, dequeues);
+      }
       for (PriorityBand band : PriorityBand.SERVED) {
         if (wanted > 0 && (otherBandsUsed || band == PriorityBand.DEFAULT)) {
           wanted = handOutEach(cursor.missed(band.lane()), wanted, listener);
-          wanted = pageIn(band.lane(), wanted, listener);
+          wanted = pageIn(band.lane(), wanted, onlyExpired, listener);
         }
       }
     }
   }
 
-  /** Returns how many of {@code wanted} messages are worth reading, by the broker's memory. */
-  private int withinBudget(int wanted) throws IOException {
-    long room = room();
-    if (wanted == 0 || room <= 0) {
-      return 0;
-    }
-    int fitting = (int) Math.min(wanted, room / Message.DEFAULT_MINIMUM_MESSAGE_SIZE + 1);
-    if (memory.filter(QueueMemory::wantsOnlyExpired).isPresent()
-        && !cursor.appeared().hasNext()
-        && indexListener instanceof Queue queue) {
-      long dequeues = queue.getDestinationStatistics().getDequeues().getCount();
-      return Math.min(fitting, expiredAhead.count(wanted, dequeues));
-    }
-    return fitting;
-  }
-
-  private long room() {
-    return memory.isPresent() ? memory.get().roomForPage() : Long.MAX_VALUE;
+  private boolean wantsOnlyExpired() {
+    return indexListener instanceof BudgetedQueue queue
+        && queue.wantsOnlyExpired()
+        && !cursor.appeared().hasNext();
   }
 
   /** A failure here must not become the result of the branch that paused the queue. */
@@ -246,10 +236,11 @@ public final class QueueStoreAdapter extends DestinationStore {
   /**
    * Pages in up to {@code wanted} messages of a lane, and returns how many more the queue wants.
    */
-  private int pageIn(int lane, int wanted, MessageRecoveryListener listener) throws Exception {
+  private int pageIn(int lane, int wanted, boolean onlyExpired, MessageRecoveryListener listener)
+      throws Exception {
     LaneScan scan = new LaneScan(this::page, lane, cursor.after(lane));
     int left = wanted;
-    while (left > 0 && scan.advance(left)) {
+    while (left > 0 && scan.advance(listener.canRecoveryNextMessage() ? left : 1)) {
       StoredMessage stored = scan.current();
       long sequence = stored.position().sequence();
       // Check after reading the page: every message in it has been announced by then.
@@ -263,7 +254,7 @@ public final class QueueStoreAdapter extends DestinationStore {
               && handOut(stored, listener);
       delivered.raise(stored.position());
       cursor.advance(stored.position());
-      if (!listener.canRecoveryNextMessage() || (taken && room() <= 0)) {
+      if (!listener.canRecoveryNextMessage() || (!onlyExpired && wantsOnlyExpired())) {
         return 0;
       }
       left = taken ? left - 1 : left;

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Timer;
 import java.util.TimerTask;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.broker.TransportConnector;
 import org.apache.activemq.broker.region.DestinationFactory;
@@ -18,6 +17,8 @@ import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.broker.region.TopicRegion;
+import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
+import org.apache.activemq.broker.region.cursors.PendingList;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
 import org.apache.activemq.broker.region.cursors.StoreDurableSubscriberCursor;
 import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
@@ -39,15 +40,14 @@ public final class PrivateMembers {
       LOOKUP.method(Queue.class, "doPendingCursorAdditions");
   private static final VarHandle PENDING_SENDS =
       LOOKUP.field(Queue.class, "pendingSends", AtomicInteger.class);
-  private static final VarHandle EXPIRING =
-      LOOKUP.field(Queue.class, "expiryTaskInProgress", AtomicBoolean.class);
   private static final VarHandle MESSAGE_CONTEXT =
       LOOKUP.nestedField(Queue.class, "CursorAddSync", "messageContext", MessageContext.class);
   private static final VarHandle DISPATCHED =
       LOOKUP.field(PrefetchSubscription.class, "dispatched", List.class);
   private static final VarHandle DISPATCH_LOCK =
       LOOKUP.field(PrefetchSubscription.class, "dispatchLock", Object.class);
-  private static final VarHandle PERSISTENT = LOOKUP.field(StoreQueueCursor.class, "persistent");
+  private static final VarHandle BUFFERED =
+      LOOKUP.field(AbstractStoreCursor.class, "batchList", PendingList.class);
   private static final VarHandle TOPICS =
       LOOKUP.field(StoreDurableSubscriberCursor.class, "topics", Map.class);
   private static final VarHandle DESTINATION_FACTORY =
@@ -88,9 +88,9 @@ public final class PrivateMembers {
     }
   }
 
-  /** Whether any thread runs the queue's periodic scan for expired messages. */
-  public static boolean isExpiring(Queue queue) {
-    return ((AtomicBoolean) EXPIRING.get(queue)).get();
+  /** How many messages a cursor has in memory. Takes no lock, so the value may be stale. */
+  public static int buffered(AbstractStoreCursor cursor) {
+    return ((PendingList) BUFFERED.get(cursor)).size();
   }
 
   /** Returns the message of {@code step} if that is a transacted send to a queue. */
@@ -111,9 +111,7 @@ public final class PrivateMembers {
 
   /** The part of a queue's cursor that has the persistent messages. */
   public static PendingMessageCursor persistent(PendingMessageCursor messages) {
-    return messages instanceof StoreQueueCursor both
-        ? (PendingMessageCursor) PERSISTENT.get(both)
-        : messages;
+    return messages instanceof StoreQueueCursor both ? both.getPersistent() : messages;
   }
 
   /** The subscription's cursor for persistent messages of {@code topic}, if it has one now. */

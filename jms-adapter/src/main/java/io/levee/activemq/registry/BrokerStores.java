@@ -8,7 +8,6 @@ import io.levee.activemq.destination.StoreSession;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.Refusals;
 import io.levee.activemq.limit.TransactionLimits;
-import io.levee.activemq.memory.MemoryBudget;
 import io.levee.activemq.queue.QueueStoreAdapter;
 import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.schema.BrokerDestinations;
@@ -199,10 +198,6 @@ public final class BrokerStores implements AutoCloseable {
 
   public StoreGate gate() {
     return session.gate();
-  }
-
-  public MemoryBudget memory() {
-    return session.memory();
   }
 
   public BrokerSequence sequence() {

@@ -40,7 +40,6 @@ import org.apache.activemq.store.ListenableFuture;
 import org.apache.activemq.store.MessageRecoveryListener;
 import org.apache.activemq.store.MessageStoreSubscriptionStatistics;
 import org.apache.activemq.store.TopicMessageStore;
-import org.apache.activemq.usage.MemoryUsage;
 import org.apache.activemq.util.SubscriptionKey;
 
 /**
@@ -58,7 +57,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   private final UndispatchedMessages undispatched = new UndispatchedMessages();
   private final CursorAudits audits = new CursorAudits();
   private final TopicMemory memory = new TopicMemory(session().memory());
-  private volatile MemoryUsage usage;
+  private final SharedMessages shared = new SharedMessages();
   private final DispatchOrder order = new DispatchOrder(gate());
   private final Supplier<Optional<DestinationStore>> current;
 
@@ -70,11 +69,6 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
       Supplier<Optional<DestinationStore>> current) {
     super(topic, declared, session);
     this.current = current;
-  }
-
-  @Override
-  public void setMemoryUsage(MemoryUsage usage) {
-    this.usage = usage;
   }
 
   @Override
@@ -146,7 +140,9 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
 
   @Override
   protected boolean offer(Message message, MessageRecoveryListener listener) throws Exception {
-    boolean taken = super.offer(message, listener);
+    boolean taken =
+        super.offer(
+            listener instanceof AbstractStoreCursor ? shared.share(message) : message, listener);
     if (taken) {
       undispatched.pagedIn(message.getMessageId(), listener);
     }
@@ -277,11 +273,9 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     Bytes name = JmsSubscriptions.name(clientId, subscriptionName);
     SubscriptionCursor cursor =
         cursors.computeIfAbsent(name, fresh -> new SubscriptionCursor(isPrioritizedMessages()));
-    int wanted = maxReturned;
     Set<MessageId> dispatched = new HashSet<>();
     if (listener instanceof AbstractStoreCursor broker
         && broker.getSubscription() instanceof DurableTopicSubscription subscription) {
-      wanted = TopicMemory.pageSize(subscription, usage, wanted);
       // Pages start at the first unacknowledged message, also after the cache has delivered it. The
       // cursor's audit remembers only a few producers. What leaves this list is acknowledged.
       PrivateMembers.dispatched(subscription).stream()
@@ -294,7 +288,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     // After a reset on an empty store, the broker's page size stays 0. KahaDB returns one message.
     cursor.pageIn(
         after -> pending(name, after),
-        Math.max(1, wanted),
+        Math.max(1, maxReturned),
         listener,
         (stored, to) ->
             handOut(stored, to, message -> !dispatched.contains(message.getMessageId())));

@@ -8,6 +8,7 @@ import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
+import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
@@ -23,6 +24,7 @@ import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
+import org.apache.activemq.broker.util.InsertionCountList;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.awaitility.Awaitility;
@@ -62,7 +64,7 @@ final class MemoryBudgetTest extends FaultCase {
       publish(queue, 0, 40);
     }
 
-    assertThat(memoryPercent()).isLessThan(27);
+    assertThat(memoryPercent()).isBetween(68, 72);
     assertFlows();
     for (ActiveMQQueue queue : queues) {
       assertDelivers(queue, 0, 40);
@@ -72,7 +74,8 @@ final class MemoryBudgetTest extends FaultCase {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void stalledConsumersLeaveRoomAndResume(boolean optimizedDispatch) throws Exception {
+  void aQueueStillDispatchesWhileStalledConsumersFillTheMemory(boolean optimizedDispatch)
+      throws Exception {
     policy.setOptimizedDispatch(optimizedDispatch);
     startBroker();
     List<ActiveMQQueue> queues = queues(10);
@@ -85,42 +88,50 @@ final class MemoryBudgetTest extends FaultCase {
       consumers.add(stalled.createConsumer(queue));
       await(() -> region(queue).getDestinationStatistics().getInflight().getCount() > 0);
     }
+    await(() -> memoryPercent() >= 100);
 
-    for (ActiveMQQueue queue : queues) {
-      publish(queue, 30, 40);
+    for (int i = consumers.size() - 1; i >= 0; i--) { // those that hold least first
+      expect(consumers.get(i), 0, 30);
     }
 
-    await(() -> memoryPercent() >= 85);
-    await(() -> log.has("queues read only their share"));
     assertFlows();
-    for (int i = consumers.size() - 1; i >= 0; i--) { // those with the smallest share first
-      expect(consumers.get(i), 0, 40);
-    }
+    assertNothingIsLeft();
+  }
+
+  @Test
+  void aBatchGoesOnWhenAnotherQueueFreesTheMemory() throws Exception {
+    startBroker();
+    List<MessageConsumer> stalled = stallConsumers();
+    publish(QUEUE, 0, 30);
+    Session batches = connect("batches").createSession(Session.SESSION_TRANSACTED);
+    MessageConsumer consumer = batches.createConsumer(QUEUE);
+    await(() -> memoryPercent() >= 100);
+
+    expect(stalled.get(0), 0, 42);
+
+    expect(consumer, 0, 30);
+    batches.commit();
+    expect(stalled.get(1), 0, 42);
     assertNothingIsLeft();
   }
 
   @Test
   void aStalledConsumerDoesNotStarveAnotherOfItsQueue() throws Exception {
     startBroker();
-    Session stalled = connect("stalled").createSession(Session.AUTO_ACKNOWLEDGE);
-    for (ActiveMQQueue queue : queues(2)) {
-      publish(queue, 0, 60);
-      stalled.createConsumer(new ActiveMQQueue(queue.getQueueName() + "?consumer.prefetchSize=44"));
-      await(() -> region(queue).getDestinationStatistics().getInflight().getCount() > 0);
-    }
-    await(() -> memoryPercent() >= 85);
-    ActiveMQQueue last = queues(2).get(1);
-    int held = (int) (region(last).getMemoryUsage().getUsage() / BODY_BYTES);
-    assertThat(held).isLessThan(44);
+    stallConsumers();
+    publish(QUEUE, 0, 60);
+    connect("hung")
+        .createSession(Session.AUTO_ACKNOWLEDGE)
+        .createConsumer(new ActiveMQQueue(QUEUE.getQueueName() + "?consumer.prefetchSize=4"));
+    await(() -> region(QUEUE).getDestinationStatistics().getInflight().getCount() == 4);
 
-    inSession(session -> assertThat(receive(session.createConsumer(last))).isBetween(1, 59));
-
-    assertThat(memoryPercent()).isLessThan(100);
+    assertDelivers(QUEUE, 4, 60);
   }
 
   @ParameterizedTest
   @CsvSource({"0, 6", "8, 4"})
-  void aTransactionMayConsumeMoreThanItsQueuesShare(int uncommitted, int batch) throws Exception {
+  void aTransactionMayUseTheMemoryThatStalledConsumersLeave(int uncommitted, int batch)
+      throws Exception {
     startBroker();
     stallConsumers();
     publish(QUEUE, 0, 12);
@@ -130,39 +141,31 @@ final class MemoryBudgetTest extends FaultCase {
     Session batches = connect("batches").createSession(Session.SESSION_TRANSACTED);
     MessageConsumer consumer = batches.createConsumer(QUEUE);
 
-    for (int first = 0; first < 12; first += batch) { // more than the share
+    for (int first = 0; first < 12; first += batch) {
       expect(consumer, first, first + batch);
       batches.commit();
     }
 
-    assertThat(memoryPercent()).isBetween(80 + uncommitted, 86 + uncommitted);
+    await(() -> region(QUEUE).getMessageStore().getMessageCount() == 0);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aClientKeepsAcknowledgingBatchesAboveItsQueuesShare(boolean replaced) throws Exception {
+  @Test
+  void aFirstBatchMayUseTheMemoryThatStalledConsumersLeave() throws Exception {
     startBroker();
-    Session batches = connect("batches").createSession(Session.CLIENT_ACKNOWLEDGE);
-    MessageConsumer consumer = batches.createConsumer(QUEUE);
-    publish(QUEUE, 0, 8);
-    acknowledgeBatch(consumer, 0, 8);
-    await(() -> region(QUEUE).getMemoryUsage().getUsage() == 0);
     List<MessageConsumer> stalled = stallConsumers();
-    if (replaced) {
-      consumer.close();
-      consumer = batches.createConsumer(QUEUE);
+    publish(QUEUE, 0, 42);
+    MessageConsumer consumer =
+        connect("batches").createSession(Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE);
+
+    for (int first = 0; first < 42; first += 14) {
+      acknowledgeBatch(consumer, first, first + 14);
     }
 
-    publish(QUEUE, 8, 32);
-
-    for (int first = 8; first < 32; first += 8) {
-      acknowledgeBatch(consumer, first, first + 8);
-    }
     assertResume(stalled);
   }
 
   @Test
-  void optimizedAcknowledgementsNeedNotFitTheQueuesShare() throws Exception {
+  void optimizedAcknowledgementsWorkBesideStalledConsumers() throws Exception {
     startBroker();
     List<MessageConsumer> stalled = stallConsumers();
     publish(QUEUE, 0, 24);
@@ -177,40 +180,35 @@ final class MemoryBudgetTest extends FaultCase {
   }
 
   @Test
-  void aStalledBatchConsumerLeavesRoomForATransaction() throws Exception {
+  void belowTheMarkAQueueWithoutConsumersCachesEverything() throws Exception {
     startBroker();
-    List<MessageConsumer> stalled = stallConsumers();
-    ActiveMQQueue backlog = new ActiveMQQueue("backlog");
-    publish(backlog, 0, 30);
-    publish(QUEUE, 0, 3);
-    ActiveMQConnection connection = (ActiveMQConnection) connect("optimized");
-    connection.setOptimizeAcknowledge(true);
-    connection.createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(backlog);
-    await(() -> log.has("queues read only their share"));
-    assertThat(memoryPercent()).isBetween(90, 92);
 
-    Session batches = connect("batches").createSession(Session.SESSION_TRANSACTED);
-    expect(batches.createConsumer(QUEUE), 0, 3);
-    batches.commit();
+    publish(QUEUE, 0, 66);
 
-    connection.close();
-    assertDelivers(backlog, 0, 30);
-    assertResume(stalled);
+    assertThat(region(QUEUE).getMessages().isCacheEnabled()).isTrue();
+    assertThat(memoryPercent()).isBetween(64, 69);
   }
 
-  @Test
-  void aRaisedHighWaterMarkServesAFirstBatchAboveTheShare() throws Exception {
+  /** The queue pages in 4 for a consumer, and only the expiry scan goes further. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSelectorReachesAsFarAsTheExpiryScan(boolean atTheMark) throws Exception {
+    policy.setMaxPageSize(4);
+    policy.setMaxExpirePageSize(12);
     startBroker();
-    PolicyEntry exempt = new PolicyEntry();
-    exempt.setCursorMemoryHighWaterMark(71);
-    broker.getDestinationPolicy().put(QUEUE, exempt);
-    List<MessageConsumer> stalled = stallConsumers();
-    publish(QUEUE, 0, 16);
+    if (atTheMark) {
+      reachTheMark();
+    }
+    publish(QUEUE, 0, 10);
+    Message wanted = message(sender, 10);
+    wanted.setJMSType("wanted");
+    sender.createProducer(QUEUE).send(wanted);
+    sender.commit();
 
-    acknowledgeBatch(
-        connect("batches").createSession(Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE), 0, 16);
+    region(QUEUE).doBrowse(new InsertionCountList<>(), 12);
 
-    assertResume(stalled);
+    assertThat(region(QUEUE).getMemoryUsage().getUsage() == 0).isEqualTo(atTheMark);
+    inSession(session -> expect(session.createConsumer(QUEUE, "JMSType = 'wanted'"), 10, 11));
   }
 
   @Test
@@ -250,16 +248,38 @@ final class MemoryBudgetTest extends FaultCase {
     assertNothingIsLeft();
   }
 
+  @ParameterizedTest
+  @CsvSource({"false, 66", "true, 16"})
+  void aPrioritizedQueueOrdersAllPrioritiesAsOnKahaDb(boolean atTheMark, int count)
+      throws Exception {
+    startBroker();
+    if (atTheMark) {
+      reachTheMark();
+    }
+    policy.setPrioritizedMessages(true);
+    policy.setMaxPageSize(2);
+    MessageProducer producer = sender.createProducer(QUEUE);
+
+    for (int number = 1; number <= count; number++) {
+      producer.send(
+          message(sender, number % count), DeliveryMode.PERSISTENT, 8 + number / count, 0);
+      sender.commit();
+    }
+
+    assertDelivers(QUEUE, 0, count);
+  }
+
   @Test
-  void aPrioritizedQueueCachesAsMuchAsOnKahaDb() throws Exception {
+  void prioritizedBacklogsLeaveRoomToo() throws Exception {
     policy.setPrioritizedMessages(true);
     startBroker();
-    publish(QUEUE, 1, 60);
 
-    sender.createProducer(QUEUE).send(message(sender, 0), DeliveryMode.PERSISTENT, 9, 0);
-    sender.commit();
+    for (ActiveMQQueue queue : queues(5)) {
+      publish(queue, 0, 60);
+    }
 
-    assertDelivers(QUEUE, 0, 60);
+    assertFlows();
+    assertDelivers(queues(5).get(4), 0, 60);
   }
 
   /** ActiveMQ's audit knows 64 producers, and the first page starts with what was cached. */
@@ -275,10 +295,11 @@ final class MemoryBudgetTest extends FaultCase {
       sender.createProducer(topic).send(small);
     }
     sender.commit();
-    publish(topic, 90, 130);
+    publish(topic, 90, 160);
 
+    assertThat(memoryPercent()).isBetween(68, 71);
     MessageConsumer consumer = subscriber.createDurableSubscriber(topic, "s");
-    expect(consumer, 0, 130);
+    expect(consumer, 0, 160);
     subscriber.commit();
 
     assertNothingIsLeft();
@@ -295,6 +316,7 @@ final class MemoryBudgetTest extends FaultCase {
     policy.setUseCache(false);
     restart();
 
+    await(() -> memoryPercent() >= 70);
     ActiveMQQueue expiring = new ActiveMQQueue("expiring");
     int sent = 0;
     // On a slow machine a message expires on arrival, without the scan.
@@ -305,9 +327,7 @@ final class MemoryBudgetTest extends FaultCase {
       await(() -> region(DEAD_LETTERS).getPendingMessageCount() == expired);
     }
 
-    for (ActiveMQQueue queue : queues) {
-      assertThat(region(queue).getMemoryUsage().getUsage()).isZero();
-    }
+    assertThat(memoryPercent()).isLessThan(85); // each scan can add one message beyond the mark
     assertFlows();
     assertDelivers(DEAD_LETTERS, 1, sent + 1);
     for (ActiveMQQueue queue : queues) {
@@ -319,12 +339,12 @@ final class MemoryBudgetTest extends FaultCase {
   @Test
   void anOperatorStillBrowsesAndPurgesAQueueThatCachesNothing() throws Exception {
     startBroker();
-    publish(new ActiveMQQueue("abandoned"), 0, 30);
-    publish(QUEUE, 0, 30);
+    reachTheMark();
+    publish(QUEUE, 0, 20);
     assertThat(region(QUEUE).getMemoryUsage().getUsage()).isZero();
 
-    assertThat(region(QUEUE).browse()).hasSize(30);
-    publish(QUEUE, 30, 100);
+    assertThat(region(QUEUE).browse()).hasSize(20);
+    publish(QUEUE, 20, 100);
     region(QUEUE).purge();
 
     assertThat(region(QUEUE).getMessageStore().getMessageCount()).isZero();
@@ -403,7 +423,8 @@ final class MemoryBudgetTest extends FaultCase {
       publish(topic, 0, 40);
     }
 
-    assertThat(memoryPercent()).isLessThan(27);
+    assertThat(memoryPercent())
+        .isBetween(splitUsage ? 42 : 68, splitUsage ? 56 : 72); // producers get 60 %
     assertFlows();
     for (ActiveMQTopic topic : topics) {
       expect(subscriber.createDurableSubscriber(topic, topic.getTopicName()), 0, 40);
@@ -411,31 +432,69 @@ final class MemoryBudgetTest extends FaultCase {
     assertNothingIsLeft();
   }
 
-  /** The broker counts a message once, however many subscriptions refer to it. */
   @Test
-  void manySubscriptionsCacheFewMessages() {
-    MemoryBudget budget = new MemoryBudget();
-    long alone = budget.referencesPerSubscription(700 << 20);
+  void subscribersShareWhatTheyPageInAfterARestart() throws Exception {
+    startBroker();
+    ActiveMQTopic topic = new ActiveMQTopic("events");
+    Session offline = connect("subscriber").createSession(Session.AUTO_ACKNOWLEDGE);
+    for (int i = 0; i < 10; i++) {
+      offline.createDurableSubscriber(topic, "s" + i).close();
+    }
+    publish(topic, 0, 40);
+    restart();
 
-    budget.addSubscriptions(1000);
+    Session subscriber = connect("subscriber").createSession(Session.SESSION_TRANSACTED);
+    for (int i = 0; i < 10; i++) {
+      expect(subscriber.createDurableSubscriber(topic, "s" + i), 0, 40);
+    }
 
-    assertThat(alone).isGreaterThan(500_000);
-    assertThat(budget.referencesPerSubscription(700 << 20)).isEqualTo(alone / 1000);
+    assertThat(memoryPercent()).isBetween(38, 42);
+    subscriber.commit();
+    assertNothingIsLeft();
   }
 
   @Test
-  void aSubscriptionStopsCachingAtItsShareOfReferences() throws Exception {
+  void aRedeliveryToOneSubscriberDoesNotMarkTheSharedCopy() throws Exception {
+    startBroker();
+    ActiveMQTopic topic = new ActiveMQTopic("events");
+    Session offline = connect("subscriber").createSession(Session.AUTO_ACKNOWLEDGE);
+    offline.createDurableSubscriber(topic, "a").close();
+    offline.createDurableSubscriber(topic, "b").close();
+    publish(topic, 0, 1);
+    restart();
+    Connection connection = connect("subscriber");
+    try (Session failing = connection.createSession(Session.CLIENT_ACKNOWLEDGE)) {
+      expect(failing.createDurableSubscriber(topic, "a"), 0, 1);
+    }
+
+    Session session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
+
+    assertThat(session.createDurableSubscriber(topic, "a").receive(60_000).getJMSRedelivered())
+        .isTrue();
+    assertThat(session.createDurableSubscriber(topic, "b").receive(60_000).getJMSRedelivered())
+        .isFalse();
+  }
+
+  /** The broker counts a message once, however many subscriptions refer to it. */
+  @Test
+  void referencesCountTowardsTheMarkUntilSubscribersHaveCaughtUp() throws Exception {
     startBroker();
     ActiveMQTopic topic = new ActiveMQTopic("events");
     Session subscriber = connect("subscriber").createSession(Session.AUTO_ACKNOWLEDGE);
-    for (int i = 0; i < 200; i++) { // 8 references each
+    for (int i = 0; i < 160; i++) { // their references to a message need as much heap as it does
       subscriber.createDurableSubscriber(topic, "s" + i).close();
     }
 
-    publish(topic, 0, 30);
+    publish(topic, 0, 50);
 
-    assertThat(memoryPercent()).isBetween(7, 15);
-    expect(subscriber.createDurableSubscriber(topic, "s0"), 0, 30);
+    assertThat(memoryPercent()).isBetween(34, 42);
+    for (int i = 0; i < 160; i++) {
+      try (MessageConsumer consumer = subscriber.createDurableSubscriber(topic, "s" + i)) {
+        expect(consumer, 0, 50);
+      }
+    }
+    publish(QUEUE, 0, 60);
+    assertThat(region(QUEUE).getMessages().isCacheEnabled()).isTrue();
   }
 
   private void startBroker() throws Exception {
@@ -448,7 +507,16 @@ final class MemoryBudgetTest extends FaultCase {
     sender = connect("sender").createSession(Session.SESSION_TRANSACTED);
   }
 
-  /** Leaves the memory just below the level at which queues get shares. */
+  private void reachTheMark() throws JMSException {
+    ActiveMQQueue abandoned = new ActiveMQQueue("abandoned");
+    ActiveMQQueue held = new ActiveMQQueue("held");
+    publish(abandoned, 0, 80);
+    connect("holder").createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(held);
+    publish(held, 0, 3);
+    assertThat(memoryPercent()).isBetween(70, 72);
+  }
+
+  /** Their prefetches hold 84 % of the memory. */
   private List<MessageConsumer> stallConsumers() throws Exception {
     Session stalled = connect("stalled").createSession(Session.AUTO_ACKNOWLEDGE);
     List<MessageConsumer> consumers = new ArrayList<>();

@@ -1,0 +1,76 @@
+package io.levee.activemq.memory;
+
+import org.apache.activemq.broker.region.MessageReference;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
+import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
+import org.apache.activemq.store.MessageRecoveryListener;
+
+/** A queue's default cursor, which above the mark caches only for a consumer that keeps up. */
+public final class BudgetedCursor extends StoreQueueCursor {
+
+  /** Only a cache orders all ten priorities. It lasts until ActiveMQ pages single messages. */
+  private static final int MARK_WITH_PRIORITIES = 90;
+
+  private final Queue queue;
+  private final MemoryBudget budget;
+
+  private BudgetedCursor(Queue queue, MemoryBudget budget) {
+    super(queue.createConnectionContext().getBroker(), queue);
+    this.queue = queue;
+    this.budget = budget;
+  }
+
+  /** Call before the queue configures its cursor. Keeps any other kind that its policy names. */
+  public static void install(Queue queue, MemoryBudget budget) {
+    if (queue.getMessages() != null
+        && queue.getMessages().getClass() == StoreQueueCursor.class
+        && queue.getMemoryUsage().getParent() != null) {
+      queue.setMessages(new BudgetedCursor(queue, budget));
+    }
+  }
+
+  boolean hasReached(int percent) {
+    return budget.hasReached(percent, queue.getMemoryUsage(), queue.getCursorMemoryHighWaterMark());
+  }
+
+  /** Without space, ActiveMQ turns the cache off and tells the store where to continue. */
+  @Override
+  public synchronized boolean tryAddMessageLast(MessageReference message, long maxWait)
+      throws Exception {
+    if (message == null
+        || !message.isPersistent()
+        || !hasReached(queue.isPrioritizedMessages() ? MARK_WITH_PRIORITIES : MemoryBudget.MARK)
+        || (BudgetedQueue.hasConsumers(queue) && size() < queue.getMaxPageSize())) {
+      return super.tryAddMessageLast(message, maxWait);
+    }
+    int highWaterMark = getPersistent().getMemoryUsageHighWaterMark();
+    getPersistent().setMemoryUsageHighWaterMark(0);
+    try {
+      return super.tryAddMessageLast(message, maxWait);
+    } finally {
+      getPersistent().setMemoryUsageHighWaterMark(highWaterMark);
+    }
+  }
+
+  /** A full broker still dispatches from a cache, so the lack of one must not stop a queue. */
+  @Override
+  public synchronized boolean hasNext() {
+    if (super.hasNext()) {
+      return true;
+    }
+    PendingMessageCursor stored = getPersistent();
+    if (stored.isEmpty() || queue.getMemoryUsage().getParent().getPercentUsage() < 100) {
+      return false;
+    }
+    if (queue.getMemoryUsage().getUsage() == 0) {
+      try {
+        queue.getMessageStore().recoverNextMessages(1, (MessageRecoveryListener) stored);
+      } catch (Exception e) {
+        throw new IllegalStateException("Cannot page in " + queue.getActiveMQDestination(), e);
+      }
+    }
+    budget.wakeWhenNotFull(queue);
+    return super.hasNext();
+  }
+}

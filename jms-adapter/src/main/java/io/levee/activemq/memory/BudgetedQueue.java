@@ -1,0 +1,75 @@
+package io.levee.activemq.memory;
+
+import java.util.List;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.region.DestinationStatistics;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.util.InsertionCountList;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.store.MessageStore;
+
+/**
+ * ActiveMQ's periodic scan for expired messages leaves 400 messages of every queue in memory. Above
+ * the mark, a queue without consumers postpones that until it has one, whose selector may need
+ * them.
+ */
+public abstract class BudgetedQueue extends Queue {
+
+  private final Object paging = new Object();
+  private volatile Thread scanner;
+  private volatile boolean postponed;
+
+  protected BudgetedQueue(
+      BrokerService broker, ActiveMQDestination name, MessageStore store, DestinationStatistics all)
+      throws Exception {
+    super(broker, name, store, all, broker.getTaskRunnerFactory());
+  }
+
+  /** Takes no lock, because that of the consumers must not be taken under the cursor's. */
+  static boolean hasConsumers(Queue queue) {
+    DestinationStatistics statistics = queue.getDestinationStatistics();
+    return queue instanceof BudgetedQueue own
+        ? !own.consumers.isEmpty()
+        : statistics.getConsumers().getCount() > 0 || !statistics.isEnabled();
+  }
+
+  protected final boolean isAtMark() {
+    return messages instanceof BudgetedCursor cursor && cursor.hasReached(MemoryBudget.MARK);
+  }
+
+  @Override
+  public void doBrowse(List<Message> browsed, int max) {
+    if (!(browsed instanceof InsertionCountList)) { // only the scan discards what it browses
+      super.doBrowse(browsed, max);
+      return;
+    }
+    scanner = Thread.currentThread();
+    try {
+      super.doBrowse(browsed, max);
+    } finally {
+      scanner = null;
+    }
+  }
+
+  /** Whether the store is to give the calling thread only what it needs to expire messages. */
+  public final boolean wantsOnlyExpired() {
+    if (Thread.currentThread().equals(scanner) && !hasConsumers(this) && isAtMark()) {
+      postponed = true;
+      return true;
+    }
+    return false;
+  }
+
+  /** One thread at a time, or the scan's page could reach a consumer after a later one. */
+  @Override
+  protected void pageInMessages(boolean force, int pageSize) throws Exception {
+    synchronized (paging) {
+      if (postponed && hasConsumers(this)) {
+        postponed = false;
+        super.pageInMessages(true, getMaxExpirePageSize());
+      }
+      super.pageInMessages(force, pageSize);
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package io.levee.activemq.topic;
+
+import io.levee.store.Position;
+import java.lang.ref.WeakReference;
+import java.util.Map;
+import java.util.WeakHashMap;
+import org.apache.activemq.command.Message;
+
+/**
+ * Gives durable subscriptions one copy of each message that they page in, as they get from the
+ * cache. The broker counts a copy once, however many subscriptions hold it. Thread-safe.
+ */
+final class SharedMessages {
+
+  // A message's id holds its position, so an entry lasts as long as its message.
+  private final Map<Position, WeakReference<Message>> copies = new WeakHashMap<>();
+
+  /** Returns an equal copy that another subscription has paged in, or else {@code read}. */
+  synchronized Message share(Message read) {
+    // ActiveMQ 6.1 expires a copy only for the first subscription that holds it.
+    if (read.isExpired()) {
+      return read;
+    }
+    Position position = (Position) read.getMessageId().getEntryLocator();
+    WeakReference<Message> known = copies.get(position);
+    Message copy = known == null ? null : known.get();
+    if (copy != null
+        && copy.getRedeliveryCounter() == read.getRedeliveryCounter()
+        && copy.getMessageId().getBrokerSequenceId() == read.getMessageId().getBrokerSequenceId()) {
+      return copy;
+    }
+    copies.remove(position); // or the entry would keep the key of the former copy
+    copies.put(position, new WeakReference<>(read));
+    return read;
+  }
+}

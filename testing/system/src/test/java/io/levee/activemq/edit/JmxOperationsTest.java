@@ -1,0 +1,232 @@
+package io.levee.activemq.edit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.levee.activemq.FaultCase;
+import jakarta.jms.BytesMessage;
+import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import javax.management.ObjectName;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.BrokerPlugin;
+import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.broker.jmx.QueueViewMBean;
+import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.policy.PolicyEntry;
+import org.apache.activemq.broker.region.policy.PolicyMap;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** An operation reaches each message once and counts right, wherever the message is. */
+final class JmxOperationsTest extends FaultCase {
+
+  /** Where the messages are when the operation begins. */
+  enum Backlog {
+    CACHED(false, 64),
+    PARTLY_CACHED(false, 1),
+    STORED(true, 64),
+    BEYOND_THE_MEMORY(true, 1),
+    /** Every tenth message is not persistent. */
+    MIXED(false, 1);
+
+    final boolean restart;
+    final long memoryBytes;
+
+    Backlog(boolean restart, long memoryMebibytes) {
+      this.restart = restart;
+      this.memoryBytes = memoryMebibytes << 20;
+    }
+  }
+
+  /** Several pages, and twice a mebibyte. */
+  private static final int COUNT = 900;
+
+  private static final ActiveMQQueue TARGET = new ActiveMQQueue("target");
+  private static final ActiveMQQueue DEAD_LETTERS = new ActiveMQQueue("ActiveMQ.DLQ");
+
+  private final List<String> ids = new ArrayList<>();
+  private Backlog backlog;
+  private volatile int refused = -1;
+
+  @ParameterizedTest
+  @EnumSource
+  void copiesEachMessageOnce(Backlog kind) throws Exception {
+    QueueViewMBean queue = fill(kind);
+
+    assertThat(queue.copyMatchingMessagesTo("", "target")).isEqualTo(COUNT);
+    assertThat(queue.copyMatchingMessagesTo("n % 2 = 0", "some", 400)).isEqualTo(400);
+    assertThat(queue.copyMessageTo(ids.get(COUNT - 1), "last")).isTrue();
+
+    assertDelivers(TARGET, n -> true);
+    assertThat(receive(new ActiveMQQueue("some"), 400)).doesNotHaveDuplicates();
+    assertDelivers(new ActiveMQQueue("last"), n -> n == COUNT - 1);
+    assertDelivers(QUEUE, n -> true);
+    assertNothingIsLeft();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void movesAndRemovesMatchesUpToTheEnd(Backlog kind) throws Exception {
+    QueueViewMBean queue = fill(kind);
+
+    assertThat(queue.moveMessageTo(ids.get(COUNT - 1), "target")).isTrue();
+    assertThat(queue.moveMessageTo(ids.get(COUNT - 1), "target")).isFalse();
+    assertThat(queue.removeMessage(ids.get(COUNT - 2))).isTrue();
+    assertThat(queue.moveMatchingMessagesTo("n > 880", "late", 5)).isEqualTo(5);
+    assertThat(queue.removeMatchingMessages("n > 880")).isEqualTo(12);
+    assertThat(queue.moveMatchingMessagesTo("n % 20 = 0", "sparse")).isEqualTo(45);
+    assertThat(queue.removeMatchingMessages("n % 2 = 1")).isEqualTo(440);
+
+    assertDelivers(TARGET, n -> n == COUNT - 1);
+    assertThat(receive(new ActiveMQQueue("late"), 5)).allMatch(n -> n > 880);
+    assertDelivers(new ActiveMQQueue("sparse"), n -> n <= 880 && n % 20 == 0);
+    assertDelivers(QUEUE, n -> n <= 880 && n % 2 == 0 && n % 20 != 0);
+    assertNothingIsLeft();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void findsAndRetriesAnyDeadLetter(Backlog kind) throws Exception {
+    fill(kind).moveMatchingMessagesTo("", DEAD_LETTERS.getQueueName());
+    restartIfWanted();
+    QueueViewMBean dead = view(DEAD_LETTERS);
+    dead.setDLQ(true);
+
+    for (int n : new int[] {COUNT - 1, COUNT - 10, 1}) {
+      assertThat(dead.getMessage(ids.get(n)).get("JMSMessageID")).isEqualTo(ids.get(n));
+      assertThat(dead.retryMessage(ids.get(n))).isTrue();
+      assertThat(dead.getMessage(ids.get(n))).isNull();
+      assertDelivers(QUEUE, each -> each == n);
+    }
+    assertThat(dead.retryMessages()).isEqualTo(COUNT - 3);
+
+    assertDelivers(QUEUE, n -> n != COUNT - 1 && n != COUNT - 10 && n != 1);
+    assertNothingIsLeft();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aRefusedMoveFailsAndKeepsItsMessage(Backlog kind) throws Exception {
+    QueueViewMBean queue = fill(kind);
+    refused = COUNT - 2;
+
+    assertThatThrownBy(() -> queue.moveMatchingMessagesTo("n > 895", "target"))
+        .hasMessageContaining("refused");
+
+    assertDelivers(TARGET, n -> n == 896 || n == 897);
+    assertThat(receive(QUEUE, COUNT - 2)).doesNotHaveDuplicates().contains(898, 899);
+    assertNothingIsLeft();
+  }
+
+  private QueueViewMBean fill(Backlog kind) throws Exception {
+    backlog = kind;
+    startBroker();
+    try (Connection connection = new ActiveMQConnectionFactory(address()).createConnection()) {
+      Session session = connection.createSession(Session.SESSION_TRANSACTED);
+      MessageProducer producer = session.createProducer(QUEUE);
+      for (int n = 0; n < COUNT; n++) {
+        BytesMessage message = session.createBytesMessage();
+        message.writeBytes(new byte[1200]);
+        message.setIntProperty("n", n);
+        boolean persistent = kind != Backlog.MIXED || n % 10 != 0;
+        producer.send(
+            message, persistent ? DeliveryMode.PERSISTENT : DeliveryMode.NON_PERSISTENT, 4, 0);
+        ids.add(message.getJMSMessageID());
+        if (n % 10 == 9) {
+          session.commit();
+        }
+      }
+    }
+    restartIfWanted();
+    return view(QUEUE);
+  }
+
+  private void restartIfWanted() throws Exception {
+    if (backlog.restart) {
+      stop();
+      startBroker();
+    }
+  }
+
+  private void startBroker() throws Exception {
+    PolicyEntry policy = new PolicyEntry();
+    policy.setExpireMessagesPeriod(0);
+    policy.setMaxPageSize(20);
+    broker.setDestinationPolicy(new PolicyMap());
+    broker.getDestinationPolicy().setDefaultEntry(policy);
+    broker.setAdvisorySupport(false);
+    broker.setUseJmx(true);
+    broker.getManagementContext().setCreateConnector(false);
+    broker.getSystemUsage().getMemoryUsage().setLimit(backlog.memoryBytes);
+    BrokerPlugin refusing =
+        next ->
+            new BrokerFilter(next) {
+              @Override
+              public void send(
+                  ProducerBrokerExchange producer, org.apache.activemq.command.Message message)
+                  throws Exception {
+                if (message.getProperty("n").equals(refused)) {
+                  throw new SecurityException("refused");
+                }
+                super.send(producer, message);
+              }
+            };
+    broker.setPlugins(new BrokerPlugin[] {refusing});
+    start();
+  }
+
+  private QueueViewMBean view(ActiveMQQueue queue) throws Exception {
+    ObjectName name =
+        new ObjectName(
+            broker.getBrokerObjectName()
+                + ",destinationType=Queue,destinationName="
+                + queue.getQueueName());
+    return (QueueViewMBean)
+        broker.getManagementContext().newProxyInstance(name, QueueViewMBean.class, true);
+  }
+
+  /** The broker keeps no order between persistent and other messages. */
+  private void assertDelivers(ActiveMQQueue queue, IntPredicate wanted) throws Exception {
+    List<Integer> expected = IntStream.range(0, COUNT).filter(wanted).boxed().toList();
+    List<Integer> received = receive(queue, expected.size());
+    assertThat(backlog == Backlog.MIXED ? received.stream().sorted().toList() : received)
+        .isEqualTo(expected);
+  }
+
+  private List<Integer> receive(ActiveMQQueue queue, int count) throws Exception {
+    assertThat(view(queue).getQueueSize()).isEqualTo(count);
+    List<Integer> received = new ArrayList<>();
+    inSession(
+        session -> {
+          MessageConsumer consumer = session.createConsumer(queue);
+          while (received.size() < count) {
+            Message message = consumer.receive(30_000);
+            assertThat(message).as("after %s", received).isNotNull();
+            received.add(message.getIntProperty("n"));
+          }
+        });
+    return received;
+  }
+
+  private void assertNothingIsLeft() throws Exception {
+    for (Destination queue : broker.getBroker().getDestinationMap().values()) {
+      await().until(() -> queue.getMessageStore().getMessageCount() == 0);
+      QueueViewMBean view = view((ActiveMQQueue) queue.getActiveMQDestination());
+      assertThat(view.getQueueSize()).isZero();
+      assertThat(view.cursorSize()).isZero();
+      assertThat(view.getMemoryUsageByteCount()).isZero();
+    }
+  }
+}
