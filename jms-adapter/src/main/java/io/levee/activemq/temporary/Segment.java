@@ -16,7 +16,7 @@ import org.apache.activemq.util.ByteSequence;
  * access, because thousands of subscriptions can have a list.
  *
  * <pre>
- *   id length u32, content length u32, CRC-32C of what follows u32, content, id
+ *   id length u32, content length u32, inverted CRC-32C of what follows u32, content, id
  * </pre>
  */
 final class Segment {
@@ -121,6 +121,6 @@ final class Segment {
   private static int checksum(byte[] data, int from) {
     CRC32C crc = new CRC32C();
     crc.update(data, from, data.length - from);
-    return (int) crc.getValue();
+    return ~(int) crc.getValue(); // or zeros would pass for an empty entry
   }
 }

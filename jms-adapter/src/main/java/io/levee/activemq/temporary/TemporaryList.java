@@ -1,14 +1,18 @@
 package io.levee.activemq.temporary;
 
 import io.levee.activemq.temporary.Segment.Locator;
+import io.levee.store.PlainText;
 import java.io.IOException;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NoSuchElementException;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.activemq.store.PList;
 import org.apache.activemq.store.PListEntry;
 import org.apache.activemq.util.ByteSequence;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A list of byte sequences, each with an id. A segment is deleted with its last entry. Segment
@@ -16,7 +20,10 @@ import org.apache.activemq.util.ByteSequence;
  */
 final class TemporaryList implements PList {
 
+  private static final Logger LOG = LoggerFactory.getLogger(TemporaryLists.class);
+
   private static final long SEGMENT_BYTES = 1 << 20;
+  private static final long REPORT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final String name;
   private final TemporaryLists lists;
@@ -25,6 +32,7 @@ final class TemporaryList implements PList {
   private long highest;
   private long size;
   private long messageBytes;
+  private long reportedAt = System.nanoTime() - REPORT_NANOS;
 
   TemporaryList(String name, TemporaryLists lists) {
     this.name = name;
@@ -109,6 +117,16 @@ final class TemporaryList implements PList {
     return next == null ? null : next.getValue().read(null);
   }
 
+  private synchronized void reportUnreadable(IOException failure) {
+    if (System.nanoTime() - reportedAt >= REPORT_NANOS) {
+      reportedAt = System.nanoTime();
+      LOG.error(
+          "Cannot read temporary list {}. The broker tries again at its next dispatch.",
+          PlainText.of(name),
+          failure);
+    }
+  }
+
   @Override
   public synchronized boolean isEmpty() {
     return size == 0;
@@ -140,7 +158,8 @@ final class TemporaryList implements PList {
       try {
         next = next == null ? after(last) : next;
       } catch (IOException e) {
-        throw new IllegalStateException("Cannot read temporary list " + name, e);
+        // An exception would make a queue drop what it has already taken from its cursor.
+        reportUnreadable(e);
       }
       return next != null;
     }

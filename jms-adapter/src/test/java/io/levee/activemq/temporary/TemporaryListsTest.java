@@ -3,6 +3,7 @@ package io.levee.activemq.temporary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.levee.activemq.Logged;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -156,18 +157,23 @@ final class TemporaryListsTest {
     assertThat(list.remove(locator)).isTrue();
   }
 
-  @Test
-  void aDamagedEntryIsReportedAndNotReturned() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anUnreadableEntryEndsAWalkAndStaysInTheList(boolean zeroed) throws IOException {
+    Logged log = Logged.fromNowOn();
     PList list = lists.getPList("queue");
     list.addLast("id", new ByteSequence(new byte[100]));
     Path file = database().resolve("1.list");
-    byte[] bytes = Files.readAllBytes(file);
-    bytes[50] ^= 1;
-    Files.write(file, bytes);
+    byte[] intact = Files.readAllBytes(file);
+    byte[] damaged = zeroed ? new byte[intact.length] : intact.clone();
+    damaged[50] ^= 1;
+    Files.write(file, damaged);
 
-    assertThatThrownBy(() -> list.iterator().next())
-        .rootCause()
-        .hasMessageContaining("1.list is damaged at offset 0");
+    assertThat(list.iterator().hasNext()).isFalse();
+
+    assertThat(log.has("Cannot read temporary list queue")).isTrue();
+    Files.write(file, intact);
+    assertThat(list.iterator().next().getId()).isEqualTo("id");
   }
 
   @ParameterizedTest
