@@ -1,11 +1,13 @@
 package io.levee.activemq.edit;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
+import org.apache.activemq.broker.region.cursors.FilePendingMessageCursor;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
@@ -46,21 +48,50 @@ final class CursorScan {
     return taken;
   }
 
-  /** Returns a message of a cursor that does not page, and leaves it there. */
-  static Optional<Message> find(PendingMessageCursor cursor, MessageId id) {
+  /**
+   * Returns the first matches, as many as exceed {@code bytes}, and leaves them in the cursor. The
+   * caller holds the cursor's lock.
+   */
+  static List<Message> find(PendingMessageCursor cursor, Predicate<Message> wanted, long bytes) {
+    List<Message> found = new ArrayList<>();
+    if (wouldPageIn(cursor)) {
+      return found;
+    }
     try {
       cursor.reset();
-      while (cursor.hasNext()) {
+      int unread = cursor instanceof FilePendingMessageCursor ? cursor.size() : 0;
+      long left = bytes;
+      for (; left >= 0 && cursor.hasNext(); unread--) {
         MessageReference message = cursor.next();
         message.decrementReferenceCount();
-        if (message.getMessageId().equals(id)) {
-          return Optional.of(message.getMessage());
+        if (wanted.test(message.getMessage())) {
+          found.add(message.getMessage());
+          left -= message.getSize();
         }
       }
-      return Optional.empty();
+      if (left >= 0 && unread > 0) {
+        throw new IllegalStateException(
+            "Cannot read %d messages of the temporary store. See the broker's log."
+                .formatted(unread));
+      }
+      return found;
     } finally {
       cursor.release();
     }
+  }
+
+  /**
+   * Removes a result of {@link #find} from a VM or file cursor without a scan. If that succeeds,
+   * the caller owns one reference to it.
+   */
+  static boolean remove(PendingMessageCursor cursor, Message message) {
+    int before = cursor.size();
+    cursor.remove(message);
+    if (cursor.size() == before) {
+      return false;
+    }
+    message.incrementReferenceCount();
+    return true;
   }
 
   private static boolean wouldPageIn(PendingMessageCursor cursor) {

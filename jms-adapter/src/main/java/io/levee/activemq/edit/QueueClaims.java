@@ -10,7 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import org.apache.activemq.broker.region.IndirectMessageReference;
+import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.QueueMessageReference;
 import org.apache.activemq.broker.region.cursors.AbstractPendingMessageCursor;
@@ -47,6 +49,25 @@ final class QueueClaims {
 
   /** Claims those of {@code messages}, just read from the store, that no consumer has. */
   void take(List<Message> messages) throws ReflectiveOperationException {
+    take(messages, wanted -> takeFrom(cursor, wanted));
+  }
+
+  /** Claims a message that {@link CursorScan#find} has returned, unless a consumer has it. */
+  void take(Message message, PendingMessageCursor part) throws ReflectiveOperationException {
+    take(
+        List.of(message),
+        wanted -> {
+          if (!wanted.isEmpty()
+              && !(part instanceof AbstractStoreCursor)
+              && CursorScan.remove(part, message)) {
+            claim(message, wanted);
+          }
+          takeFrom(part, wanted); // a message that has spilled since is found only by a scan
+        });
+  }
+
+  private void take(List<Message> messages, Consumer<Map<MessageId, Message>> fromCursor)
+      throws ReflectiveOperationException {
     PrivateMembers.updateCursor(queue);
     Map<MessageId, Message> wanted = new LinkedHashMap<>();
     messages.forEach(message -> wanted.put(message.getMessageId(), message));
@@ -54,7 +75,7 @@ final class QueueClaims {
         () -> {
           recount(); // after a reset, this is what makes the store's cursor current
           locked(CursorMembers.pagedInLock(queue), () -> takePagedIn(wanted));
-          takeFromCursor(wanted);
+          fromCursor.accept(wanted);
           takeUnpaged(wanted);
           // The message can come back as soon as the edit commits, and is no duplicate then.
           claims.keySet().forEach(cursor::rollback);
@@ -81,13 +102,21 @@ final class QueueClaims {
     }
   }
 
-  private void takeFromCursor(Map<MessageId, Message> wanted) {
-    CursorScan.take(cursor, message -> wanted.containsKey(message.getMessageId()), wanted.size())
-        .forEach(
-            (id, message) -> {
-              wanted.remove(id);
-              claims.put(id, new IndirectMessageReference(message.getMessage()));
-            });
+  private void takeFrom(PendingMessageCursor part, Map<MessageId, Message> wanted) {
+    if (part instanceof AbstractStoreCursor paging) {
+      for (MessageId id : List.copyOf(wanted.keySet())) {
+        CursorMembers.takeBuffered(paging, id).ifPresent(own -> claim(own, wanted));
+      }
+    } else {
+      CursorScan.take(part, message -> wanted.containsKey(message.getMessageId()), wanted.size())
+          .values()
+          .forEach(own -> claim(own, wanted));
+    }
+  }
+
+  private void claim(MessageReference own, Map<MessageId, Message> wanted) {
+    wanted.remove(own.getMessageId());
+    claims.put(own.getMessageId(), new IndirectMessageReference(own.getMessage()));
   }
 
   private void takeUnpaged(Map<MessageId, Message> wanted) {
@@ -95,7 +124,9 @@ final class QueueClaims {
       boolean cached = paging.isCacheEnabled();
       int before = claims.size();
       for (Message message : wanted.values()) {
-        if (store.claimUnpaged(position(message), cached)) {
+        if (message.getMessageId().getEntryLocator() instanceof Position at
+            && message.isPersistent()
+            && store.claimUnpaged(at, cached)) {
           claims.put(message.getMessageId(), null);
         }
       }
@@ -187,7 +218,11 @@ final class QueueClaims {
   }
 
   private void locked(Runnable step) {
-    locked(CursorMembers.dispatchLock(queue), () -> locked(CursorMembers.cursorLock(queue), step));
+    // Between the cursor and the waiting messages, a page is in neither.
+    synchronized (queue instanceof EditableQueue own ? own.paging() : this) {
+      locked(
+          CursorMembers.dispatchLock(queue), () -> locked(CursorMembers.cursorLock(queue), step));
+    }
   }
 
   private static void locked(Lock lock, Runnable step) {

@@ -5,6 +5,7 @@ import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
 import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
 import org.apache.activemq.store.MessageRecoveryListener;
+import org.apache.activemq.usage.MemoryUsage;
 
 /** A queue's default cursor, which above the mark caches only for a consumer that keeps up. */
 public final class BudgetedCursor extends StoreQueueCursor {
@@ -12,8 +13,14 @@ public final class BudgetedCursor extends StoreQueueCursor {
   /** Only a cache orders all ten priorities. It lasts until ActiveMQ pages single messages. */
   private static final int MARK_WITH_PRIORITIES = 90;
 
+  /** The broker's usage up to which ActiveMQ pages for a JMX browse. */
+  private static final int OVERDRAFT = 110;
+
   private final Queue queue;
   private final MemoryBudget budget;
+
+  /** Whether the store has messages that ActiveMQ would have cached. */
+  private boolean withheld;
 
   private BudgetedCursor(Queue queue, MemoryBudget budget) {
     super(queue.createConnectionContext().getBroker(), queue);
@@ -38,12 +45,14 @@ public final class BudgetedCursor extends StoreQueueCursor {
   @Override
   public synchronized boolean tryAddMessageLast(MessageReference message, long maxWait)
       throws Exception {
+    withheld &= !isEmpty();
     if (message == null
         || !message.isPersistent()
         || !hasReached(queue.isPrioritizedMessages() ? MARK_WITH_PRIORITIES : MemoryBudget.MARK)
         || (BudgetedQueue.hasConsumers(queue) && size() < queue.getMaxPageSize())) {
       return super.tryAddMessageLast(message, maxWait);
     }
+    withheld |= getPersistent().isCacheEnabled();
     int highWaterMark = getPersistent().getMemoryUsageHighWaterMark();
     getPersistent().setMemoryUsageHighWaterMark(0);
     try {
@@ -60,10 +69,15 @@ public final class BudgetedCursor extends StoreQueueCursor {
       return true;
     }
     PendingMessageCursor stored = getPersistent();
-    if (stored.isEmpty() || queue.getMemoryUsage().getParent().getPercentUsage() < 100) {
+    MemoryUsage own = queue.getMemoryUsage();
+    int used = own.getParent().getPercentUsage();
+    if (stored.isEmpty() || used < 100) {
       return false;
     }
-    if (queue.getMemoryUsage().getUsage() == 0) {
+    if (own.getUsage() == 0
+        || (withheld
+            && used < OVERDRAFT
+            && own.getPercentUsage() < getMemoryUsageHighWaterMark())) {
       try {
         queue.getMessageStore().recoverNextMessages(1, (MessageRecoveryListener) stored);
       } catch (Exception e) {

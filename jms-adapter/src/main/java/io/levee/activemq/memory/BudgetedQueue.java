@@ -34,8 +34,9 @@ public abstract class BudgetedQueue extends Queue {
         : statistics.getConsumers().getCount() > 0 || !statistics.isEnabled();
   }
 
-  protected final boolean isAtMark() {
-    return messages instanceof BudgetedCursor cursor && cursor.hasReached(MemoryBudget.MARK);
+  /** No message is paged in while a thread holds this monitor. It precedes the queue's locks. */
+  public final Object paging() {
+    return paging;
   }
 
   @Override
@@ -54,7 +55,10 @@ public abstract class BudgetedQueue extends Queue {
 
   /** Whether the store is to give the calling thread only what it needs to expire messages. */
   public final boolean wantsOnlyExpired() {
-    if (Thread.currentThread().equals(scanner) && !hasConsumers(this) && isAtMark()) {
+    if (Thread.currentThread().equals(scanner)
+        && !hasConsumers(this)
+        && messages instanceof BudgetedCursor cursor
+        && cursor.hasReached(MemoryBudget.MARK)) {
       postponed = true;
       return true;
     }

@@ -62,7 +62,7 @@ public final class TopicMemory {
 
   /** Takes no lock of a cursor, because sends to other destinations call this. */
   synchronized void count() {
-    long now = cursors.stream().mapToLong(PrivateMembers::buffered).sum();
+    long now = cursors.stream().mapToLong(cursor -> PrivateMembers.buffered(cursor).size()).sum();
     budget.references.addAndGet(now - counted);
     counted = now;
   }

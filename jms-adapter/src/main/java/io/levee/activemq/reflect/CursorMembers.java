@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Field;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.apache.activemq.broker.region.AbstractRegion;
 import org.apache.activemq.broker.region.DestinationFactory;
+import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.PrefetchSubscription;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
@@ -79,6 +81,18 @@ public final class CursorMembers {
   /** Those of {@link #pagedIn} that wait for a consumer. */
   public static PendingList undispatched(Queue queue) {
     return (PendingList) UNDISPATCHED.get(queue);
+  }
+
+  /** Removes a message from a cursor's memory, and passes the cursor's reference to the caller. */
+  public static Optional<MessageReference> takeBuffered(AbstractStoreCursor cursor, MessageId id) {
+    synchronized (cursor) {
+      MessageReference message = PrivateMembers.buffered(cursor).get(id);
+      if (message != null) {
+        PrivateMembers.buffered(cursor).remove(message);
+        shrink(cursor, 1);
+      }
+      return Optional.ofNullable(message);
+    }
   }
 
   /** Tells a cursor that {@code count} messages which it has not paged in yet are gone. */

@@ -88,9 +88,9 @@ public final class PrivateMembers {
     }
   }
 
-  /** How many messages a cursor has in memory. Takes no lock, so the value may be stale. */
-  public static int buffered(AbstractStoreCursor cursor) {
-    return ((PendingList) BUFFERED.get(cursor)).size();
+  /** The messages that a cursor has in memory. Without its monitor, only the size may be read. */
+  public static PendingList buffered(AbstractStoreCursor cursor) {
+    return (PendingList) BUFFERED.get(cursor);
   }
 
   /** Returns the message of {@code step} if that is a transacted send to a queue. */

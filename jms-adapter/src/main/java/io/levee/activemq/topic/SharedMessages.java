@@ -17,10 +17,6 @@ final class SharedMessages {
 
   /** Returns an equal copy that another subscription has paged in, or else {@code read}. */
   synchronized Message share(Message read) {
-    // ActiveMQ 6.1 expires a copy only for the first subscription that holds it.
-    if (read.isExpired()) {
-      return read;
-    }
     Position position = (Position) read.getMessageId().getEntryLocator();
     WeakReference<Message> known = copies.get(position);
     Message copy = known == null ? null : known.get();

@@ -23,8 +23,10 @@ import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.jmx.QueueViewMBean;
 import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.policy.FilePendingQueueMessageStoragePolicy;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
+import org.apache.activemq.broker.region.policy.VMPendingQueueMessageStoragePolicy;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -39,7 +41,9 @@ final class JmxOperationsTest extends FaultCase {
     STORED(true, 64),
     BEYOND_THE_MEMORY(true, 1),
     /** Every tenth message is not persistent. */
-    MIXED(false, 1);
+    MIXED(false, 1),
+    VM_CURSOR(false, 64),
+    FILE_CURSOR(false, 1);
 
     final boolean restart;
     final long memoryBytes;
@@ -130,6 +134,25 @@ final class JmxOperationsTest extends FaultCase {
     assertNothingIsLeft();
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"CACHED", "STORED", "MIXED"})
+  void aMoveNeitherDispatchesNorFillsTheMemory(Backlog kind) throws Exception {
+    QueueViewMBean queue = fill(kind);
+    inSession(
+        session -> {
+          session.createConsumer(QUEUE, "n >= 800"); // it waits for the messages before those
+          long before = queue.getMemoryUsageByteCount();
+
+          assertThat(queue.moveMatchingMessagesTo("n >= 800", "target")).isEqualTo(100);
+
+          assertThat(queue.getDispatchCount()).isZero();
+          assertThat(queue.getMemoryUsageByteCount()).isLessThan(before + 150_000); // three pages
+        });
+    assertDelivers(TARGET, n -> n >= 800);
+    assertDelivers(QUEUE, n -> n < 800);
+    assertNothingIsLeft();
+  }
+
   private QueueViewMBean fill(Backlog kind) throws Exception {
     backlog = kind;
     startBroker();
@@ -164,6 +187,11 @@ final class JmxOperationsTest extends FaultCase {
     PolicyEntry policy = new PolicyEntry();
     policy.setExpireMessagesPeriod(0);
     policy.setMaxPageSize(20);
+    if (backlog == Backlog.VM_CURSOR) {
+      policy.setPendingQueuePolicy(new VMPendingQueueMessageStoragePolicy());
+    } else if (backlog == Backlog.FILE_CURSOR) {
+      policy.setPendingQueuePolicy(new FilePendingQueueMessageStoragePolicy());
+    }
     broker.setDestinationPolicy(new PolicyMap());
     broker.getDestinationPolicy().setDefaultEntry(policy);
     broker.setAdvisorySupport(false);

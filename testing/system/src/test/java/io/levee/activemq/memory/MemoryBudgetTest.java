@@ -98,18 +98,36 @@ final class MemoryBudgetTest extends FaultCase {
     assertNothingIsLeft();
   }
 
+  /** KahaDB would have cached the batch. */
+  @Test
+  void aBatchThatWasNotCachedIsDispatchedWhileTheMemoryIsFull() throws Exception {
+    startBroker();
+    reachTheMark();
+    ActiveMQQueue backlog = new ActiveMQQueue("backlog");
+    publish(QUEUE, 0, 8);
+    publish(backlog, 0, 30);
+    MessageConsumer stalled =
+        connect("stalled").createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(backlog);
+    await(() -> memoryPercent() >= 100);
+
+    acknowledgeBatch(
+        connect("batches").createSession(Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE), 0, 8);
+
+    expect(stalled, 0, 30);
+  }
+
   @Test
   void aBatchGoesOnWhenAnotherQueueFreesTheMemory() throws Exception {
     startBroker();
     List<MessageConsumer> stalled = stallConsumers();
-    publish(QUEUE, 0, 30);
+    publish(QUEUE, 0, 40);
     Session batches = connect("batches").createSession(Session.SESSION_TRANSACTED);
     MessageConsumer consumer = batches.createConsumer(QUEUE);
     await(() -> memoryPercent() >= 100);
 
     expect(stalled.get(0), 0, 42);
 
-    expect(consumer, 0, 30);
+    expect(consumer, 0, 40);
     batches.commit();
     expect(stalled.get(1), 0, 42);
     assertNothingIsLeft();
