@@ -140,6 +140,9 @@ final class QueueClaims {
 
   private void recount() {
     try {
+      queue
+          .getMessages()
+          .setMaxBatchSize(1); // a reset pages in, and each dispatch sets its own size
       queue.getMessages().reset();
     } finally {
       queue.getMessages().release();

@@ -141,12 +141,13 @@ final class JmxOperationsTest extends FaultCase {
     inSession(
         session -> {
           session.createConsumer(QUEUE, "n >= 800"); // it waits for the messages before those
+          await().until(() -> queue.cursorSize() < COUNT);
           long before = queue.getMemoryUsageByteCount();
 
           assertThat(queue.moveMatchingMessagesTo("n >= 800", "target")).isEqualTo(100);
 
           assertThat(queue.getDispatchCount()).isZero();
-          assertThat(queue.getMemoryUsageByteCount()).isLessThan(before + 150_000); // three pages
+          assertThat(queue.getMemoryUsageByteCount()).isLessThan(before + 10_000);
         });
     assertDelivers(TARGET, n -> n >= 800);
     assertDelivers(QUEUE, n -> n < 800);
