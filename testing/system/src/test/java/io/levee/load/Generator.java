@@ -22,6 +22,8 @@ import io.levee.load.Scenario.Subscribe;
 import io.levee.load.Scenario.Work;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -88,8 +90,15 @@ final class Generator {
   }
 
   private Scenario generate(long seed) {
-    int percent = pick(logUniform(1, 25), between(25, 100), between(25, 100), logUniform(100, 300));
-    double[] shares = random.doubles(pick(1, 1, 1, 1, 1, 2, 2, 2, 3, 4, 10), 0.1, 1).toArray();
+    int percent =
+        pick(
+            logUniform(1, 25),
+            between(5, 50),
+            between(25, 100),
+            between(70, 100),
+            logUniform(100, 300));
+    double[] shares =
+        random.doubles(pick(1, 1, 1, 1, 2, 2, 3, 3, 4, 10), 0.1, 1).map(x -> x * x).toArray();
     double total = Arrays.stream(shares).sum();
     for (double share : shares) {
       backlogs.add(backlog(share / total, (Scenario.HEAP_MB << 20) * 0.7 * percent / 100));
@@ -111,16 +120,21 @@ final class Generator {
     } else {
       backlogs.forEach(backlog -> add(fills(backlog, backlog.count)));
     }
-    if (chance(25)) {
+    if (chance(30)) {
       restart();
     }
-    if (chance(25)) {
-      backlogs.stream().filter(backlog -> chance(70)).forEach(this::stall);
+    Backlog largest = Collections.max(backlogs, Comparator.comparingInt(Backlog::count));
+    if (chance(40) && !largest.destination.isTopic() && stalled.isEmpty()) {
+      manage(largest);
     }
-    if (chance(60)) {
-      add(consumers(pick(backlogs), false));
+    Backlog healthy = pick(backlogs);
+    if (chance(45)) {
+      backlogs.stream().filter(other -> !other.equals(healthy) && chance(90)).forEach(this::stall);
     }
-    for (int left = between(2, 7); left > 0; left--) {
+    if (chance(70)) {
+      add(consumers(healthy, false));
+    }
+    for (int left = between(1, 5); left > 0; left--) {
       randomStep(pick(backlogs));
     }
     drain();
@@ -128,7 +142,7 @@ final class Generator {
   }
 
   private Backlog backlog(double share, double totalBytes) {
-    boolean topic = chance(35);
+    boolean topic = chance(30);
     String name = (chance(40) ? "prioritized." : "") + (topic ? "topic" : "queue");
     Destination destination = new Destination(name + backlogs.size());
     int kinds = pick(1, 1, 2, 4);
@@ -144,7 +158,7 @@ final class Generator {
     double bytes = share * totalBytes;
     int room = (int) (share * Math.min(MESSAGES, 6 * MESSAGES / sources.size())) + 1;
     int mean = Math.min(MAX_SIZE, (int) (bytes / room));
-    int small = logUniform(100, pick(MAX_SIZE, MAX_SIZE / 10));
+    int small = logUniform(100, pick(MAX_SIZE, MAX_SIZE / 10, MAX_SIZE / 100));
     int large = small;
     int period = 1;
     if (chance(35)) {
@@ -184,14 +198,21 @@ final class Generator {
       // No JMX here: a consumer still receives a prefetched message that JMX has removed.
       add(List.of(new Browse(first, chance(30) ? selector(backlog.kinds) : Selector.NONE)));
     } else {
-      Operation operation =
-          chance(50)
-              ? pick(Operation.COPY, Operation.MOVE, Operation.REMOVE, Operation.RETRY)
-              : pick(Operation.values());
-      Selector selector = chance(60) ? selector(backlog.kinds) : Selector.NONE;
-      int maximum = chance(operation == Operation.COPY ? 60 : 25) ? ALL : part(backlog);
-      add(List.of(new Manage(first, operation, selector, maximum, random.nextInt(100))));
+      manage(backlog);
     }
+  }
+
+  private void manage(Backlog backlog) {
+    Operation operation =
+        chance(50)
+            ? pick(
+                Operation.COPY, Operation.COPY, Operation.MOVE, Operation.REMOVE, Operation.RETRY)
+            : pick(Operation.values());
+    Selector selector = chance(60) ? selector(backlog.kinds) : Selector.NONE;
+    int maximum = chance(operation == Operation.COPY ? 60 : 25) ? ALL : part(backlog);
+    add(
+        List.of(
+            new Manage(backlog.sources.get(0), operation, selector, maximum, random.nextInt(100))));
   }
 
   private void restart() {
@@ -203,7 +224,7 @@ final class Generator {
 
   private List<Work> fills(Backlog backlog, int count) {
     List<Work> fills = new ArrayList<>();
-    int head = chance(60) ? Math.min(between(50, 450), count * 3 / 4) : 0;
+    int head = chance(60) ? Math.min(between(100, 550), count * 3 / 4) : 0;
     int producers = Math.min(count, pick(1, 1, 1, 2, 3));
     for (int i = 0; i < producers; i++) {
       fills.add(fill(backlog, count / producers, head / producers));
