@@ -43,13 +43,11 @@ public final class SubscriptionCursor {
         // Without space a page ends at its first message, so read only as far as that may be.
         for (int read = 1; left > 0 && scan.advance(listener.hasSpace() ? left : read); read++) {
           StoredMessage stored = scan.current();
-          boolean inBand = isInBand(band, stored);
-          if (inBand && delivery.handOut(stored, listener)) {
-            left--;
-          }
+          boolean taken = isInBand(band, stored) && delivery.handOut(stored, listener);
+          left = taken ? left - 1 : left;
           pagedIn.advance(band.lane(), stored.position().sequence());
           // Checked after the delivery: the broker might not ask again after an empty page.
-          if (inBand && !listener.hasSpace()) {
+          if (taken && !listener.hasSpace()) {
             return;
           }
         }

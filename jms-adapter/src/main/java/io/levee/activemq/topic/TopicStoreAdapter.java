@@ -8,6 +8,7 @@ import io.levee.activemq.destination.SendPath;
 import io.levee.activemq.destination.StoreSession;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.memory.TopicMemory;
+import io.levee.activemq.reflect.CursorMembers;
 import io.levee.activemq.reflect.PrivateMembers;
 import io.levee.activemq.schema.NoLocalNote;
 import io.levee.activemq.schema.codec.JmsSubscriptions;
@@ -36,6 +37,9 @@ import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.SubscriptionInfo;
+import org.apache.activemq.filter.MessageEvaluationContext;
+import org.apache.activemq.filter.NonCachedMessageEvaluationContext;
+import org.apache.activemq.selector.SelectorParser;
 import org.apache.activemq.store.ListenableFuture;
 import org.apache.activemq.store.MessageRecoveryListener;
 import org.apache.activemq.store.MessageStoreSubscriptionStatistics;
@@ -60,6 +64,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   private final SharedMessages shared = new SharedMessages();
   private final DispatchOrder order = new DispatchOrder(gate());
   private final Supplier<Optional<DestinationStore>> current;
+  private final long sequenceAtStart;
 
   /** {@code current} finds the store that has the topic's name now. */
   public TopicStoreAdapter(
@@ -69,6 +74,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
       Supplier<Optional<DestinationStore>> current) {
     super(topic, declared, session);
     this.current = current;
+    sequenceAtStart = declared.lastSequence();
   }
 
   @Override
@@ -145,8 +151,31 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
             listener instanceof AbstractStoreCursor ? shared.share(message) : message, listener);
     if (taken) {
       undispatched.pagedIn(message.getMessageId(), listener);
+    } else if (listener instanceof AbstractStoreCursor cursor) {
+      dropIfUnselected(message, cursor);
     }
     return taken;
+  }
+
+  /**
+   * The broker acknowledges a message that a selector leaves out after the send's commit, so a
+   * crash can lose that acknowledgement. The message would then stay pending for ever.
+   */
+  private void dropIfUnselected(Message message, AbstractStoreCursor cursor) throws Exception {
+    if (cursor.getSubscription() instanceof DurableTopicSubscription subscription
+        && subscription.getSelector() != null
+        && message.getMessageId().getEntryLocator() instanceof Position position
+        && position.sequence() <= sequenceAtStart) { // the cursor has counted only these
+      MessageEvaluationContext context = new NonCachedMessageEvaluationContext();
+      context.setMessageReference(message);
+      if (!SelectorParser.parse(subscription.getSelector()).matches(context)) {
+        SubscriptionKey key = subscription.getSubscriptionKey();
+        MessageAck ack = new MessageAck(message, MessageAck.UNMATCHED_ACK_TYPE, 1);
+        acknowledge(
+            null, key.getClientId(), key.getSubscriptionName(), message.getMessageId(), ack);
+        CursorMembers.shrink(cursor, 1);
+      }
+    }
   }
 
   /** One that is there stays as it is; one that is there with another content starts anew. */

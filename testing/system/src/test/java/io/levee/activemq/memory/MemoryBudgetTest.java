@@ -25,8 +25,10 @@ import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.broker.util.InsertionCountList;
+import org.apache.activemq.command.ActiveMQBytesMessage;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
+import org.apache.activemq.command.MessageId;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -469,6 +471,38 @@ final class MemoryBudgetTest extends FaultCase {
     assertThat(memoryPercent()).isBetween(38, 42);
     subscriber.commit();
     assertNothingIsLeft();
+  }
+
+  /** A crash after a send's commit leaves its message pending for every selector. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSubscriberSkipsAndFreesWhatItsSelectorLeavesOut(boolean atTheMark) throws Exception {
+    startBroker();
+    ActiveMQTopic topic = new ActiveMQTopic("events");
+    String selector = "JMSType = 'wanted'";
+    connect("subscriber").createSession().createDurableSubscriber(topic, "s", selector, false);
+    for (int number = 1; number <= 30; number++) {
+      ActiveMQBytesMessage message = (ActiveMQBytesMessage) message(sender, number);
+      message.setType(number % 20 == 0 ? "wanted" : "other");
+      message.setMessageId(new MessageId("ID:crashed:1:1:1", number));
+      message.setDestination(topic);
+      message.setPersistent(true);
+      message.storeContent();
+      broker.getDestination(topic).getMessageStore().addMessage(null, message);
+    }
+    restart();
+    if (atTheMark) {
+      reachTheMark();
+    }
+
+    expect(
+        connect("subscriber").createSession().createDurableSubscriber(topic, "s", selector, false),
+        20,
+        21);
+
+    var region = broker.getDestination(topic);
+    await(() -> region.getMessageStore().getMessageCount() == 0);
+    assertThat(region.getConsumers().get(0).getPendingQueueSize()).isZero();
   }
 
   @Test
