@@ -23,7 +23,7 @@ final class LoadTest {
 
   /** Release 1.1.0 fails each seed in another way. A change to {@link Generator} needs new ones. */
   @ParameterizedTest
-  @ValueSource(longs = {131, 190})
+  @ValueSource(longs = {111, 121, 533, 704})
   void leveeCompletesWhatKahaDbCompletes(long seed) throws Exception {
     List<String> options = List.of("-cp", ClassPaths.with(List.of()));
     Result result =
