@@ -71,7 +71,7 @@ public final class BudgetedCursor extends StoreQueueCursor {
     PendingMessageCursor stored = getPersistent();
     MemoryUsage own = queue.getMemoryUsage();
     int used = own.getParent().getPercentUsage();
-    if (stored.isEmpty() || used < 100) {
+    if (stored.isEmpty() || used < 100 || getMemoryUsageHighWaterMark() > MemoryBudget.MARK) {
       return false;
     }
     if (own.getUsage() == 0

@@ -1,5 +1,6 @@
 package io.levee.activemq.memory;
 
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -57,7 +58,7 @@ public final class MemoryBudget {
 
   private void wake() {
     awaitsRoom.set(false);
-    for (Queue queue : blocked) {
+    for (Queue queue : List.copyOf(blocked)) {
       blocked.remove(queue);
       // Unlike wakeup(), this never dispatches on the calling thread.
       queue.onUsageChanged(queue.getMemoryUsage(), 100, 99);
