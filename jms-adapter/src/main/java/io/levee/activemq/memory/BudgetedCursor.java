@@ -4,17 +4,15 @@ import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
 import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
+import org.apache.activemq.command.Message;
 import org.apache.activemq.store.MessageRecoveryListener;
 import org.apache.activemq.usage.MemoryUsage;
 
 /** A queue's default cursor, which above the mark caches only for a consumer that keeps up. */
 public final class BudgetedCursor extends StoreQueueCursor {
 
-  /** Only a cache orders all ten priorities. It lasts until ActiveMQ pages single messages. */
-  private static final int MARK_WITH_PRIORITIES = 90;
-
-  /** The broker's usage up to which ActiveMQ pages for a JMX browse. */
-  private static final int OVERDRAFT = 110;
+  /** The percentage by which copies may exceed the limit, as ActiveMQ allows for a JMX browse. */
+  private static final int OVERDRAFT = 10;
 
   private final Queue queue;
   private final MemoryBudget budget;
@@ -48,8 +46,9 @@ public final class BudgetedCursor extends StoreQueueCursor {
     withheld &= !isEmpty();
     if (message == null
         || !message.isPersistent()
-        || !hasReached(queue.isPrioritizedMessages() ? MARK_WITH_PRIORITIES : MemoryBudget.MARK)
-        || (BudgetedQueue.hasConsumers(queue) && size() < queue.getMaxPageSize())) {
+        || !hasReached(MemoryBudget.MARK)
+        || (BudgetedQueue.hasConsumers(queue) && size() < queue.getMaxPageSize())
+        || (queue.isPrioritizedMessages() && keepForItsPriority(message.getMessage()))) {
       return super.tryAddMessageLast(message, maxWait);
     }
     withheld |= getPersistent().isCacheEnabled();
@@ -60,6 +59,21 @@ public final class BudgetedCursor extends StoreQueueCursor {
     } finally {
       getPersistent().setMemoryUsageHighWaterMark(highWaterMark);
     }
+  }
+
+  /**
+   * Only a cache orders all ten priorities, so it lasts as long as ActiveMQ's would. Its last part
+   * is not counted, which leaves that much room for transactions and pages.
+   */
+  private boolean keepForItsPriority(Message message) {
+    if (!hasReached(100 - OVERDRAFT)) {
+      return true;
+    }
+    if (hasReached(100 - budget.uncountedPercent(queue.getMemoryUsage()))) {
+      return false;
+    }
+    budget.stopCounting(message);
+    return true;
   }
 
   /** A full broker still dispatches from a cache, so the lack of one must not stop a queue. */
@@ -76,7 +90,7 @@ public final class BudgetedCursor extends StoreQueueCursor {
     }
     if (own.getUsage() == 0
         || (withheld
-            && used < OVERDRAFT
+            && used + budget.uncountedPercent(own) < 100 + OVERDRAFT
             && own.getPercentUsage() < getMemoryUsageHighWaterMark())) {
       try {
         queue.getMessageStore().recoverNextMessages(1, (MessageRecoveryListener) stored);

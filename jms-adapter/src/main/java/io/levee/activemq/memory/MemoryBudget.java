@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.command.Message;
 import org.apache.activemq.usage.MemoryUsage;
 
 /**
@@ -28,6 +29,7 @@ public final class MemoryBudget {
   final AtomicLong references = new AtomicLong();
   private final Set<Queue> blocked = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean awaitsRoom = new AtomicBoolean();
+  private final MemoryUsage uncounted = new MemoryUsage("uncounted");
   private volatile long countedAt = System.nanoTime();
 
   /** Never true for a raised {@code ownMark}, with which an operator asks for more in memory. */
@@ -45,6 +47,19 @@ public final class MemoryBudget {
 
   private long used(MemoryUsage broker) {
     return broker.getPercentUsage() + references.get() * REFERENCE_BYTES * 100 / broker.getLimit();
+  }
+
+  /** Moves a message that is being sent out of the broker's usage. */
+  void stopCounting(Message message) {
+    if (message.getReferenceCount() > 0) { // its transaction holds it
+      uncounted.increaseUsage(message.getSize());
+      message.getMemoryUsage().decreaseUsage(message.getSize());
+    }
+    message.setMemoryUsage(uncounted);
+  }
+
+  int uncountedPercent(MemoryUsage destination) {
+    return (int) (uncounted.getUsage() * 100 / destination.getParent().getLimit());
   }
 
   /** ActiveMQ wakes a queue only when the queue's own usage falls. */

@@ -269,7 +269,7 @@ final class MemoryBudgetTest extends FaultCase {
   }
 
   @ParameterizedTest
-  @CsvSource({"false, 66", "true, 16"})
+  @CsvSource({"false, 66", "true, 16", "true, 26"})
   void aPrioritizedQueueOrdersAllPrioritiesAsOnKahaDb(boolean atTheMark, int count)
       throws Exception {
     startBroker();
@@ -286,7 +286,9 @@ final class MemoryBudgetTest extends FaultCase {
       sender.commit();
     }
 
+    assertThat(memoryPercent()).isLessThan(91);
     assertDelivers(QUEUE, 0, count);
+    await(() -> region(QUEUE).getMemoryUsage().getUsage() == 0);
   }
 
   @Test
