@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.zip.CRC32C;
 import org.apache.activemq.store.PListEntry;
@@ -22,6 +24,7 @@ import org.apache.activemq.util.ByteSequence;
 final class Segment {
 
   private static final int HEADER_BYTES = 12;
+  private static final int BLOCK_BYTES = 64 << 10;
 
   /** The number of an entry in its segment, and its offset in the file. */
   record Place(int index, long offset) {}
@@ -35,6 +38,11 @@ final class Segment {
   private final BitSet live = new BitSet();
   private Place head = new Place(0, 0); // no live entry precedes it
   private Place end = head;
+
+  /** Weak, because the broker does not count it. */
+  private WeakReference<byte[]> ahead = new WeakReference<>(null);
+
+  private long aheadOffset;
 
   Segment(TemporaryList list, long number, File file) {
     this.list = list;
@@ -82,36 +90,48 @@ final class Segment {
   /** Returns the first live entry at or after {@code from}, or at all if that is null; or null. */
   PListEntry read(Place from) throws IOException {
     Place place = from == null || from.index() < head.index() ? head : from;
-    if (live.nextSetBit(place.index()) < 0) {
-      return null;
-    }
-    try (RandomAccessFile in = new RandomAccessFile(file, "r")) {
-      ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
-      while (true) {
-        in.seek(place.offset());
-        in.readFully(header.array());
-        int idBytes = header.getInt(0);
-        int contentBytes = header.getInt(4);
-        long after = place.offset() + HEADER_BYTES + idBytes + contentBytes;
-        requireIntact(idBytes >= 0 && contentBytes >= 0 && after <= end.offset(), place);
-        Place next = new Place(place.index() + 1, after);
-        if (live.get(place.index())) {
-          byte[] data = new byte[idBytes + contentBytes];
-          in.readFully(data);
-          requireIntact(checksum(data, 0) == header.getInt(8), place);
-          return new PListEntry(
-              new String(data, contentBytes, idBytes, UTF_8),
-              new ByteSequence(data, 0, contentBytes),
-              new Locator(list, this, place, next, contentBytes));
-        }
-        head = place.equals(head) ? next : head;
-        place = next;
+    while (live.nextSetBit(place.index()) >= 0) {
+      ByteBuffer header = ByteBuffer.wrap(bytes(place.offset(), HEADER_BYTES));
+      int idBytes = header.getInt(0);
+      int contentBytes = header.getInt(4);
+      long after = place.offset() + HEADER_BYTES + idBytes + contentBytes;
+      requireIntact(idBytes >= 0 && contentBytes >= 0 && after <= end.offset(), place);
+      Place next = new Place(place.index() + 1, after);
+      if (live.get(place.index())) {
+        byte[] data = bytes(place.offset() + HEADER_BYTES, idBytes + contentBytes);
+        requireIntact(checksum(data, 0) == header.getInt(8), place);
+        return new PListEntry(
+            new String(data, contentBytes, idBytes, UTF_8),
+            new ByteSequence(data, 0, contentBytes),
+            new Locator(list, this, place, next, contentBytes));
       }
+      head = place.equals(head) ? next : head;
+      place = next;
     }
+    return null;
+  }
+
+  private byte[] bytes(long offset, int length) throws IOException {
+    byte[] block = ahead.get();
+    if (block == null || offset < aheadOffset || offset + length > aheadOffset + block.length) {
+      block = new byte[Math.max(length, (int) Math.min(BLOCK_BYTES, end.offset() - offset))];
+      try (RandomAccessFile in = new RandomAccessFile(file, "r")) {
+        in.seek(offset);
+        in.readFully(block);
+      }
+      if (block.length == length) {
+        return block;
+      }
+      ahead = new WeakReference<>(block);
+      aheadOffset = offset;
+    }
+    int start = (int) (offset - aheadOffset);
+    return Arrays.copyOfRange(block, start, start + length);
   }
 
   private void requireIntact(boolean intact, Place place) throws IOException {
     if (!intact) {
+      ahead.clear(); // the next attempt reads the disk again
       throw new IOException(
           "%s is damaged at offset %d. Check the disk, and restart the broker."
               .formatted(file, place.offset()));

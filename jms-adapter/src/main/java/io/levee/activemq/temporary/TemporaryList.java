@@ -147,7 +147,7 @@ final class TemporaryList implements PList {
     return new Walk();
   }
 
-  /** Reads nothing ahead: the broker starts a walk for each dispatch. For one thread. */
+  /** Cheap to start, because the broker does that for each dispatch. For one thread. */
   private final class Walk implements PListIterator {
     private Locator last;
     private PListEntry next;
