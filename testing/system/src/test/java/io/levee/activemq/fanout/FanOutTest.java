@@ -34,6 +34,7 @@ import org.apache.activemq.broker.region.DestinationFilter;
 import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.Topic;
+import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.VMPendingQueueMessageStoragePolicy;
 import org.apache.activemq.broker.region.virtual.CompositeQueue;
@@ -44,6 +45,7 @@ import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.Message;
+import org.apache.activemq.usage.UsageListener;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -356,6 +358,9 @@ final class FanOutTest extends PowerCutCase {
     policy(QUEUES.get(0)).setMemoryLimit(100_000);
     startWithQueues(false);
     Queue queue = unwrap(QUEUES.get(0), Queue.class);
+    // On another thread, this listener would spill a non-persistent message right after its send.
+    var spilling = (UsageListener) ((StoreQueueCursor) queue.getMessages()).getNonPersistent();
+    queue.getMemoryUsage().removeUsageListener(spilling);
     ActiveMQConnection connection = connect();
     connection.setAlwaysSyncSend(true);
     Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
