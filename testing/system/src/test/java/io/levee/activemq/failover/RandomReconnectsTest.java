@@ -68,7 +68,10 @@ final class RandomReconnectsTest extends FailoverCase {
     }
     try {
       disrupt(connections);
+      // The count leaves out what a prepared branch holds, and that branch may still roll back.
       eventually(() -> workers.stream().anyMatch(Future::isDone) || stored(A) == 0);
+      int all = CUTS * ORDERS_PER_CUT;
+      eventually(() -> workers.stream().anyMatch(Future::isDone) || booked.size() >= all);
     } finally {
       stopped = true;
       threads.shutdown();
