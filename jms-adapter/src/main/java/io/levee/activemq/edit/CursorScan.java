@@ -85,10 +85,19 @@ final class CursorScan {
    * the caller owns one reference to it.
    */
   static boolean remove(PendingMessageCursor cursor, Message message) {
-    int before = cursor.size();
-    cursor.remove(message);
-    if (cursor.size() == before) {
-      return false;
+    synchronized (cursor) { // a file cursor expires and spills without the queue's lock
+      if (cursor instanceof FilePendingMessageCursor file
+          && message.getMessageId().getPlistLocator() == null
+          && message.getReferenceCount() <= 0
+          && !file.getDiskList().isEmpty()) {
+        return false; // it has left the memory, and KahaDB's temporary store throws without a
+        // locator
+      }
+      int before = cursor.size();
+      cursor.remove(message);
+      if (cursor.size() == before) {
+        return false;
+      }
     }
     message.incrementReferenceCount();
     return true;

@@ -128,6 +128,10 @@ final class EditableQueue extends BudgetedQueue {
     }
   }
 
+  long brokerMemoryLimit() {
+    return brokerService.getSystemUsage().getMemoryUsage().getLimit();
+  }
+
   /** Every message that has been sent so far has a lower broker sequence number. */
   long nextSequence() {
     return getDestinationSequenceId();

@@ -52,17 +52,19 @@ final class QueueClaims {
     take(messages, wanted -> takeFrom(cursor, wanted));
   }
 
-  /** Claims a message that {@link CursorScan#find} has returned, unless a consumer has it. */
+  /**
+   * Claims a message that {@link CursorScan#find} has returned, unless it has spilled since or a
+   * consumer has it.
+   */
   void take(Message message, PendingMessageCursor part) throws ReflectiveOperationException {
     take(
         List.of(message),
         wanted -> {
-          if (!wanted.isEmpty()
-              && !(part instanceof AbstractStoreCursor)
-              && CursorScan.remove(part, message)) {
+          if (part instanceof AbstractStoreCursor) {
+            takeFrom(part, wanted);
+          } else if (!wanted.isEmpty() && CursorScan.remove(part, message)) {
             claim(message, wanted);
           }
-          takeFrom(part, wanted); // a message that has spilled since is found only by a scan
         });
   }
 

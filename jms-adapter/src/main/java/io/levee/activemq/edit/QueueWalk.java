@@ -30,7 +30,7 @@ final class QueueWalk {
   private final ConnectionContext context;
   private final MessageReferenceFilter filter;
 
-  /** The matches in memory or in the temporary store, which a later step may meet again. */
+  /** The matches in memory or in the temporary store that a later step may meet again. */
   private final Set<MessageId> visited = new HashSet<>();
 
   private final int max;
@@ -64,14 +64,13 @@ final class QueueWalk {
             .map(DestinationInfo::lastSequence)
             .orElse(0L);
     endOfSends = queue.nextSequence();
-    visitPagedIn(true);
+    visitPagedIn();
     if (queue.getMessages() instanceof StoreQueueCursor both) {
-      visit(both.getNonPersistent());
       visit(both.getPersistent());
+      visit(both.getNonPersistent());
     } else {
       visit(queue.getMessages());
     }
-    visitPagedIn(false); // the store lacks those that have left the cursor meanwhile
     for (PriorityBand band : PriorityBand.SERVED) {
       visit(new LaneScan(store::page, band.lane(), 0), lastStored);
     }
@@ -79,13 +78,9 @@ final class QueueWalk {
   }
 
   /** As in ActiveMQ, this includes the messages that consumers have not acknowledged yet. */
-  private void visitPagedIn(boolean alsoPersistent) throws Exception {
+  private void visitPagedIn() throws Exception {
     for (MessageReference message : queue.pagedIn()) {
-      if (done < max
-          && (alsoPersistent || !message.isPersistent())
-          && !message.isDropped()
-          && !wasSentLater(message)
-          && matches(message)) {
+      if (done < max && !message.isDropped() && !wasSentLater(message) && matches(message)) {
         visited.add(message.getMessageId());
         action.apply((QueueMessageReference) message);
         done++;
@@ -95,16 +90,34 @@ final class QueueWalk {
 
   /** Works in rounds, because the matches in a temporary store need not fit into the heap. */
   private void visit(PendingMessageCursor part) throws Exception {
-    long bytes = max == 1 ? 0 : queue.getMemoryUsage().getLimit() / 8;
-    while (done < max) {
-      List<Message> matches =
-          queue.find(part, each -> !wasSentLater(each) && matchesUnexpired(each), bytes);
-      if (matches.isEmpty()) {
-        return;
+    long mostBytes = max == 1 ? 0 : queue.brokerMemoryLimit() / 8;
+    long bytes = mostBytes;
+    boolean more = true;
+    while (more && done < max) {
+      List<MessageReference> pagedIn;
+      List<Message> matches;
+      synchronized (queue.paging()) { // a page between the two would be in neither
+        pagedIn = queue.pagedIn();
+        matches = queue.find(part, this::isWanted, bytes);
       }
+      for (MessageReference each : pagedIn) {
+        if (done < max
+            && !each.isDropped()
+            && isWanted(each.getMessage())
+            && !apply(each.getMessage(), Optional.of(part))) {
+          visited.add(each.getMessageId());
+        }
+      }
+      long found = matches.stream().mapToLong(Message::getSize).sum();
+      more = found > bytes;
+      bytes = Math.min(mostBytes, 2 * found);
       for (int i = 0; i < matches.size() && done < max; i++) {
-        visited.add(matches.get(i).getMessageId());
-        apply(matches.get(i), Optional.of(part));
+        if (!apply(matches.get(i), Optional.of(part)) && part.isTransient()) {
+          // It has spilled or a consumer is ahead, and each further miss could cost a scan.
+          more = true;
+          bytes = 0;
+          break;
+        }
       }
     }
   }
@@ -118,6 +131,10 @@ final class QueueWalk {
         apply(message.get(), Optional.empty());
       }
     }
+  }
+
+  private boolean isWanted(Message message) {
+    return !wasSentLater(message) && matchesUnexpired(message);
   }
 
   private boolean wasSentLater(MessageReference message) {
@@ -138,12 +155,13 @@ final class QueueWalk {
     }
   }
 
-  /** Leaves a message that a consumer has got meanwhile. */
-  private void apply(Message message, Optional<PendingMessageCursor> part) throws Exception {
+  /** Returns false if the message has moved on, for example to a consumer. */
+  private boolean apply(Message message, Optional<PendingMessageCursor> part) throws Exception {
     if (!removes) {
+      part.ifPresent(unused -> visited.add(message.getMessageId()));
       action.apply(queue.reference(message));
       done++;
-      return;
+      return true;
     }
     QueueClaims claims = new QueueClaims(queue, store);
     try {
@@ -152,10 +170,12 @@ final class QueueWalk {
       } else {
         claims.take(List.of(message));
       }
-      if (claims.has(message)) {
-        claims.removeBy(queue.reference(message), action);
-        done++;
+      if (!claims.has(message)) {
+        return false;
       }
+      claims.removeBy(queue.reference(message), action);
+      done++;
+      return true;
     } finally {
       claims.end(List.of(message));
     }

@@ -12,8 +12,12 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import javax.management.ObjectName;
@@ -23,13 +27,18 @@ import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.jmx.QueueViewMBean;
 import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.MessageReferenceFilter;
+import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.policy.FilePendingQueueMessageStoragePolicy;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.broker.region.policy.VMPendingQueueMessageStoragePolicy;
 import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.MessageId;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /** An operation reaches each message once and counts right, wherever the message is. */
 final class JmxOperationsTest extends FaultCase {
@@ -42,6 +51,7 @@ final class JmxOperationsTest extends FaultCase {
     BEYOND_THE_MEMORY(true, 1),
     /** Every tenth message is not persistent. */
     MIXED(false, 1),
+    NON_PERSISTENT(false, 64),
     VM_CURSOR(false, 64),
     FILE_CURSOR(false, 1);
 
@@ -63,6 +73,9 @@ final class JmxOperationsTest extends FaultCase {
   private final List<String> ids = new ArrayList<>();
   private Backlog backlog;
   private volatile int refused = -1;
+
+  /** Runs before the broker takes the message with that number. */
+  private final Map<Integer, Callable<?>> beforeSend = new ConcurrentHashMap<>();
 
   @ParameterizedTest
   @EnumSource
@@ -154,6 +167,84 @@ final class JmxOperationsTest extends FaultCase {
     assertNothingIsLeft();
   }
 
+  @ParameterizedTest
+  @EnumSource(mode = Mode.EXCLUDE, names = "MIXED")
+  void aMoveTakesTheOldestInOrderWhileTheQueuePagesIn(Backlog kind) throws Exception {
+    QueueViewMBean queue = fill(kind);
+    Queue region = (Queue) broker.getDestination(QUEUE);
+    region.setMaxBrowsePageSize(100);
+    region.browse();
+    for (int n : new int[] {50, 300, 500}) {
+      beforeSend.put(n, region::browse);
+    }
+
+    assertThat(queue.moveMatchingMessagesTo("", "target", 700)).isEqualTo(700);
+
+    assertDelivers(TARGET, n -> n < 700);
+    assertDelivers(QUEUE, n -> n >= 700);
+    assertNothingIsLeft();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aMoveLeavesWhatAConsumerTakesMeanwhile(Backlog kind) throws Exception {
+    QueueViewMBean queue = fill(kind);
+    List<Integer> seen = new ArrayList<>();
+    beforeSend.put(
+        11,
+        () ->
+            seen.addAll(
+                consume(
+                    new ActiveMQQueue(QUEUE.getQueueName() + "?consumer.prefetchSize=0"), 200)));
+
+    assertThat(queue.moveMatchingMessagesTo("", "target")).isEqualTo(COUNT - 200);
+
+    seen.addAll(receive(TARGET, COUNT - 200));
+    assertThat(seen).doesNotHaveDuplicates().hasSize(COUNT);
+    assertNothingIsLeft();
+  }
+
+  @Test
+  void aMoveFindsTheMessagesThatSpillMeanwhile() throws Exception {
+    QueueViewMBean queue = fill(Backlog.NON_PERSISTENT);
+    beforeSend.put(
+        10,
+        () -> {
+          broker.getSystemUsage().getMemoryUsage().setLimit(2 << 20);
+          await().until(() -> queue.getMemoryUsageByteCount() < 10_000);
+          return null;
+        });
+
+    assertThat(queue.moveMatchingMessagesTo("", "target")).isEqualTo(COUNT);
+
+    assertDelivers(TARGET, n -> true);
+    assertNothingIsLeft();
+  }
+
+  /** Millions of ids would exhaust the heap. */
+  @ParameterizedTest
+  @EnumSource(names = {"PARTLY_CACHED", "FILE_CURSOR"})
+  void aRemovalKeepsNoIdOfWhatItHasRemoved(Backlog kind) throws Exception {
+    fill(kind);
+    List<WeakReference<MessageId>> removed = new ArrayList<>();
+    MessageReferenceFilter all =
+        (unused, message) -> {
+          int n = ((Message) message.getMessage()).getIntProperty("n");
+          if (n >= 400 && n < 600) {
+            removed.add(new WeakReference<>(message.getMessageId()));
+          } else if (n == COUNT - 1) {
+            System.gc();
+            assertThat(removed).isNotEmpty().allMatch(id -> id.refersTo(null));
+          }
+          return true;
+        };
+
+    assertThat(((Queue) broker.getDestination(QUEUE)).removeMatchingMessages(all, 0))
+        .isEqualTo(COUNT);
+
+    assertNothingIsLeft();
+  }
+
   private QueueViewMBean fill(Backlog kind) throws Exception {
     backlog = kind;
     startBroker();
@@ -164,7 +255,7 @@ final class JmxOperationsTest extends FaultCase {
         BytesMessage message = session.createBytesMessage();
         message.writeBytes(new byte[1200]);
         message.setIntProperty("n", n);
-        boolean persistent = kind != Backlog.MIXED || n % 10 != 0;
+        boolean persistent = kind == Backlog.MIXED ? n % 10 != 0 : kind != Backlog.NON_PERSISTENT;
         producer.send(
             message, persistent ? DeliveryMode.PERSISTENT : DeliveryMode.NON_PERSISTENT, 4, 0);
         ids.add(message.getJMSMessageID());
@@ -209,6 +300,10 @@ final class JmxOperationsTest extends FaultCase {
                 if (message.getProperty("n").equals(refused)) {
                   throw new SecurityException("refused");
                 }
+                Callable<?> step = beforeSend.remove((Integer) message.getProperty("n"));
+                if (step != null) {
+                  step.call();
+                }
                 super.send(producer, message);
               }
             };
@@ -236,6 +331,10 @@ final class JmxOperationsTest extends FaultCase {
 
   private List<Integer> receive(ActiveMQQueue queue, int count) throws Exception {
     assertThat(view(queue).getQueueSize()).isEqualTo(count);
+    return consume(queue, count);
+  }
+
+  private List<Integer> consume(ActiveMQQueue queue, int count) throws Exception {
     List<Integer> received = new ArrayList<>();
     inSession(
         session -> {
