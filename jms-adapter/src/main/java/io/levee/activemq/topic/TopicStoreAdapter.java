@@ -18,6 +18,7 @@ import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
 import io.levee.store.Position;
 import io.levee.store.Subscriptions.Start;
+import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -37,6 +38,7 @@ import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.SubscriptionInfo;
+import org.apache.activemq.filter.BooleanExpression;
 import org.apache.activemq.filter.MessageEvaluationContext;
 import org.apache.activemq.filter.NonCachedMessageEvaluationContext;
 import org.apache.activemq.selector.SelectorParser;
@@ -165,16 +167,23 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     if (cursor.getSubscription() instanceof DurableTopicSubscription subscription
         && subscription.getSelector() != null
         && message.getMessageId().getEntryLocator() instanceof Position position
-        && position.sequence() <= sequenceAtStart) { // the cursor has counted only these
-      MessageEvaluationContext context = new NonCachedMessageEvaluationContext();
-      context.setMessageReference(message);
-      if (!SelectorParser.parse(subscription.getSelector()).matches(context)) {
-        SubscriptionKey key = subscription.getSubscriptionKey();
-        MessageAck ack = new MessageAck(message, MessageAck.UNMATCHED_ACK_TYPE, 1);
-        acknowledge(
-            null, key.getClientId(), key.getSubscriptionName(), message.getMessageId(), ack);
-        CursorMembers.shrink(cursor, 1);
-      }
+        && position.sequence() <= sequenceAtStart // the cursor has counted only these
+        && !selects(subscription.getSelector(), message)) {
+      SubscriptionKey key = subscription.getSubscriptionKey();
+      MessageAck ack = new MessageAck(message, MessageAck.UNMATCHED_ACK_TYPE, 1);
+      acknowledge(null, key.getClientId(), key.getSubscriptionName(), message.getMessageId(), ack);
+      CursorMembers.shrink(cursor, 1);
+    }
+  }
+
+  private static boolean selects(String selector, Message message) throws JMSException {
+    BooleanExpression parsed = SelectorParser.parse(selector);
+    MessageEvaluationContext context = new NonCachedMessageEvaluationContext();
+    context.setMessageReference(message);
+    try {
+      return parsed.matches(context);
+    } catch (JMSException unreadable) {
+      return false; // the subscription has just logged this, and takes it for no match
     }
   }
 
