@@ -15,7 +15,7 @@ public final class BudgetedCursor extends StoreQueueCursor {
   private static final int OVERDRAFT = 10;
 
   private final Queue queue;
-  private final MemoryBudget budget;
+  final MemoryBudget budget;
 
   /** Whether the store has messages that ActiveMQ would have cached. */
   private boolean withheld;
@@ -85,7 +85,10 @@ public final class BudgetedCursor extends StoreQueueCursor {
     PendingMessageCursor stored = getPersistent();
     MemoryUsage own = queue.getMemoryUsage();
     int used = own.getParent().getPercentUsage();
-    if (stored.isEmpty() || used < 100 || getMemoryUsageHighWaterMark() > MemoryBudget.MARK) {
+    if (stored.isEmpty()
+        || stored.hasMessagesBufferedToDeliver() // a lookup, which a page would restart
+        || used < 100
+        || getMemoryUsageHighWaterMark() > MemoryBudget.MARK) {
       return false;
     }
     if (own.getUsage() == 0

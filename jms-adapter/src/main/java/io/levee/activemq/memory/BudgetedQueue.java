@@ -12,18 +12,32 @@ import org.apache.activemq.store.MessageStore;
 /**
  * ActiveMQ's periodic scan for expired messages leaves 400 messages of every queue in memory. Above
  * the mark, a queue without consumers postpones that until it has one, whose selector may need
- * them.
+ * them. If the first scan after a start would fill the memory, it is postponed as a whole.
  */
 public abstract class BudgetedQueue extends Queue {
 
   private final Object paging = new Object();
   private volatile Thread scanner;
   private volatile boolean postponed;
+  private volatile boolean unconsumedSinceStart;
 
   protected BudgetedQueue(
       BrokerService broker, ActiveMQDestination name, MessageStore store, DestinationStatistics all)
       throws Exception {
     super(broker, name, store, all, broker.getTaskRunnerFactory());
+  }
+
+  @Override
+  public void initialize() throws Exception {
+    super.initialize();
+    long count = store.getMessageCount();
+    if (count > 0 && getExpireMessagesPeriod() > 0 && messages instanceof BudgetedCursor cursor) {
+      long each = Message.DEFAULT_MINIMUM_MESSAGE_SIZE + store.getMessageSize() / count;
+      long room = memoryUsage.getLimit() / 100 * getCursorMemoryHighWaterMark();
+      cursor.budget.firstScanBytes.addAndGet(
+          Math.min(room, each * Math.min(count, getMaxExpirePageSize())));
+      unconsumedSinceStart = getCursorMemoryHighWaterMark() <= MemoryBudget.MARK;
+    }
   }
 
   /** Takes no lock, because that of the consumers must not be taken under the cursor's. */
@@ -47,7 +61,7 @@ public abstract class BudgetedQueue extends Queue {
     }
     scanner = Thread.currentThread();
     try {
-      super.doBrowse(browsed, max);
+      super.doBrowse(new Discarded(), max);
     } finally {
       scanner = null;
     }
@@ -58,7 +72,8 @@ public abstract class BudgetedQueue extends Queue {
     if (Thread.currentThread().equals(scanner)
         && !hasConsumers(this)
         && messages instanceof BudgetedCursor cursor
-        && cursor.hasReached(MemoryBudget.MARK)) {
+        && ((unconsumedSinceStart && cursor.budget.firstScanWouldFill(memoryUsage.getParent()))
+            || cursor.hasReached(MemoryBudget.MARK))) {
       postponed = true;
       return true;
     }
@@ -69,11 +84,22 @@ public abstract class BudgetedQueue extends Queue {
   @Override
   protected void pageInMessages(boolean force, int pageSize) throws Exception {
     synchronized (paging) {
+      if (unconsumedSinceStart && hasConsumers(this)) {
+        unconsumedSinceStart = false;
+      }
       if (postponed && hasConsumers(this)) {
         postponed = false;
         super.pageInMessages(true, getMaxExpirePageSize());
       }
       super.pageInMessages(force, pageSize);
+    }
+  }
+
+  /** The scan searches its list for each message, which takes quadratic time and finds nothing. */
+  private static final class Discarded extends InsertionCountList<Message> {
+    @Override
+    public boolean contains(Object message) {
+      return false;
     }
   }
 }

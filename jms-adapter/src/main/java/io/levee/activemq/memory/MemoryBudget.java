@@ -27,6 +27,10 @@ public final class MemoryBudget {
 
   final Set<TopicMemory> topics = ConcurrentHashMap.newKeySet();
   final AtomicLong references = new AtomicLong();
+
+  /** What ActiveMQ's expiry scan would load of the backlogs that the broker has started with. */
+  final AtomicLong firstScanBytes = new AtomicLong();
+
   private final Set<Queue> blocked = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean awaitsRoom = new AtomicBoolean();
   private final MemoryUsage uncounted = new MemoryUsage("uncounted");
@@ -43,6 +47,11 @@ public final class MemoryBudget {
       topics.forEach(TopicMemory::count);
     }
     return used(broker) >= percent;
+  }
+
+  /** Loading those pages up to the mark would only keep the garbage collector busy. */
+  boolean firstScanWouldFill(MemoryUsage broker) {
+    return broker.getLimit() > 0 && firstScanBytes.get() >= broker.getLimit();
   }
 
   private long used(MemoryUsage broker) {

@@ -26,9 +26,11 @@ import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.broker.util.InsertionCountList;
 import org.apache.activemq.command.ActiveMQBytesMessage;
+import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.MessageId;
+import org.apache.activemq.util.ByteSequence;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -327,16 +329,83 @@ final class MemoryBudgetTest extends FaultCase {
     assertNothingIsLeft();
   }
 
+  /** The last broker starts with backlogs that would fill the memory. */
+  @ParameterizedTest
+  @CsvSource({"2, 57, 61", "3, 70, 72", "4, 0, 0"})
+  void theExpiryScanLoadsUpToTheMarkUnlessItWouldFillTheMemory(int count, int least, int most)
+      throws Exception {
+    policy.setMaxPageSize(4);
+    policy.setExpireMessagesPeriod(Duration.ofDays(1).toMillis());
+    startBroker();
+    for (ActiveMQQueue queue : queues(count)) {
+      publish(queue, 0, 29);
+      Message wanted = message(sender, 29);
+      wanted.setJMSType("wanted");
+      sender.createProducer(queue).send(wanted);
+      sender.commit();
+    }
+    restart();
+
+    for (ActiveMQQueue queue : queues(count)) {
+      region(queue).doBrowse(new InsertionCountList<>(), 400);
+    }
+
+    assertThat(memoryPercent()).isBetween(least, most);
+    for (ActiveMQQueue queue : queues(count)) {
+      inSession(session -> expect(session.createConsumer(queue, "JMSType = 'wanted'"), 29, 30));
+      assertDelivers(queue, 0, 29);
+    }
+    assertNothingIsLeft();
+  }
+
+  @Test
+  void aBacklogThatTheScanDoesNotLoadStillExpires() throws Exception {
+    startBroker();
+    for (ActiveMQQueue queue : queues(4)) {
+      publish(queue, 0, 30);
+    }
+    ActiveMQQueue first = queues(4).get(0);
+    ActiveMQBytesMessage expired = storable(first, 30);
+    expired.setExpiration(1);
+    region(first).getMessageStore().addMessage(null, expired);
+    policy.setExpireMessagesPeriod(20);
+    restart();
+
+    assertDelivers(DEAD_LETTERS, 30, 31);
+
+    for (ActiveMQQueue queue : queues(4)) {
+      assertDelivers(queue, 0, 30);
+    }
+    assertNothingIsLeft();
+  }
+
+  @Test
+  void aLookupOnAFullBrokerPagesInOnlyOneMessage() throws Exception {
+    startBroker();
+    reachTheMark();
+    ActiveMQQueue backlog = new ActiveMQQueue("backlog");
+    publish(QUEUE, 0, 20);
+    publish(backlog, 0, 30);
+    MessageConsumer stalled =
+        connect("stalled").createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(backlog);
+    await(() -> memoryPercent() >= 100);
+
+    assertThat(region(QUEUE).getMessage("ID:absent:1:1:1:1")).isNull();
+
+    assertThat(region(QUEUE).getMemoryUsage().getUsage()).isLessThan(2L * BODY_BYTES);
+    expect(stalled, 0, 30);
+    assertDelivers(QUEUE, 0, 20);
+  }
+
   @Test
   void theExpiryScanExpiresWithoutFillingTheMemory() throws Exception {
+    policy.setExpireMessagesPeriod(20);
+    policy.setUseCache(false);
     startBroker();
     List<ActiveMQQueue> queues = queues(10);
     for (ActiveMQQueue queue : queues) {
       publish(queue, 0, 30);
     }
-    policy.setExpireMessagesPeriod(20);
-    policy.setUseCache(false);
-    restart();
 
     await(() -> memoryPercent() >= 70);
     ActiveMQQueue expiring = new ActiveMQQueue("expiring");
@@ -481,15 +550,14 @@ final class MemoryBudgetTest extends FaultCase {
   void aSubscriberSkipsAndFreesWhatItsSelectorLeavesOut(boolean atTheMark) throws Exception {
     startBroker();
     ActiveMQTopic topic = new ActiveMQTopic("events");
-    String selector = "JMSType = 'wanted'";
+    String selector = "JMSType = 'wanted' OR urgent";
     connect("subscriber").createSession().createDurableSubscriber(topic, "s", selector, false);
     for (int number = 1; number <= 30; number++) {
-      ActiveMQBytesMessage message = (ActiveMQBytesMessage) message(sender, number);
+      ActiveMQBytesMessage message = storable(topic, number);
       message.setType(number % 20 == 0 ? "wanted" : "other");
-      message.setMessageId(new MessageId("ID:crashed:1:1:1", number));
-      message.setDestination(topic);
-      message.setPersistent(true);
-      message.storeContent();
+      if (number == 10) { // the selector throws
+        message.setMarshalledProperties(new ByteSequence(new byte[] {0, 0, 0, 1}));
+      }
       broker.getDestination(topic).getMessageStore().addMessage(null, message);
     }
     restart();
@@ -646,6 +714,18 @@ final class MemoryBudgetTest extends FaultCase {
     BytesMessage message = session.createBytesMessage();
     message.writeInt(number);
     message.writeBytes(new byte[BODY_BYTES]);
+    return message;
+  }
+
+  /** A message that can be added to the store without the broker. */
+  private ActiveMQBytesMessage storable(ActiveMQDestination destination, int number)
+      throws JMSException {
+    ActiveMQBytesMessage message = (ActiveMQBytesMessage) message(sender, number);
+    message.setMessageId(new MessageId("ID:crashed:1:1:1", number));
+    message.setProducerId(message.getMessageId().getProducerId());
+    message.setDestination(destination);
+    message.setPersistent(true);
+    message.storeContent();
     return message;
   }
 
