@@ -92,6 +92,7 @@ final class QueueWalk {
   private void visit(PendingMessageCursor part) throws Exception {
     long mostBytes = max == 1 ? 0 : queue.brokerMemoryLimit() / 8;
     long bytes = mostBytes;
+    MessageId missed = null;
     boolean more = true;
     while (more && done < max) {
       List<MessageReference> pagedIn;
@@ -114,6 +115,11 @@ final class QueueWalk {
       for (int i = 0; i < matches.size() && done < max; i++) {
         if (!apply(matches.get(i), Optional.of(part)) && part.isTransient()) {
           // It has spilled or a consumer is ahead, and each further miss could cost a scan.
+          MessageId id = matches.get(i).getMessageId();
+          if (id.equals(missed)) { // ActiveMQ's lists cannot remove a second message with one id
+            visited.add(id);
+          }
+          missed = id;
           more = true;
           bytes = 0;
           break;

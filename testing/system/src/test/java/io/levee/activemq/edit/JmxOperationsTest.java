@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.FaultCase;
+import io.levee.activemq.temporary.TemporaryLists;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
@@ -52,6 +53,8 @@ final class JmxOperationsTest extends FaultCase {
     /** Every tenth message is not persistent. */
     MIXED(false, 1),
     NON_PERSISTENT(false, 64),
+    /** Also not persistent. An embedded broker can have KahaDB's temporary store. */
+    KAHADB_TEMPORARY(false, 64),
     VM_CURSOR(false, 64),
     FILE_CURSOR(false, 1);
 
@@ -204,9 +207,10 @@ final class JmxOperationsTest extends FaultCase {
     assertNothingIsLeft();
   }
 
-  @Test
-  void aMoveFindsTheMessagesThatSpillMeanwhile() throws Exception {
-    QueueViewMBean queue = fill(Backlog.NON_PERSISTENT);
+  @ParameterizedTest
+  @EnumSource(names = {"NON_PERSISTENT", "KAHADB_TEMPORARY"})
+  void aMoveFindsTheMessagesThatSpillMeanwhile(Backlog kind) throws Exception {
+    QueueViewMBean queue = fill(kind);
     beforeSend.put(
         10,
         () -> {
@@ -219,6 +223,19 @@ final class JmxOperationsTest extends FaultCase {
 
     assertDelivers(TARGET, n -> true);
     assertNothingIsLeft();
+  }
+
+  /** ActiveMQ's cursor holds both copies, but knows only one. */
+  @Test
+  void aMoveGoesOnAfterAMessageThatWasCopiedTwice() throws Exception {
+    QueueViewMBean queue = fill(Backlog.NON_PERSISTENT);
+    queue.copyMatchingMessagesTo("n = 0", "copies");
+    queue.copyMatchingMessagesTo("", "copies");
+
+    assertThat(view(new ActiveMQQueue("copies")).moveMatchingMessagesTo("", "target"))
+        .isEqualTo(COUNT);
+
+    assertDelivers(TARGET, n -> true);
   }
 
   /** Millions of ids would exhaust the heap. */
@@ -255,7 +272,12 @@ final class JmxOperationsTest extends FaultCase {
         BytesMessage message = session.createBytesMessage();
         message.writeBytes(new byte[1200]);
         message.setIntProperty("n", n);
-        boolean persistent = kind == Backlog.MIXED ? n % 10 != 0 : kind != Backlog.NON_PERSISTENT;
+        boolean persistent =
+            switch (kind) {
+              case MIXED -> n % 10 != 0;
+              case NON_PERSISTENT, KAHADB_TEMPORARY -> false;
+              default -> true;
+            };
         producer.send(
             message, persistent ? DeliveryMode.PERSISTENT : DeliveryMode.NON_PERSISTENT, 4, 0);
         ids.add(message.getJMSMessageID());
@@ -289,6 +311,9 @@ final class JmxOperationsTest extends FaultCase {
     broker.setAdvisorySupport(false);
     broker.setUseJmx(true);
     broker.getManagementContext().setCreateConnector(false);
+    if (backlog != Backlog.KAHADB_TEMPORARY) {
+      broker.setPersistenceAdapter(adapter); // the next line chooses the temporary store
+    }
     broker.getSystemUsage().getMemoryUsage().setLimit(backlog.memoryBytes);
     BrokerPlugin refusing =
         next ->
@@ -309,6 +334,8 @@ final class JmxOperationsTest extends FaultCase {
             };
     broker.setPlugins(new BrokerPlugin[] {refusing});
     start();
+    assertThat(broker.getTempDataStore() instanceof TemporaryLists)
+        .isEqualTo(backlog != Backlog.KAHADB_TEMPORARY);
   }
 
   private QueueViewMBean view(ActiveMQQueue queue) throws Exception {
