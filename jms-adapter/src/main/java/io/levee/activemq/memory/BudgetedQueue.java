@@ -1,6 +1,7 @@
 package io.levee.activemq.memory;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.region.DestinationStatistics;
 import org.apache.activemq.broker.region.Queue;
@@ -19,7 +20,12 @@ public abstract class BudgetedQueue extends Queue {
   private final Object paging = new Object();
   private volatile Thread scanner;
   private volatile boolean postponed;
-  private volatile boolean unconsumedSinceStart;
+
+  /** This queue's part of {@link MemoryBudget#unconsumedScanBytes}. */
+  private final AtomicLong scanBytes = new AtomicLong();
+
+  private long unconsumedAtLastScan;
+  private boolean scanWouldFill;
 
   protected BudgetedQueue(
       BrokerService broker, ActiveMQDestination name, MessageStore store, DestinationStatistics all)
@@ -34,10 +40,41 @@ public abstract class BudgetedQueue extends Queue {
     if (count > 0 && getExpireMessagesPeriod() > 0 && messages instanceof BudgetedCursor cursor) {
       long each = Message.DEFAULT_MINIMUM_MESSAGE_SIZE + store.getMessageSize() / count;
       long room = memoryUsage.getLimit() / 100 * getCursorMemoryHighWaterMark();
-      cursor.budget.firstScanBytes.addAndGet(
-          Math.min(room, each * Math.min(count, getMaxExpirePageSize())));
-      unconsumedSinceStart = getCursorMemoryHighWaterMark() <= MemoryBudget.MARK;
+      scanBytes.set(Math.min(room, each * Math.min(count, getMaxExpirePageSize())));
+      cursor.budget.firstScanBytes.addAndGet(scanBytes.get());
+      cursor.budget.unconsumedScanBytes.addAndGet(scanBytes.get());
     }
+  }
+
+  @Override
+  public void stop() throws Exception {
+    withdrawScanBytes();
+    super.stop();
+  }
+
+  private void withdrawScanBytes() {
+    if (scanBytes.get() > 0 && messages instanceof BudgetedCursor cursor) {
+      cursor.budget.unconsumedScanBytes.addAndGet(-scanBytes.getAndSet(0));
+    }
+  }
+
+  /**
+   * Loading the backlogs of the start up to the mark would keep the garbage collector busy during
+   * their drain. So they wait until the rest fits, and no further one has found a consumer.
+   */
+  private boolean waitsForTheDrain() {
+    if (scanBytes.get() == 0 || !(messages instanceof BudgetedCursor cursor)) {
+      return false;
+    }
+    if (cursor.isEmpty()) { // purged
+      withdrawScanBytes();
+    }
+    long limit = memoryUsage.getParent().getLimit();
+    long before = unconsumedAtLastScan;
+    unconsumedAtLastScan = cursor.budget.unconsumedScanBytes.get();
+    return getCursorMemoryHighWaterMark() <= MemoryBudget.MARK
+        && cursor.budget.firstScanBytes.get() >= limit
+        && (unconsumedAtLastScan >= limit || unconsumedAtLastScan != before);
   }
 
   /** Takes no lock, because that of the consumers must not be taken under the cursor's. */
@@ -59,6 +96,7 @@ public abstract class BudgetedQueue extends Queue {
       super.doBrowse(browsed, max);
       return;
     }
+    scanWouldFill = waitsForTheDrain();
     scanner = Thread.currentThread();
     try {
       super.doBrowse(new Discarded(), max);
@@ -72,8 +110,7 @@ public abstract class BudgetedQueue extends Queue {
     if (Thread.currentThread().equals(scanner)
         && !hasConsumers(this)
         && messages instanceof BudgetedCursor cursor
-        && ((unconsumedSinceStart && cursor.budget.firstScanWouldFill(memoryUsage.getParent()))
-            || cursor.hasReached(MemoryBudget.MARK))) {
+        && (scanWouldFill || cursor.hasReached(MemoryBudget.MARK))) {
       postponed = true;
       return true;
     }
@@ -84,8 +121,8 @@ public abstract class BudgetedQueue extends Queue {
   @Override
   protected void pageInMessages(boolean force, int pageSize) throws Exception {
     synchronized (paging) {
-      if (unconsumedSinceStart && hasConsumers(this)) {
-        unconsumedSinceStart = false;
+      if (hasConsumers(this)) {
+        withdrawScanBytes();
       }
       if (postponed && hasConsumers(this)) {
         postponed = false;

@@ -31,6 +31,9 @@ public final class MemoryBudget {
   /** What ActiveMQ's expiry scan would load of the backlogs that the broker has started with. */
   final AtomicLong firstScanBytes = new AtomicLong();
 
+  /** The part of that in queues that have had no consumer since. */
+  final AtomicLong unconsumedScanBytes = new AtomicLong();
+
   private final Set<Queue> blocked = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean awaitsRoom = new AtomicBoolean();
   private final MemoryUsage uncounted = new MemoryUsage("uncounted");
@@ -47,11 +50,6 @@ public final class MemoryBudget {
       topics.forEach(TopicMemory::count);
     }
     return used(broker) >= percent;
-  }
-
-  /** Loading those pages up to the mark would only keep the garbage collector busy. */
-  boolean firstScanWouldFill(MemoryUsage broker) {
-    return broker.getLimit() > 0 && firstScanBytes.get() >= broker.getLimit();
   }
 
   private long used(MemoryUsage broker) {
