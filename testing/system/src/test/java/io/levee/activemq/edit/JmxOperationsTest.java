@@ -248,7 +248,7 @@ final class JmxOperationsTest extends FaultCase {
         (unused, message) -> {
           int n = ((Message) message.getMessage()).getIntProperty("n");
           if (n >= 400 && n < 600) {
-            removed.add(new WeakReference<>(message.getMessageId()));
+            removed.add(new WeakReference<>(message.getMessage().getMessageId()));
           } else if (n == COUNT - 1) {
             System.gc();
             assertThat(removed).isNotEmpty().allMatch(id -> id.refersTo(null));
