@@ -282,6 +282,23 @@ final class MemoryBudgetTest extends MemoryCase {
     assertDelivers(QUEUE, 0, 40);
   }
 
+  @Test
+  void aSmallMemoryLimitSpillsNonPersistentMessagesBesideOtherBacklogs() throws Exception {
+    startBroker();
+    reachTheMark();
+    policy.setMemoryLimit(MEMORY_BYTES / 8);
+    ActiveMQQueue prices = new ActiveMQQueue("prices");
+    MessageProducer producer = sender.createProducer(prices);
+
+    for (int number = 0; number < 100; number++) {
+      producer.send(message(sender, number), DeliveryMode.NON_PERSISTENT, 4, 0);
+      sender.commit();
+    }
+
+    assertFlows();
+    assertDelivers(prices, 0, 100);
+  }
+
   /** The cache goes off among sends that are dispatched before they are stored. */
   @Test
   void concurrentSendsArriveOnceAndInOrderWhenTheCacheGoesOff() throws Exception {
