@@ -90,8 +90,8 @@ final class CursorScan {
           && message.getMessageId().getPlistLocator() == null
           && message.getReferenceCount() <= 0
           && !file.getDiskList().isEmpty()) {
-        return false; // it has left the memory, and KahaDB's temporary store throws without a
-        // locator
+        // It has left the memory, and KahaDB's temporary store throws without a locator.
+        return false;
       }
       int before = cursor.size();
       cursor.remove(message);
