@@ -23,8 +23,19 @@ final class LoadTest {
 
   /** Release 1.1.0 fails each seed in another way. A change to {@link Generator} needs new ones. */
   @ParameterizedTest
-  @ValueSource(longs = {111, 121, 533, 704})
+  @ValueSource(longs = 111)
   void leveeCompletesWhatKahaDbCompletes(long seed) throws Exception {
+    compare(seed);
+  }
+
+  @Tag("harnesses")
+  @ParameterizedTest
+  @ValueSource(longs = {121, 533, 704})
+  void leveeCompletesFurtherSeeds(long seed) throws Exception {
+    compare(seed);
+  }
+
+  private void compare(long seed) throws Exception {
     List<String> options = List.of("-cp", ClassPaths.with(List.of()));
     Result result =
         new Runner(
