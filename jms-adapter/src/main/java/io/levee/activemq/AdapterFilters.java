@@ -7,12 +7,12 @@ import io.levee.activemq.failover.ReconnectFilter;
 import io.levee.activemq.fanout.FanOutFilter;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.RefusalFilter;
-import io.levee.activemq.limit.ScheduledSendLimits;
 import io.levee.activemq.migration.UnknownNoLocal;
 import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.replication.LeaderFence;
 import io.levee.activemq.scheduler.JobsAfterStart;
+import io.levee.activemq.transaction.ScheduledSends;
 import io.levee.activemq.xa.InDoubtRemovalGuard;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -85,7 +85,7 @@ final class AdapterFilters {
     // The broker has just added its scheduler to the chain by the same setting.
     if (next.getBrokerService().isSchedulerSupport()) {
       chain = new JobsAfterStart(chain);
-      chain = new ScheduledSendLimits(chain, handle, handle::options, handle::limits);
+      chain = new ScheduledSends(chain, handle);
     }
     chain = new UnknownNoLocal(chain, handle::current);
     chain = new InDoubtRemovalGuard(chain, handle);

@@ -1,8 +1,8 @@
 package io.levee.activemq.fanout;
 
 import io.levee.activemq.limit.DeadLetterSends;
-import io.levee.activemq.limit.ScheduledSendLimits;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
+import io.levee.activemq.transaction.ScheduledSends;
 import java.io.IOException;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.Broker;
@@ -86,7 +86,7 @@ public final class FanOutFilter extends BrokerFilter {
     String management = ScheduledMessage.AMQ_SCHEDULER_MANAGEMENT_DESTINATION;
     String name = message.getDestination().getPhysicalName();
     return getBrokerService().isSchedulerSupport()
-        && (ScheduledSendLimits.isScheduled(message)
+        && (ScheduledSends.isScheduled(message)
             || name.regionMatches(true, 0, management, 0, management.length()));
   }
 

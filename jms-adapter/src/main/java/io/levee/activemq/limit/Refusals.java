@@ -78,7 +78,7 @@ public final class Refusals {
   /** The exception for a refusal in a step that the broker runs after the commit. */
   public static Exception afterCommit(TransactionId id, StoreException refusal) {
     String message =
-        "Transaction %s was committed, but a later step, such as scheduling a message, failed: %s"
+        "Transaction %s was committed, but a later step failed: %s"
             .formatted(id, refusal.getMessage());
     Exception error =
         id.isXATransaction()

@@ -1,5 +1,7 @@
 package io.levee.activemq.migration;
 
+import static io.levee.activemq.schema.BrokerCollections.BROKER_SCHEDULER;
+
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.queue.QueueStoreAdapter;
 import io.levee.activemq.registry.BrokerStores;
@@ -21,7 +23,6 @@ import org.slf4j.LoggerFactory;
 final class ContentCopy {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
-  private static final String SCHEDULER = "JMS"; // the broker has this one only
 
   private final BrokerStores stores;
   private final StoredJobSchedulers jobs;
@@ -92,7 +93,7 @@ final class ContentCopy {
     }
     from.start();
     try {
-      long copied = jobs.copy(SCHEDULER, from, former::inPresentFormat);
+      long copied = jobs.copy(BROKER_SCHEDULER, from, former::inPresentFormat);
       progress.jobs(copied);
       if (copied > 0 && !broker.isSchedulerSupport()) {
         LOG.warn(

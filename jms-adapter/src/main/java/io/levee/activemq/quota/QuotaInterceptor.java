@@ -3,7 +3,7 @@ package io.levee.activemq.quota;
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.limit.DestinationSettings;
-import io.levee.activemq.limit.ScheduledSendLimits;
+import io.levee.activemq.transaction.ScheduledSends;
 import io.levee.store.DestinationInfo;
 import io.levee.store.StoreException;
 import java.io.IOException;
@@ -126,7 +126,7 @@ final class QuotaInterceptor implements DestinationInterceptor {
     Topic topic = message.isPersistent() ? topics.get(message.getDestination()) : null;
     if (topic != null
         && !topic.getDurableTopicSubs().isEmpty()
-        && !(broker.isSchedulerSupport() && ScheduledSendLimits.isScheduled(message))
+        && !(broker.isSchedulerSupport() && ScheduledSends.isScheduled(message))
         && topic.getSystemUsage().getStoreUsage() instanceof QuotaUsage usage) {
       usage.sendAfterWait(producer, send);
     } else {

@@ -5,6 +5,7 @@ import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.quota.StoreQuotas;
 import io.levee.activemq.schema.codec.JmsMessages;
+import io.levee.activemq.transaction.ScheduledSends;
 import io.levee.activemq.transaction.TransactionStoreAdapter;
 import io.levee.activemq.xa.BranchAccess;
 import io.levee.activemq.xa.PreparedBranches;
@@ -23,7 +24,7 @@ import org.apache.activemq.command.TransactionId;
  * Holds the stores while the adapter is started. Broker filters, plug-ins and the MBean are created
  * before the store opens or outlive it, so they look it up here on each call. Thread-safe.
  */
-public final class StoreHandle implements StoreAccess, BranchAccess {
+public final class StoreHandle implements StoreAccess, BranchAccess, ScheduledSends.Store {
 
   private final Supplier<String> adapterName;
   private final Supplier<StoreOptions> options;
@@ -84,6 +85,7 @@ public final class StoreHandle implements StoreAccess, BranchAccess {
     return opened().messages();
   }
 
+  @Override
   public TransactionStoreAdapter transactions() throws IOException {
     return opened().transactions();
   }
@@ -117,10 +119,12 @@ public final class StoreHandle implements StoreAccess, BranchAccess {
     return stores == null ? Map.of() : quotas.highestUses();
   }
 
+  @Override
   public StoreOptions options() {
     return options.get();
   }
 
+  @Override
   public TransactionLimits limits() {
     return limits.get();
   }

@@ -39,7 +39,7 @@ public final class JmsNameResolver implements NameResolver {
 
   private static final String JMS_HEADER = "jms";
   private static final String STAGED_HEADER = "topic";
-  private static final String JOBS = BrokerCollections.jobsOf("JMS");
+  private static final String JOBS = BrokerCollections.jobsOf(BrokerCollections.BROKER_SCHEDULER);
   private static final String MIGRATION_STATE = "begun|[0-9a-f]{1,8}";
 
   /** The client id of a subscription that replaces a lost one. */

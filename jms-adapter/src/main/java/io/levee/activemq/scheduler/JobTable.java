@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The jobs of one scheduler in a collection of the store, which is made with the first of them.
@@ -29,10 +30,6 @@ import java.util.Set;
  */
 public final class JobTable {
 
-  /** A job that is not stored yet. */
-  record NewJob(
-      JobTable table, JobKey key, String id, Bytes value, Optional<MessageIdentity> sent) {}
-
   private static final int PAGE = 500;
   private static final int NUMBER_BITS = 32;
 
@@ -40,6 +37,7 @@ public final class JobTable {
   private final String collection;
   private final EarliestDue earliest = new EarliestDue();
   private final Object numbering = new Object();
+  private final Set<Object> recoveredBranches = ConcurrentHashMap.newKeySet();
   private long lastNumber;
 
   public JobTable(StoreAccess store, String collection) {
@@ -55,9 +53,19 @@ public final class JobTable {
     return earliest;
   }
 
+  /** As {@link StoredJobSchedulers#branchRecovered}. */
+  Runnable branchRecovered() {
+    Object branch = new Object();
+    recoveredBranches.add(branch);
+    return () -> {
+      recoveredBranches.remove(branch);
+      earliest.add(0);
+    };
+  }
+
   /**
-   * Stores a job. One whose id another job has gets its number behind it: the broker counts ids
-   * from 1 after each start.
+   * Stores a job, or passes it to this thread's {@link JobBatch}. The broker counts ids from 1
+   * after each start, so a number is appended to an id that another job may have.
    *
    * @param sent which message of its producer it is
    */
@@ -65,27 +73,23 @@ public final class JobTable {
       StoredJob job, long dueAtMillis, Optional<MessageIdentity> sent, CommitDurability durability)
       throws IOException {
     JobKey key = newKey(dueAtMillis);
-    StoredJob named = keys(job.id()).isEmpty() ? job : job.withId(job.id() + ":" + key.number());
-    NewJob added = new NewJob(this, key, named.id(), named.toBytes(), sent);
-    if (!JobBatch.tryAdd(added)) {
-      add(List.of(added), durability);
+    boolean unique = recoveredBranches.isEmpty() && keys(job.id()).isEmpty();
+    StoredJob named = unique ? job : job.withId(job.id() + ":" + key.number());
+    Optional<List<NewJob>> batch = JobBatch.current();
+    if (batch.isPresent()) {
+      batch.get().add(new NewJob(this, named, sent));
+      return;
     }
-  }
-
-  /** Stores jobs in one transaction. */
-  void add(List<NewJob> jobs, CommitDurability durability) throws IOException {
+    Bytes value = named.toBytes();
     try {
       commit(
           tx -> {
-            for (NewJob job : jobs) {
-              put(tx, job.key(), job.id(), job.value());
-              job.sent().ifPresent(tx::remember);
-            }
+            put(tx, key, named.id(), value);
+            sent.ifPresent(tx::remember);
           },
           durability);
     } finally {
-      // Also when the answer to the commit was not awaited.
-      jobs.forEach(job -> earliest.add(job.key().dueAtMillis()));
+      earliest.add(dueAtMillis); // a commit can fail after its write
     }
   }
 
@@ -95,8 +99,14 @@ public final class JobTable {
       if (lastNumber == 0) {
         lastNumber = numberAnew() << NUMBER_BITS;
       }
-      lastNumber++;
-      return new JobKey(dueAtMillis, lastNumber);
+      return new JobKey(dueAtMillis, nextNumber());
+    }
+  }
+
+  /** A number that no job has or had. {@link #newKey} must have been called before. */
+  long nextNumber() {
+    synchronized (numbering) {
+      return ++lastNumber;
     }
   }
 
@@ -113,7 +123,7 @@ public final class JobTable {
     return times + 1;
   }
 
-  private void put(StoreTransaction tx, JobKey key, String id, Bytes value) {
+  void put(StoreTransaction tx, JobKey key, String id, Bytes value) {
     tx.put(collection, key.job(), value);
     tx.put(collection, key.byId(id), Bytes.wrap(dueAt(key)));
   }

@@ -3,6 +3,7 @@ package io.levee.activemq.scheduler;
 import io.levee.activemq.schema.DueJob;
 import io.levee.activemq.schema.JobKey;
 import io.levee.activemq.schema.StoredJob;
+import jakarta.jms.MessageFormatException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.activemq.broker.scheduler.CronParser;
@@ -25,9 +26,9 @@ public final class JobTimes {
    * When a new job is due first: after its delay, or without one after its period; and after the
    * next time of its cron entry, if it has one.
    *
-   * @throws jakarta.jms.MessageFormatException when the cron entry is none
+   * @throws MessageFormatException when the cron entry is none
    */
-  public static long first(StoredJob job) throws Exception {
+  public static long first(StoredJob job) throws MessageFormatException {
     long from =
         job.isCron()
             ? CronParser.getNextScheduledTime(job.cron(), job.startMillis())

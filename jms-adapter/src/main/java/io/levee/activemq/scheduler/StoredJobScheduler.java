@@ -4,6 +4,7 @@ import io.levee.activemq.schema.DueJob;
 import io.levee.activemq.schema.StoredJob;
 import io.levee.activemq.schema.codec.Payload;
 import io.levee.store.CommitDurability;
+import jakarta.jms.MessageFormatException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -45,6 +46,10 @@ final class StoredJobScheduler implements JobScheduler {
   @Override
   public String getName() {
     return name;
+  }
+
+  JobTable table() {
+    return table;
   }
 
   /** From now on, or from when the broker has started. */
@@ -103,11 +108,16 @@ final class StoredJobScheduler implements JobScheduler {
     schedule(id, payload, cron, 0, 0, 0);
   }
 
-  /** Durable when it returns. */
+  /** Durable when it returns, unless a {@link JobBatch} takes the job. */
   @Override
   public void schedule(
       String id, ByteSequence payload, String cron, long delay, long period, int repeat)
       throws Exception {
+    if (cron != null && cron.length() > StoredJob.MAX_CRON_LENGTH) {
+      throw new MessageFormatException(
+          "The cron entry has %d characters; the limit is %d."
+              .formatted(cron.length(), StoredJob.MAX_CRON_LENGTH));
+    }
     Payload stored = payloads.apply(payload);
     StoredJob job =
         new StoredJob(

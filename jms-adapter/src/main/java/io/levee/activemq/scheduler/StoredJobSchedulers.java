@@ -1,5 +1,7 @@
 package io.levee.activemq.scheduler;
 
+import static io.levee.activemq.schema.BrokerCollections.BROKER_SCHEDULER;
+
 import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.schema.BrokerCollections;
 import io.levee.activemq.schema.codec.Payload;
@@ -57,6 +59,26 @@ public final class StoredJobSchedulers implements JobSchedulerStore {
    */
   public synchronized void replaceListener(JobListener original, JobListener replacement) {
     schedulers.values().forEach(each -> each.replaceListener(original, replacement));
+  }
+
+  /** Whether the jobs are in {@code other}, so that its transactions can write them. */
+  public boolean isIn(StoreAccess other) {
+    return store.equals(other);
+  }
+
+  /**
+   * Notes an XA branch that was prepared before the start. It may hold jobs with any id and due
+   * time.
+   *
+   * @return what to run when the branch has ended
+   */
+  public Runnable branchRecovered() {
+    return getJobScheduler(BROKER_SCHEDULER).table().branchRecovered();
+  }
+
+  /** Makes the broker's scheduler look for jobs that were stored but never announced. */
+  public void rescan() {
+    getJobScheduler(BROKER_SCHEDULER).table().earliest().add(0);
   }
 
   /** Stops firing jobs. Those that fall due from now on are fired after the next start. */

@@ -22,6 +22,9 @@ public final class BrokerCollections {
    */
   public static final String FENCES = "activemq.fences";
 
+  /** The name of the one scheduler that a broker uses. */
+  public static final String BROKER_SCHEDULER = "JMS";
+
   private static final String SCHEDULER_PREFIX = "activemq.scheduler.";
   private static final Set<String> FIXED = Set.of(MIGRATION, SEQUENCE, PARTS, FENCES);
 

@@ -37,6 +37,9 @@ public record StoredJob(
     int fired,
     Bytes payload) {
 
+  /** The longest cron entry that the format can hold. */
+  public static final int MAX_CRON_LENGTH = 65_535;
+
   private static final int VERSION = 1;
 
   public boolean isCron() {
@@ -47,6 +50,10 @@ public record StoredJob(
   public StoredJob withId(String newId) {
     return new StoredJob(
         newId, cron, startMillis, delayMillis, periodMillis, repeat, fired, payload);
+  }
+
+  public StoredJob withStart(long millis) {
+    return new StoredJob(id, cron, millis, delayMillis, periodMillis, repeat, fired, payload);
   }
 
   /** The same when it waits for its next time. */

@@ -2,6 +2,7 @@ package io.levee.activemq.transaction;
 
 import io.levee.activemq.access.RemovalLocks;
 import io.levee.activemq.limit.TransactionLimits;
+import io.levee.activemq.scheduler.NewJob;
 import io.levee.activemq.schema.BranchParts;
 import io.levee.activemq.xa.BranchWork;
 import io.levee.activemq.xa.DurableAck;
@@ -10,6 +11,7 @@ import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import io.levee.store.DtxStore.Vote;
+import io.levee.store.MessageIdentity;
 import io.levee.store.MessageStore;
 import io.levee.store.Position;
 import io.levee.store.Receipt;
@@ -20,8 +22,10 @@ import io.levee.store.StoreTransaction;
 import io.levee.store.StoreTransaction.OnDuplicate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,9 +37,10 @@ import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.TransactionId;
 
 /**
- * Sends and acknowledgements that commit atomically, with the callbacks that announce the sends
- * before readers can see them. Represents a JMS transaction, or a single send or acknowledgement.
- * Operations on a destination that was removed before the commit or prepare are left out.
+ * Sends, acknowledgements and scheduled jobs that commit atomically, with the callbacks that
+ * announce the sends before readers can see them. Represents a JMS transaction, or a single send or
+ * acknowledgement. Operations on a destination that was removed before the commit or prepare are
+ * left out.
  */
 public final class BrokerTransaction implements BranchWork {
 
@@ -44,6 +49,9 @@ public final class BrokerTransaction implements BranchWork {
 
   /** A part of this many operations is smaller than an ordinary group commit. */
   private static final int PART_OPERATIONS = 2_000;
+
+  /** The same for jobs, whose payloads cannot be written ahead. */
+  private static final long PART_JOB_BYTES = 2 << 20;
 
   private final TransactionId id; // null for a single send or acknowledgement
   private final MessageStore store;
@@ -58,8 +66,11 @@ public final class BrokerTransaction implements BranchWork {
   private final Queue<Consumer<StoreTransaction>> steps = new ArrayDeque<>(2);
   private final List<Consumer<StoreTransaction>> joined = new ArrayList<>(0);
 
+  private final List<NewJob> jobs = new ArrayList<>(0);
+  private final Map<Bytes, MessageIdentity> lastScheduled = new HashMap<>(); // by producer
   // Where the additions of each part end. Empty unless the transaction is written in parts.
   private final List<Integer> partEnds = new ArrayList<>(0);
+  private long jobBytes;
   private int appliedMessages;
   private int batchOperations;
   private long batchBytes;
@@ -110,6 +121,12 @@ public final class BrokerTransaction implements BranchWork {
    */
   public synchronized void join(Consumer<StoreTransaction> more) {
     joined.add(more);
+  }
+
+  synchronized void schedule(NewJob job) {
+    jobs.add(job);
+    jobBytes += job.bytes();
+    job.sent().ifPresent(sent -> lastScheduled.put(sent.producer(), sent));
   }
 
   public synchronized void remove(SendTarget queue, Position position) {
@@ -179,13 +196,17 @@ public final class BrokerTransaction implements BranchWork {
   }
 
   private boolean isEmpty() {
-    return steps.isEmpty() && joined.isEmpty();
+    return steps.isEmpty() && joined.isEmpty() && jobs.isEmpty();
+  }
+
+  private boolean isDivisible() {
+    return steps.size() > PART_OPERATIONS || (jobs.size() > 1 && jobBytes > PART_JOB_BYTES);
   }
 
   private <T> T end(
       boolean twoPhase, Supplier<BranchParts> parts, Function<StoreTransaction, T> write) {
     preparing = twoPhase;
-    boolean mayPrepare = twoPhase || steps.size() > PART_OPERATIONS;
+    boolean mayPrepare = twoPhase || isDivisible();
     return locks.using(names, mayPrepare, () -> endLocked(twoPhase, parts, write));
   }
 
@@ -195,9 +216,11 @@ public final class BrokerTransaction implements BranchWork {
       int sends = messages.size();
       int operations = steps.size() + joined.size();
       long bytes = limits.requireBatchSize(sends, operations - sends, messages.heapBytes(0, sends));
-      if (steps.size() <= PART_OPERATIONS) {
+      operations += jobs.size();
+      bytes += jobBytes;
+      if (!isDivisible()) {
         limits.requireHeapForBatch(operations, bytes, twoPhase);
-      } else if (!limits.hasHeapForBatch(bytes, twoPhase)) {
+      } else if (bytes > limits.maxBatchBytes() || !limits.hasHeapForBatch(bytes, twoPhase)) {
         if (BranchParts.areUnderstood(store)) {
           limits.requireHeapForParts(sends, operations - sends);
           return endInParts(twoPhase, parts.get(), write);
@@ -207,6 +230,7 @@ public final class BrokerTransaction implements BranchWork {
       batchOperations = operations;
       batchBytes = bytes;
       StoreTransaction whole = takeSteps(steps.size());
+      writeJobs(whole, jobs, System.currentTimeMillis());
       applyJoined(whole);
       beforeStoring();
       return write.apply(whole);
@@ -242,6 +266,13 @@ public final class BrokerTransaction implements BranchWork {
   private void applyJoined(StoreTransaction operations) {
     joined.forEach(more -> more.accept(operations));
     joined.clear();
+    if (!preparing) { // a branch cannot do this, and its replay is stopped by the replay fence
+      lastScheduled.values().forEach(operations::remember);
+    }
+  }
+
+  private static void writeJobs(StoreTransaction operations, List<NewJob> jobs, long nowMillis) {
+    jobs.forEach(job -> job.write(operations, nowMillis));
   }
 
   /**
@@ -257,6 +288,7 @@ public final class BrokerTransaction implements BranchWork {
       while (!steps.isEmpty()) {
         preparePart(parts);
       }
+      prepareJobParts(parts);
       applyJoined(decision);
       beforeStoring();
       result = write.apply(decision);
@@ -285,6 +317,22 @@ public final class BrokerTransaction implements BranchWork {
       additions.subList(firstAddition, additions.size()).clear(); // all are duplicates
     }
     messages.release(firstMessage, appliedMessages);
+  }
+
+  private void prepareJobParts(BranchParts parts) {
+    long nowMillis = System.currentTimeMillis();
+    int to = 0;
+    for (int from = 0; from < jobs.size(); from = to) {
+      long bytes = jobs.get(to++).bytes();
+      while (to < jobs.size() && bytes + jobs.get(to).bytes() <= PART_JOB_BYTES) {
+        bytes += jobs.get(to++).bytes();
+      }
+      limits.requireHeapForBatch(to - from, bytes, true);
+      StoreTransaction part = store.begin();
+      writeJobs(part, jobs.subList(from, to), nowMillis);
+      parts.add(part);
+      partEnds.add(additions.size());
+    }
   }
 
   /** The outcome is decided, so a refusal here must not reach the client as a rollback. */

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.TransactedClient.Kind;
-import io.levee.activemq.limit.ScheduledSendLimits;
 import io.levee.activemq.replication.LeaderFence;
 import io.levee.activemq.scheduler.JobsAfterStart;
+import io.levee.activemq.transaction.ScheduledSends;
 import io.levee.store.CommitDurability;
 import io.levee.store.Receipt;
 import io.levee.store.StoreTransaction;
@@ -73,7 +73,7 @@ final class EmbeddedBrokerTest extends FaultCase {
 
     assertThat(broker.getBroker().getAdaptor(LeaderFence.class)).isNull();
     assertThat(broker.getBroker().getAdaptor(JobsAfterStart.class)).isNull();
-    assertThat(broker.getBroker().getAdaptor(ScheduledSendLimits.class)).isNull();
+    assertThat(broker.getBroker().getAdaptor(ScheduledSends.class)).isNull();
   }
 
   @Test

@@ -23,6 +23,7 @@ import java.util.concurrent.Callable;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQMessageConsumer;
+import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
@@ -194,5 +195,12 @@ public abstract class FailoverCase {
 
   public static void eventually(Callable<Boolean> condition) {
     await().pollInterval(Duration.ofMillis(10)).until(condition);
+  }
+
+  /** Sends a message with the shortest delay. Its producer stays open, so a replay has no gap. */
+  public static void schedule(Session session, Destination to, String text) throws JMSException {
+    Message message = session.createTextMessage(text);
+    message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
+    session.createProducer(to).send(message);
   }
 }

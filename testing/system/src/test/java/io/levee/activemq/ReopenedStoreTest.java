@@ -250,6 +250,24 @@ final class ReopenedStoreTest extends ReopeningCase {
     assertThat(drain(broker, DEAD_LETTERS)).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aJobFiresOnlyIfItsFailedCommitWasWritten(boolean written) throws Exception {
+    Session session = session(Session.SESSION_TRANSACTED);
+    FailoverCase.schedule(session, QUEUE, "scheduled");
+    FailoverCase.roundTrip(connections.get(connections.size() - 1));
+    failNextSync(written);
+
+    assertThatThrownBy(session::commit).isInstanceOf(JMSException.class);
+
+    awaitReopened();
+    FailoverCase.schedule(session, QUEUE, "next");
+    session.commit();
+    List<String> expected =
+        written ? List.of("first", "scheduled", "next") : List.of("first", "next");
+    assertThat(receive(session.createConsumer(QUEUE), expected.size())).isEqualTo(expected);
+  }
+
   /** The queue drops what it has taken from its cursor if the next read throws. */
   @Test
   void aPageThatMeetsTheFailureKeepsItsEarlierMessages() throws Exception {

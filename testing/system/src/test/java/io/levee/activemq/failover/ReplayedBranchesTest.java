@@ -12,12 +12,14 @@ import io.levee.leveldb.StoreOptions;
 import io.levee.system.TestBroker.Store;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
+import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.io.IOException;
 import java.util.List;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
+import org.apache.activemq.ScheduledMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -139,6 +141,29 @@ final class ReplayedBranchesTest extends FailoverCase {
     client.prepareAndCommit(2);
     MessageConsumer consumer = connect().createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(B);
     assertThat(receive(consumer, 2)).containsExactly("once", "next");
+  }
+
+  /** The producer audit does not know the jobs of a branch until they fire. */
+  @ParameterizedTest
+  @EnumSource(Failover.class)
+  void theReplayOfAPreparedOrCommittedBranchAddsNoJob(Failover failover) throws Exception {
+    XaClient client = startWithClient(failover);
+    Message reminder = client.session.createMessage();
+    reminder.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 3_600_000);
+    for (int branch = 1; branch <= 2; branch++) {
+      client.begin(branch);
+      client.producer.send(reminder);
+      client.end(branch);
+      client.prepare(branch);
+    }
+    new XaClient(this, url()).commit(1); // for the client, as if the reply had been lost
+    fail(failover, client);
+
+    client.commit(1);
+    client.commit(2);
+
+    assertThat(broker.getJobSchedulerStore().getJobScheduler("JMS").getAllJobs()).hasSize(2);
+    assertNothingInDoubt();
   }
 
   /** Spring's JmsTemplate, without a cache, creates a producer for each send. */

@@ -1,0 +1,176 @@
+package io.levee.activemq.transaction;
+
+import io.levee.activemq.access.StoreAccess;
+import io.levee.activemq.limit.BrokerTransactions;
+import io.levee.activemq.limit.DerivedContext;
+import io.levee.activemq.limit.Refusals;
+import io.levee.activemq.limit.TransactionLimits;
+import io.levee.activemq.scheduler.JobBatch;
+import io.levee.activemq.scheduler.NewJob;
+import io.levee.activemq.scheduler.StoredJobSchedulers;
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.CommitDurability;
+import io.levee.store.StoreException.Code;
+import java.io.IOException;
+import java.util.List;
+import org.apache.activemq.ScheduledMessage;
+import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.command.TransactionId;
+import org.apache.activemq.transaction.Synchronization;
+import org.apache.activemq.transaction.Transaction;
+
+/**
+ * Makes a scheduled message part of its transaction. The broker would create the job only after the
+ * commit. This filter hides the transaction from the broker's scheduler, which then creates the job
+ * during the send, and adds that job to the {@link BrokerTransaction}.
+ *
+ * <p>It also checks the message's size, because it is too late to refuse it when it is due.
+ */
+public final class ScheduledSends extends BrokerFilter {
+
+  /** The store that is open now, and its settings. */
+  public interface Store extends StoreAccess {
+    TransactionStoreAdapter transactions() throws IOException;
+
+    StoreOptions options();
+
+    TransactionLimits limits();
+  }
+
+  private final Store store;
+  private final StoredJobSchedulers schedulers; // null if the jobs are in another store
+
+  public ScheduledSends(Broker next, Store store) {
+    super(next);
+    this.store = store;
+    this.schedulers =
+        next.getBrokerService().getJobSchedulerStore() instanceof StoredJobSchedulers own
+                && own.isIn(store)
+            ? own
+            : null;
+  }
+
+  /** Whether a broker with a scheduler stores {@code message} as a job. */
+  public static boolean isScheduled(Message message) throws IOException {
+    return message.getProperty(ScheduledMessage.AMQ_SCHEDULED_ID) == null
+        && (message.getProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY) != null
+            || message.getProperty(ScheduledMessage.AMQ_SCHEDULED_PERIOD) != null
+            || message.getProperty(ScheduledMessage.AMQ_SCHEDULED_CRON) != null);
+  }
+
+  /** Follows the recovered branches, whose jobs are unknown until they commit. */
+  @Override
+  public void start() throws Exception {
+    next.start();
+    if (schedulers != null) {
+      ConnectionContext context = new ConnectionContext();
+      for (TransactionId id : next.getPreparedTransactions(context)) {
+        BrokerTransactions.find(next, context, id)
+            .ifPresent(branch -> atEnd(branch, schedulers.branchRecovered()));
+      }
+    }
+  }
+
+  @Override
+  public void send(ProducerBrokerExchange producer, Message message) throws Exception {
+    boolean scheduled = isScheduled(message);
+    if (scheduled && message.isPersistent()) {
+      store.limits().requireSize(message);
+    }
+    if (!scheduled || schedulers == null) {
+      next.send(producer, message);
+      return;
+    }
+    requireJobSize(message);
+    if (message.isInTransaction()) {
+      sendInTransaction(producer, message);
+    } else if (message.getDestination().isComposite()) {
+      // After a crash between its jobs, the broker would take the resend for a duplicate.
+      List<NewJob> jobs = JobBatch.collect(() -> next.send(producer, message));
+      try {
+        add(null, jobs);
+      } finally {
+        jobs.forEach(NewJob::announce);
+      }
+    } else {
+      next.send(producer, message);
+    }
+  }
+
+  private void requireJobSize(Message message) throws IOException {
+    long limit = Math.min(store.options().maxValueBytes(), store.options().maxTransactionBytes());
+    if (message.getSize() > limit) {
+      throw Refusals.of(
+          Code.VALUE_TOO_LARGE,
+          "Cannot schedule a message of %d bytes: the limit is %d (64 MiB, or maxTransactionSize if lower). Send less, or send it without a delay."
+              .formatted(message.getSize(), limit));
+    }
+  }
+
+  private void sendInTransaction(ProducerBrokerExchange producer, Message message)
+      throws Exception {
+    ConnectionContext context = producer.getConnectionContext();
+    Transaction transaction = BrokerTransactions.get(next, context, message.getTransactionId());
+    ProducerBrokerExchange untransacted = producer.copy();
+    untransacted.setConnectionContext(new UntransactedContext(context));
+    List<NewJob> jobs = JobBatch.collect(() -> next.send(untransacted, message));
+    // By these the broker counts maxUncommittedCount, and knows that a branch is not read-only.
+    jobs.forEach(job -> atEnd(transaction, job::announce));
+    add(transaction.getTransactionId(), jobs);
+  }
+
+  private void add(TransactionId id, List<NewJob> jobs) throws IOException {
+    if (!jobs.isEmpty()) { // a request to the scheduler's management topic has none
+      store.transactions().perform(id, CommitDurability.SYNC, tx -> jobs.forEach(tx::schedule));
+    }
+  }
+
+  private static void atEnd(Transaction transaction, Runnable action) {
+    transaction.addSynchronization(
+        new Synchronization() {
+          @Override
+          public void afterCommit() {
+            action.run();
+          }
+
+          @Override
+          public void afterRollback() {
+            action.run();
+          }
+        });
+  }
+
+  /** A commit can fail after its write, and the broker then skips the remaining callbacks. */
+  @Override
+  public void commitTransaction(ConnectionContext context, TransactionId id, boolean onePhase)
+      throws Exception {
+    try {
+      next.commitTransaction(context, id, onePhase);
+    } catch (Exception e) {
+      if (schedulers != null) {
+        schedulers.rescan();
+      }
+      throw e;
+    }
+  }
+
+  private static final class UntransactedContext extends DerivedContext {
+    UntransactedContext(ConnectionContext original) {
+      super(original, null);
+    }
+
+    @Override
+    public Transaction getTransaction() {
+      return null;
+    }
+
+    @Override
+    public ConnectionContext copy() {
+      return new UntransactedContext(original());
+    }
+  }
+}
