@@ -37,6 +37,7 @@ final class Audit {
   private final Path directory;
   private final BrokerInspector broker;
   private final List<String> violations = new ArrayList<>();
+  private final List<Finding> early = new ArrayList<>();
 
   Audit(Deployment deployment, Bookings bookings, JournalReader journal, Path directory) {
     this.deployment = deployment;
@@ -63,7 +64,7 @@ final class Audit {
       unconsumed.add(order.getLongProperty(Messages.ORDER));
     }
     List<Booking> invoices = new ArrayList<>();
-    for (Message invoice : broker.drain(Messages.INVOICES)) {
+    for (Message invoice : drainInvoices()) {
       invoices.add(
           new Booking(
               invoice.getLongProperty(Messages.ORDER),
@@ -80,6 +81,31 @@ final class Audit {
     }
     long confirmed = deployment.producer().confirmed();
     return new FinalState(confirmed, unconsumed, bookings.rows(), invoices, deadLetters, inDoubt);
+  }
+
+  private List<Message> drainInvoices() throws Exception {
+    InvoiceForwarder forwarder = deployment.forwarder();
+    if (!forwarder.isStarted()) {
+      return broker.drain(Messages.INVOICES);
+    }
+    boolean progress = true;
+    while (progress) {
+      long before = forwarder.forwarded();
+      progress = deployment.await(IDLE_LIMIT, () -> forwarder.forwarded() > before);
+    }
+    List<Message> invoices = broker.drain(InvoiceForwarder.TARGET);
+    for (Message invoice : invoices) {
+      if (Messages.isEarly(invoice)) {
+        long order = invoice.getLongProperty(Messages.ORDER);
+        early.add(new Finding(Finding.Kind.EARLY, order, "invoice " + invoice.getJMSMessageID()));
+      }
+    }
+    return invoices;
+  }
+
+  /** Returns the orders whose invoice came before its time. */
+  List<Finding> early() {
+    return List.copyOf(early);
   }
 
   /** Describes the clients that did not stop. */

@@ -9,7 +9,10 @@ import java.util.concurrent.Callable;
 
 /** The brokers and clients of a run. */
 record Deployment(
-    BrokerCluster brokers, Map<Manager, WorkerProcess> workers, OrderProducer producer) {
+    BrokerCluster brokers,
+    Map<Manager, WorkerProcess> workers,
+    OrderProducer producer,
+    InvoiceForwarder forwarder) {
 
   /** The limit of a wait for progress. It exceeds the workers' usual transaction timeout. */
   static final Duration PROGRESS_LIMIT = Duration.ofSeconds(90);
@@ -22,6 +25,7 @@ record Deployment(
     while (!condition.call()) {
       brokers.checkNotCrashed();
       producer.checkNotFailed();
+      forwarder.checkNotFailed();
       for (WorkerProcess worker : workers.values()) {
         worker.checkNotCrashed();
       }

@@ -48,8 +48,11 @@ final class ExactlyOnceCampaign {
         DatabaseServer database = settings.database().start(directory.resolve("database"));
         Bookings bookings = new Bookings(database);
         BrokerCluster brokers = brokers();
+        InvoiceForwarder forwarder =
+            new InvoiceForwarder(brokers.failoverUrl() + REDELIVERY_DELAYS);
         OrderProducer producer = new OrderProducer(brokers.failoverUrl(), reader)) {
-      Deployment deployment = new Deployment(brokers, workers(brokers, database, reader), producer);
+      Deployment deployment =
+          new Deployment(brokers, workers(brokers, database, reader), producer, forwarder);
       try {
         Rounds rounds = new Rounds(settings, deployment, journal, reader);
         rounds.run(out);
@@ -65,7 +68,7 @@ final class ExactlyOnceCampaign {
         .topology()
         .configure(BrokerCluster.in(directory))
         .classPath(settings.brokerClassPath())
-        .customizer(DuplicatesToDeadLetters.class)
+        .customizer(settings.delayed() ? WithScheduler.class : DuplicatesToDeadLetters.class)
         .build();
   }
 
@@ -90,7 +93,8 @@ final class ExactlyOnceCampaign {
     FinalState state = audit.run();
     List<String> stuck = new ArrayList<>(rounds.violations());
     stuck.addAll(audit.violations());
-    List<Finding> findings = Oracle.check(state, reader.attempts());
+    List<Finding> findings = new ArrayList<>(Oracle.check(state, reader.attempts()));
+    findings.addAll(audit.early());
     Result result =
         new Result(rounds.counts(), state.confirmed(), findings, state.inDoubt(), stuck);
     if (!result.violations().isEmpty()) {

@@ -34,7 +34,7 @@ public final class ExactlyOnceCommand implements CampaignCommand {
 
   @Override
   public void parse(List<String> words) throws IOException {
-    CommandLine line = new CommandLine(words, Set.of("--keep"));
+    CommandLine line = new CommandLine(words, Set.of("--keep", "--delayed"));
     DatabaseType database =
         constant(
             "--database", DatabaseType.values(), line.value("--database").orElse("postgresql"));
@@ -105,6 +105,7 @@ public final class ExactlyOnceCommand implements CampaignCommand {
     String topologies = String.join(",", line.values("--topology"));
     int managerKills = line.number("--manager-kills", 0).orElse(30);
     int timeouts = line.number("--timeouts", 0).orElse(200);
+    boolean delayed = line.flag("--delayed");
     OtherCheckout checkout =
         line.value("--checkout").map(Path::of).map(OtherCheckout::new).orElse(null);
     String brokers =
@@ -118,6 +119,7 @@ public final class ExactlyOnceCommand implements CampaignCommand {
     List<String> workers = new ArrayList<>(line.values("--worker-jvm-option"));
     line.requireNoMore(0);
     if (checkout != null) {
+      brokers += OWN_CLASS_PATH.split(File.pathSeparator, 2)[0]; // this module, for its customizers
       // The workers' own classes and libraries follow, because an older checkout lacks them.
       workers.addAll(List.of("-cp", xaClasses(checkout) + OWN_CLASS_PATH));
     }
@@ -125,7 +127,8 @@ public final class ExactlyOnceCommand implements CampaignCommand {
         (topologies.isEmpty() ? "single,standby,cluster" : topologies).split(",", -1)) {
       Topology topology = constant("--topology", Topology.values(), name);
       runs.add(
-          new Settings(topology, database, kills, managerKills, timeouts, seed, brokers, workers));
+          new Settings(
+              topology, database, kills, managerKills, timeouts, delayed, seed, brokers, workers));
     }
   }
 

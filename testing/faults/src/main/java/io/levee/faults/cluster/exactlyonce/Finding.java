@@ -13,6 +13,8 @@ record Finding(Kind kind, long order, String detail) {
     DUPLICATED,
     /** It or its invoice is in the dead-letter queue. */
     DEAD_LETTERED,
+    /** Its delayed invoice reached a queue before its time. */
+    EARLY,
     /** It is still in its queue, although the sessions were idle. */
     UNCONSUMED,
     /** The effects of a transaction are partial, or contradict what the application was told. */

@@ -50,6 +50,9 @@ final class Rounds {
     }
     deployment.brokers().start();
     deployment.producer().start();
+    if (settings.delayed()) {
+      deployment.forwarder().start(seeds);
+    }
     awaitRecovery("the start");
     List<List<Fault>> schedule =
         Schedule.of(
@@ -116,11 +119,12 @@ final class Rounds {
       return;
     }
     long confirmed = deployment.producer().confirmed();
+    long forwarded = deployment.forwarder().forwarded();
     Map<String, Long> commits = new TreeMap<>();
     for (Manager manager : Manager.values()) {
       manager.sessions().forEach(session -> commits.put(session, reader.commits(session)));
     }
-    require(() -> clientsWithoutProgress(confirmed, commits), "after " + after);
+    require(() -> clientsWithoutProgress(confirmed, forwarded, commits), "after " + after);
     if (settings.topology() == Topology.CLUSTER) {
       deployment.brokers().awaitCaughtUp();
     }
@@ -133,10 +137,14 @@ final class Rounds {
         .toList();
   }
 
-  private List<String> clientsWithoutProgress(long confirmed, Map<String, Long> commits) {
+  private List<String> clientsWithoutProgress(
+      long confirmed, long forwarded, Map<String, Long> commits) {
     List<String> stuck = new ArrayList<>();
     if (deployment.producer().confirmed() == confirmed) {
       stuck.add("the producer");
+    }
+    if (settings.delayed() && deployment.forwarder().forwarded() == forwarded) {
+      stuck.add("the forwarder");
     }
     commits.forEach(
         (session, before) -> {

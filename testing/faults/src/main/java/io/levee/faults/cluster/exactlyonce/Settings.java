@@ -10,6 +10,7 @@ record Settings(
     int kills,
     int managerKills,
     int timeouts,
+    boolean delayed,
     long seed,
     String brokerClassPath,
     List<String> workerJvmOptions) {}

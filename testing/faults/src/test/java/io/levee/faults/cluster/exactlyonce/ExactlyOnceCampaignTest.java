@@ -6,9 +6,10 @@ import io.levee.faults.cluster.exactlyonce.database.DatabaseType;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The short form of {@code scripts/exactly-once}. */
 @Tag("slow")
@@ -16,13 +17,15 @@ import org.junit.jupiter.api.io.TempDir;
 class ExactlyOnceCampaignTest {
 
   /** With three kills and one manager kill, some connections fail over three times. */
-  @Test
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   void eachOrderIsBookedOnceThroughKillsAndTimeouts(
-      @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
+      boolean delayed, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
     long seed = Long.getLong("levee.faults.seed", 1);
     String classPath = System.getProperty("java.class.path");
     Settings settings =
-        new Settings(Topology.STANDBY, DatabaseType.H2, 3, 1, 4, seed, classPath, List.of());
+        new Settings(
+            Topology.STANDBY, DatabaseType.H2, 3, 1, 4, delayed, seed, classPath, List.of());
 
     Result result = new ExactlyOnceCampaign(settings, directory).run(System.out);
 

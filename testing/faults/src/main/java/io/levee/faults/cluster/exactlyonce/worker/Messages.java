@@ -1,5 +1,11 @@
 package io.levee.faults.cluster.exactlyonce.worker;
 
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import java.util.SplittableRandom;
+import org.apache.activemq.ScheduledMessage;
+import org.apache.activemq.command.ActiveMQMessage;
+
 /** The queues and message properties that workers, producer and oracle share. */
 public final class Messages {
 
@@ -15,5 +21,24 @@ public final class Messages {
   /** The property with the transaction that sent an invoice. */
   public static final String TRANSACTION = "writtenBy";
 
+  /** The property that marks the copy of an invoice that came before its time. */
+  public static final String WAS_EARLY = "wasEarly";
+
+  private static final String NOT_BEFORE = "notBefore";
+  private static final int MAX_DELAY_MILLIS = 1_500;
+
   private Messages() {}
+
+  /** Asks for a random delay, which a broker without a scheduler ignores. */
+  public static void delay(Message message, SplittableRandom random) throws JMSException {
+    long millis = random.nextInt(1, MAX_DELAY_MILLIS);
+    message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, millis);
+    message.setLongProperty(NOT_BEFORE, System.currentTimeMillis() + millis);
+  }
+
+  /** Whether a delayed message, or its original, reached its queue before its time. */
+  public static boolean isEarly(Message message) throws JMSException {
+    return message.getBooleanProperty(WAS_EARLY)
+        || ((ActiveMQMessage) message).getBrokerInTime() < message.getLongProperty(NOT_BEFORE);
+  }
 }

@@ -151,6 +151,7 @@ final class OrderTransaction {
     Message invoice = session.session().createMessage();
     invoice.setLongProperty(Messages.ORDER, booking.order());
     invoice.setStringProperty(Messages.TRANSACTION, booking.transaction());
+    Messages.delay(invoice, session.random());
     session.invoices().send(invoice);
     boolean inBranch = ((ActiveMQMessage) invoice).isInTransaction();
     write(Event.STEP, "sent " + invoice.getJMSMessageID() + (inBranch ? "" : " without an XID"));
