@@ -20,7 +20,7 @@ final class Handover {
    *
    * @return false if no healthy follower could take over
    */
-  static boolean run(NodeContext node, RaftNode raft, boolean onlyIfWanted) {
+  static boolean run(NodeContext node, RaftNode raft, boolean onlyIfWanted, String reason) {
     Optional<String> successor =
         node.askOthers(raft.members()).reports().values().stream()
             .filter(report -> report.status().role() == ReplicaRole.FOLLOWER)
@@ -31,9 +31,8 @@ final class Handover {
                     .thenComparingLong(report -> report.status().appliedIndex()))
             .map(report -> report.status().nodeId());
     if (successor.isPresent()) {
-      log.info("Node {} hands leadership to node {}.", node.self().id(), successor.get());
       try {
-        raft.transfer(successor.get(), node.options().electionTimeout().multipliedBy(2));
+        raft.transfer(successor.get(), node.options().electionTimeout().multipliedBy(2), reason);
       } catch (ControlException e) {
         log.warn("Node {} could not hand leadership over: {}", node.self().id(), e.getMessage());
       }

@@ -77,7 +77,7 @@ final class HealthCheck {
           false);
     } else if (System.nanoTime() - healthyNanos > GRACE_NANOS) {
       if (unusedLeader) {
-        Handover.run(node, raft, true);
+        Handover.run(node, raft, true, "no broker or application uses its store");
       } else {
         Admission admission = joining.ask();
         admission.requireFit();

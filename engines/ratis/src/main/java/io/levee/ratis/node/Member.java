@@ -51,6 +51,7 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
   private final FollowerSpace followerSpace;
   private final Watchdog watchdog;
   private final AtomicReference<String> storeDamage = new AtomicReference<>();
+  private ReplayProgress replay;
   private boolean logWasEmpty;
   private volatile NodeState state;
   private volatile boolean withoutSuccessor;
@@ -133,6 +134,7 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
     files.writeVote(check.vote());
     files.writeMembers(state.members().orNewer(offered));
     followerSpace.restoreFormats(files);
+    replay = new ReplayProgress(store.snapshot().index(), last.index());
     StoreStateMachine stateMachine = new StoreStateMachine(store, votes, this);
     raft = RaftNode.start(node, fallbackMembers(), stateMachine, control, unmet.isPresent());
     watchdog.start(files.probe());
@@ -207,6 +209,12 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
   /** The newest member list that this node has applied. */
   MemberList members() {
     return state.members();
+  }
+
+  void logReplay() {
+    replay
+        .advance(raft.lastRead(), raft.log().getNextIndex() - 1, System.nanoTime())
+        .ifPresent(line -> log.info("Node {} {}", node.self().id(), line));
   }
 
   void surveyMembers() {
@@ -335,6 +343,9 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
   public void notLeader() {
     withoutSuccessor = false;
     leaderStores.fence("it no longer leads the cluster");
+    if (raft != null && !raft.hasResigned()) {
+      watchdog.deposed();
+    }
   }
 
   @Override

@@ -31,7 +31,7 @@ record NodeControl(
 
   @Override
   public void transfer(UUID cluster, String nodeId, Duration timeout) {
-    member(cluster).raft().transfer(nodeId, timeout);
+    member(cluster).raft().transfer(nodeId, timeout, "an administrator has asked for it");
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.levee.engine.EngineException;
 import io.levee.ratis.control.NodeReport;
 import io.levee.ratis.control.Survey;
 import io.levee.ratis.directory.MemberList;
+import io.levee.ratis.directory.RaftFiles;
 import io.levee.ratis.directory.RaftLogScan;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
@@ -156,6 +157,7 @@ final class NodeLoop {
 
   private void maintain() throws IOException {
     RaftNode raft = member.raft();
+    member.logReplay();
     member.checkTail();
     holds.follow(raft);
     member.surveyMembers();
@@ -171,7 +173,7 @@ final class NodeLoop {
       member.recordForgotten(forgotten.get());
       restartRatis();
     } else if (healthCheck.findsLogDamage(member)) {
-      Handover.run(node, raft, false);
+      Handover.run(node, raft, false, "its Raft log is damaged");
       restartRatis();
     } else if (member.storeDamage().isPresent() && raft.members().size() > 1) {
       healWhileRunning(member.storeDamage().get());
@@ -266,6 +268,7 @@ final class NodeLoop {
   private void startMember(Optional<VoteGuard.Bound> bound, Optional<Survey> peers)
       throws IOException {
     node.directory().finishInstall(cluster());
+    logRaftLogSize();
     StartCheck own = readFiles();
     Engine engine;
     try {
@@ -322,6 +325,15 @@ final class NodeLoop {
     if (!damage.equals(reportedDamage)) {
       reportedDamage = damage;
       log.warn("Node {} recovers from its peers, because {}.", node.self().id(), damage);
+    }
+  }
+
+  private void logRaftLogSize() throws IOException {
+    List<RaftFiles.Segment> segments = node.directory().raftFiles(cluster()).segments();
+    if (segments.size() > 1) {
+      long bytes = segments.stream().mapToLong(RaftFiles.Segment::bytes).sum();
+      log.info(
+          "Node {} is checking and loading its Raft log: {} MiB.", node.self().id(), bytes >> 20);
     }
   }
 

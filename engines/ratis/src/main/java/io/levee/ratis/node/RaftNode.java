@@ -63,6 +63,7 @@ final class RaftNode implements AutoCloseable {
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
   private final ConcurrentNavigableMap<Long, Long> submittedNanos = new ConcurrentSkipListMap<>();
+  private volatile long resignedTerm = -1;
   private volatile EntryId syncedAtClose = EntryId.NONE;
 
   private RaftNode(RaftServer server, RaftGroupId group) throws IOException {
@@ -138,13 +139,18 @@ final class RaftNode implements AutoCloseable {
     return oldest == null ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - oldest.getValue());
   }
 
-  void transfer(String nodeId, Duration timeout) {
+  void transfer(String nodeId, Duration timeout, String reason) {
+    logger.info("Node {} hands leadership to node {}, because {}.", server.getId(), nodeId, reason);
     try {
       giveUpLeadership(RaftPeerId.valueOf(nodeId), timeout);
     } catch (ControlException e) {
       // The successor's last reply may be lost, and no entry can be added during the next attempt.
       probe();
       throw e;
+    } finally {
+      if (info.isLeader()) {
+        resignedTerm = -1;
+      }
     }
   }
 
@@ -163,6 +169,7 @@ final class RaftNode implements AutoCloseable {
 
   /** Has the most current follower start an election. This takes none of Ratis's locks here. */
   void callElection() {
+    resignedTerm = term();
     List<ServerRpcProto> followers = followers();
     long[] matched = info.getFollowerMatchIndices();
     if (!hasOneEach(followers, matched) || matched.length == 0) {
@@ -191,7 +198,13 @@ final class RaftNode implements AutoCloseable {
     }
   }
 
+  /** Whether this node has asked to end its term, or is stopping. The caller has logged why. */
+  boolean hasResigned() {
+    return resignedTerm == term() || !isAlive();
+  }
+
   private void giveUpLeadership(RaftPeerId successor, Duration timeout) {
+    resignedTerm = term();
     TransferLeadershipRequest request =
         new TransferLeadershipRequest(
             client,
@@ -252,6 +265,15 @@ final class RaftNode implements AutoCloseable {
       }
     }
     return lagging;
+  }
+
+  /** The milliseconds since each follower's last reply. Empty unless this node leads. */
+  Map<String, Long> followerSilence() {
+    Map<String, Long> silence = new HashMap<>();
+    for (ServerRpcProto follower : followers()) {
+      silence.put(follower.getId().getId().toStringUtf8(), follower.getLastRpcElapsedTimeMs());
+    }
+    return silence;
   }
 
   private List<ServerRpcProto> followers() {

@@ -125,7 +125,7 @@ public final class RatisReplica implements Replica {
         loop.member()
             .map(Member::raft)
             .filter(raft -> raft.readyTerm().isPresent())
-            .ifPresent(raft -> Handover.run(node, raft, false));
+            .ifPresent(raft -> Handover.run(node, raft, false, "it is stopping"));
       } finally {
         loop.stop();
       }

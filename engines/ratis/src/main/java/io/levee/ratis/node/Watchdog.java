@@ -25,6 +25,7 @@ final class Watchdog {
   private final NodeContext node;
   private final Member member;
   private final LeaderStores leaderStores;
+  private final StepDownCause cause;
   private final CountDownLatch stop = new CountDownLatch(1);
   private final CountDownLatch probeClosed = new CountDownLatch(1);
   private volatile long probeSinceNanos = NOT_WAITING;
@@ -37,6 +38,10 @@ final class Watchdog {
     this.node = node;
     this.member = member;
     this.leaderStores = leaderStores;
+    this.cause =
+        new StepDownCause(
+            node.options().electionTimeout(),
+            () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
   }
 
   void start(Path probeFile) throws IOException {
@@ -92,7 +97,7 @@ final class Watchdog {
   }
 
   private void watch() {
-    while (!stopsWithin(TICK_MILLIS)) {
+    while (awaitTick()) {
       try {
         check(member.raft());
       } catch (RuntimeException e) {
@@ -102,6 +107,23 @@ final class Watchdog {
         }
       }
     }
+  }
+
+  private boolean awaitTick() {
+    cause.beforeSleep(TICK_MILLIS);
+    boolean stopped = stopsWithin(TICK_MILLIS);
+    cause.afterSleep();
+    return !stopped;
+  }
+
+  /** Logs why Ratis has taken the leader's role. Does not block, because Ratis holds its locks. */
+  void deposed() {
+    String reason = cause.describe();
+    node.threads("step-down").execute(() -> logStepDown(reason));
+  }
+
+  private void logStepDown(String reason) {
+    log.warn("Node {} steps down, because {}.", node.self().id(), reason);
   }
 
   private void check(RaftNode raft) {
@@ -116,6 +138,7 @@ final class Watchdog {
     if (raft.role() != ReplicaRole.LEADER || raft.members().size() == 1) {
       return;
     }
+    cause.sample(raft.followerSilence());
     Duration limit = node.options().stallTimeout();
     if (diskStall().compareTo(limit) > 0) {
       stepDown(raft, "its disk has made no progress for " + limit.toMillis() + " ms");
@@ -124,7 +147,7 @@ final class Watchdog {
     } else if (member.storeDamage().isPresent()
         && raft.readyTerm().isPresent()
         && System.nanoTime() - nextHandoverNanos >= 0) {
-      member.setWithoutSuccessor(!Handover.run(node, raft, false));
+      member.setWithoutSuccessor(!Handover.run(node, raft, false, member.storeDamage().get()));
       nextHandoverNanos = System.nanoTime() + node.options().electionTimeout().toNanos();
     }
   }
@@ -156,7 +179,7 @@ final class Watchdog {
       } finally {
         raft.stepDown(node.options().electionTimeout());
       }
-      log.warn("Node {} steps down, because {}.", node.self().id(), reason);
+      logStepDown(reason);
     } catch (ControlException e) {
       log.warn(
           "Node {} steps down, because {}. Ratis has not confirmed it: {}",

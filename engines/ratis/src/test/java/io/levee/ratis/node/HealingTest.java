@@ -260,7 +260,7 @@ class HealingTest {
                   .until(
                       () -> {
                         if (next.term() == nextTerm) {
-                          next.transfer(stuck, Duration.ofSeconds(5));
+                          next.transfer(stuck, Duration.ofSeconds(5), "the test asks for it");
                         }
                         return next.term() > nextTerm;
                       });

@@ -95,7 +95,7 @@ final class NodeInternals {
         .until(
             () -> {
               if (member.raft().readyTerm().isPresent()) {
-                member.raft().transfer(id, Duration.ofSeconds(5));
+                member.raft().transfer(id, Duration.ofSeconds(5), "the test asks for it");
               }
               return member.raft().leaderId().filter(id::equals).isPresent();
             });

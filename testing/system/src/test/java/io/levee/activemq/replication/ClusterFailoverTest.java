@@ -12,6 +12,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.levee.BrokerSetups;
 import io.levee.Checkout;
+import io.levee.activemq.Logged;
 import io.levee.activemq.replication.Tripwire.Point;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreBackup;
@@ -257,6 +258,33 @@ final class ClusterFailoverTest {
 
     Clients.send(second.url(), "restarted", "hello");
     assertThat(drain(url, "restarted")).containsExactly("hello");
+  }
+
+  @Test
+  void theLogSaysWhyALeaderStepsDownAndHowFarAReplayIs() throws Exception {
+    Logged log = Logged.fromNowOn();
+    TestBroker leader = cluster.standbys().get(0);
+    String id = cluster.id(leader);
+    transferTo(leader);
+    assertThat(log.has("leadership to node " + id + ", because an administrator")).isTrue();
+    assertThat(log.has("steps down")).isFalse();
+    List<TestBroker> standbys = cluster.standbys();
+    standbys.forEach(TestBroker::close);
+    String other = cluster.id(standbys.get(0));
+    try {
+      String line = "Node %s steps down, because it has lost its majority: no reply from node %s";
+      await().atMost(LIMIT).until(() -> log.has(line.formatted(id, other)));
+    } finally {
+      for (TestBroker standby : standbys) {
+        standby.start();
+      }
+    }
+    for (TestBroker standby : standbys) {
+      await()
+          .atMost(LIMIT)
+          .until(() -> log.has(cluster.id(standby) + " has replayed its Raft log"));
+    }
+    assertThat(drain(url, "resumed")).isEmpty();
   }
 
   @Test
