@@ -16,6 +16,7 @@ final class StepDownCause {
   private final long timeoutMillis;
   private final LongSupplier clockMillis;
   private Map<String, Long> silenceMillis = Map.of();
+  private long sampledTerm = -1;
   private long sampledAt;
   private boolean sleeping;
   private long wakeUpAt;
@@ -28,9 +29,10 @@ final class StepDownCause {
   }
 
   /** Records for how long each follower has not answered. */
-  synchronized void sample(Map<String, Long> silenceByFollower) {
+  synchronized void sample(long term, Map<String, Long> silenceByFollower) {
     if (!silenceByFollower.isEmpty()) { // empty once the role is lost
-      silenceMillis = new TreeMap<>(silenceByFollower);
+      silenceMillis = silenceByFollower;
+      sampledTerm = term;
       sampledAt = clockMillis.getAsLong();
     }
   }
@@ -54,16 +56,22 @@ final class StepDownCause {
   }
 
   /** Returns the cause as a clause. Call it when the role is lost. */
-  synchronized String describe() {
+  synchronized String describe(long term) {
     long now = clockMillis.getAsLong();
     notePause(now); // Ratis's thread can wake up first
-    if (pauseMillis > 0 && now - pauseEndedAt < 2 * timeoutMillis) {
-      return "its process was paused for " + pauseMillis + " ms";
+    long paused = now - pauseEndedAt < 2 * timeoutMillis ? pauseMillis : 0;
+    if (paused > timeoutMillis) {
+      return "its process was paused for " + paused + " ms";
     }
-    Map<String, Long> silent = new TreeMap<>(silenceMillis);
+    String cause = describePeers(term == sampledTerm ? silenceMillis : Map.of(), now);
+    return paused == 0 ? cause : cause + ". Its process was also paused for " + paused + " ms";
+  }
+
+  private String describePeers(Map<String, Long> sample, long now) {
+    Map<String, Long> silent = new TreeMap<>(sample);
     silent.replaceAll((id, millis) -> millis + now - sampledAt);
     silent.values().removeIf(millis -> millis <= timeoutMillis);
-    if (2 * silent.size() <= silenceMillis.size()) {
+    if (2 * silent.size() <= sample.size()) {
       return "another node has begun a later term";
     }
     return silent.entrySet().stream()

@@ -118,7 +118,7 @@ final class Watchdog {
 
   /** Logs why Ratis has taken the leader's role. Does not block, because Ratis holds its locks. */
   void deposed() {
-    String reason = cause.describe();
+    String reason = cause.describe(member.raft().term());
     node.threads("step-down").execute(() -> logStepDown(reason));
   }
 
@@ -138,7 +138,7 @@ final class Watchdog {
     if (raft.role() != ReplicaRole.LEADER || raft.members().size() == 1) {
       return;
     }
-    cause.sample(raft.followerSilence());
+    cause.sample(raft.term(), raft.followerSilence());
     Duration limit = node.options().stallTimeout();
     if (diskStall().compareTo(limit) > 0) {
       stepDown(raft, "its disk has made no progress for " + limit.toMillis() + " ms");
