@@ -32,6 +32,12 @@ public record TransactionLimits(
   /** A batch up to the size of an ordinary group commit is never refused for lack of heap. */
   private static final long ORDINARY_BATCH_BYTES = 4 << 20;
 
+  /** The same limits, for a heap that also holds {@code bytes} which the broker does not count. */
+  public TransactionLimits withUncounted(LongSupplier bytes) {
+    return new TransactionLimits(
+        maxBodyBytes, maxBatchBytes, () -> brokerMemoryBytes.getAsLong() + bytes.getAsLong());
+  }
+
   /** Checks the body size during the send, so that the send fails and not only the commit. */
   public void requireSize(Message message) throws IOException {
     message.beforeMarshall(null);

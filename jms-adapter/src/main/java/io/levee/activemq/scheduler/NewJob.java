@@ -11,8 +11,8 @@ import java.util.Optional;
 /** A valid job that is not stored yet. Its delay starts when a transaction writes it. */
 public final class NewJob {
 
-  /** A job's two keys, the fields of its value, and the store's overhead for three operations. */
-  private static final long OVERHEAD_BYTES = 512;
+  /** A job's two keys, the fields of its value, and the store's overhead for them in a branch. */
+  private static final long OVERHEAD_BYTES = 640;
 
   private final JobTable table;
   private final Optional<MessageIdentity> sent;

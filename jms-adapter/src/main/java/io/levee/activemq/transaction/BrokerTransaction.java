@@ -70,7 +70,7 @@ public final class BrokerTransaction implements BranchWork {
   private final Map<Bytes, MessageIdentity> lastScheduled = new HashMap<>(); // by producer
   // Where the additions of each part end. Empty unless the transaction is written in parts.
   private final List<Integer> partEnds = new ArrayList<>(0);
-  private long jobBytes;
+  private volatile long jobBytes;
   private int appliedMessages;
   private int batchOperations;
   private long batchBytes;
@@ -148,6 +148,11 @@ public final class BrokerTransaction implements BranchWork {
         });
   }
 
+  /** Does not wait for a running commit. */
+  long jobBytes() {
+    return jobBytes;
+  }
+
   synchronized int countSends() {
     return messages.size();
   }
@@ -200,7 +205,8 @@ public final class BrokerTransaction implements BranchWork {
   }
 
   private boolean isDivisible() {
-    return steps.size() > PART_OPERATIONS || (jobs.size() > 1 && jobBytes > PART_JOB_BYTES);
+    return steps.size() > PART_OPERATIONS
+        || (steps.size() + jobs.size() > 1 && jobBytes > PART_JOB_BYTES);
   }
 
   private <T> T end(

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.store.TransactionRecoveryListener;
 import org.apache.activemq.store.TransactionStore;
@@ -37,7 +38,7 @@ public final class TransactionStoreAdapter implements TransactionStore {
 
   public TransactionStoreAdapter(
       StoreGate gate, PreparedBranches prepared, InDoubt inDoubt, TransactionLimits limits) {
-    this.limits = limits;
+    this.limits = limits.withUncounted(this::jobBytes);
     this.gate = gate;
     this.prepared = prepared;
     this.inDoubt = inDoubt;
@@ -46,6 +47,13 @@ public final class TransactionStoreAdapter implements TransactionStore {
   /** The bytes that open transactions have sent and that are not on disk yet. */
   public long unwrittenBytes() {
     return Math.max(0, unwrittenBytes.sum());
+  }
+
+  /** The scheduled jobs that transactions hold on the heap. */
+  private long jobBytes() {
+    return Stream.concat(open.values().stream(), ending.stream())
+        .mapToLong(BrokerTransaction::jobBytes)
+        .sum();
   }
 
   public PreparedBranches prepared() {

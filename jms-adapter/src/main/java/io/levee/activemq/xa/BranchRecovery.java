@@ -114,7 +114,7 @@ public final class BranchRecovery {
     List<BranchInfo> parts = index.partsOf(id);
     for (BranchOperation operation : operations(gate, id, parts)) {
       if (operation.destination().isEmpty()) {
-        continue; // an operation of an application that shares the store with the broker
+        continue; // an operation on a collection or log topic, such as a scheduled job
       }
       if (operation.kind() == Kind.ENQUEUE) {
         additions.add(addition(operation, xid));

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.BrokerSetups;
 import io.levee.activemq.AdapterInternals;
+import io.levee.activemq.FailoverCase;
 import io.levee.activemq.PowerCutCase;
 import io.levee.activemq.TransactedClient;
 import io.levee.activemq.TransactedClient.Kind;
@@ -16,6 +17,7 @@ import io.levee.activemq.XaBrokerCase;
 import io.levee.activemq.jmx.BranchControl;
 import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.schema.BranchParts;
+import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -30,6 +32,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.broker.BrokerPluginSupport;
@@ -295,6 +298,43 @@ final class ScheduledTransactionTest extends PowerCutCase {
     assertThat(fired().equals(texts)).as("all jobs, in order").isTrue();
     assertThat(drain()).containsExactly("receipt");
     assertThat(AdapterInternals.handle(adapter).call(BranchParts::branches)).isEmpty();
+  }
+
+  @Test
+  void oneJobAndSendsCommitIfEachFitsTheBatchLimit() throws Exception {
+    adapter.setMaxTransactionSize("8mb");
+    start();
+    Session session = connect().createSession(Session.SESSION_TRANSACTED);
+    schedule(session, HOUR, texts(1, 8_000_000));
+    send(session, texts(10, 100_000).toArray(String[]::new));
+    session.commit();
+    assertThat(scheduler().getAllJobs().size()).isOne();
+    assertThat(drain().size()).isEqualTo(10);
+  }
+
+  /** The broker's memory usage stays at zero meanwhile. */
+  @Test
+  void transactionsWhoseJobsFillTheHeapAllCommit() throws Exception {
+    try (TestBroker small =
+        BrokerSetups.killable(
+                directory.resolve("small"),
+                "-Xmx256m",
+                "-XX:+UseG1GC",
+                "-XX:+ExitOnOutOfMemoryError")
+            .start()) {
+      List<Session> sessions = new ArrayList<>();
+      for (int i = 0; i < 9; i++) {
+        sessions.add(small.connect("").createSession(Session.SESSION_TRANSACTED));
+        schedule(sessions.get(i), HOUR, texts(239, 100_000));
+        schedule(sessions.get(i), 1, List.of("last"));
+      }
+      for (Future<Void> commit :
+          sessions.stream().map(each -> inBackground(each, Session::commit)).toList()) {
+        commit.get();
+      }
+      MessageConsumer consumer = small.connect("").createSession().createConsumer(REMINDERS);
+      assertThat(FailoverCase.receive(consumer, sessions.size())).containsOnly("last");
+    }
   }
 
   @Test
