@@ -17,6 +17,11 @@ import io.levee.activemq.XaBrokerCase;
 import io.levee.activemq.jmx.BranchControl;
 import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.schema.BranchParts;
+import io.levee.activemq.schema.BrokerCollections;
+import io.levee.activemq.schema.JobEntry;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.MessageStore;
 import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -314,18 +319,18 @@ final class ScheduledTransactionTest extends PowerCutCase {
 
   /** The broker's memory usage stays at zero meanwhile. */
   @Test
-  void transactionsWhoseJobsFillTheHeapAllCommit() throws Exception {
+  void transactionsWhoseJobsFillTheHeapCommitInParts() throws Exception {
     try (TestBroker small =
         BrokerSetups.killable(
                 directory.resolve("small"),
-                "-Xmx256m",
+                "-Xmx128m",
                 "-XX:+UseG1GC",
                 "-XX:+ExitOnOutOfMemoryError")
             .start()) {
       List<Session> sessions = new ArrayList<>();
-      for (int i = 0; i < 9; i++) {
+      for (int i = 0; i < 8; i++) {
         sessions.add(small.connect("").createSession(Session.SESSION_TRANSACTED));
-        schedule(sessions.get(i), HOUR, texts(239, 100_000));
+        schedule(sessions.get(i), HOUR, texts(99, 100_000));
         schedule(sessions.get(i), 1, List.of("last"));
       }
       for (Future<Void> commit :
@@ -334,6 +339,13 @@ final class ScheduledTransactionTest extends PowerCutCase {
       }
       MessageConsumer consumer = small.connect("").createSession().createConsumer(REMINDERS);
       assertThat(FailoverCase.receive(consumer, sessions.size())).containsOnly("last");
+      small.stop();
+      try (MessageStore store =
+          LevelDbMessageStore.open(small.storeDirectory().resolve("store"), StoreOptions.DEFAULT)) {
+        assertThat(store.collections().find(BrokerCollections.PARTS)).isPresent();
+        assertThat(store.collections().find(BrokerCollections.jobsOf("JMS")).map(JobEntry::count))
+            .hasValue(8 * 99L);
+      }
     }
   }
 
@@ -362,7 +374,9 @@ final class ScheduledTransactionTest extends PowerCutCase {
       schedule(client.session, 1, List.of("committed"));
       assertThatThrownBy(client::commit).hasMessageContaining("POST COMMIT FAILED");
     }
-    assertThat(fired()).containsExactly("committed");
+    // No marker, because its job would make the dispatcher find this one.
+    assertThat(FailoverCase.receive(session().createConsumer(REMINDERS), 1))
+        .containsExactly("committed");
   }
 
   @Test
