@@ -144,7 +144,7 @@ public final class ScheduledSends extends BrokerFilter {
         });
   }
 
-  /** A commit can fail after its write, and the broker then skips the remaining callbacks. */
+  /** A commit can fail after its write, and older brokers then skip the remaining callbacks. */
   @Override
   public void commitTransaction(ConnectionContext context, TransactionId id, boolean onePhase)
       throws Exception {
