@@ -43,7 +43,7 @@ final class AdapterFilters {
       StoreHandle handle,
       LeaderFence.Leader leader,
       BooleanSupplier strictXaSends,
-      Supplier<Optional<Duration>> electionTimeout) {
+      Supplier<Optional<Duration>> inactivityTimeout) {
     Clients clients = new Clients(handle);
     List<BrokerPlugin> all = new ArrayList<>();
     all.add((Own) next -> belowPlugins(next, handle, clients, strictXaSends));
@@ -56,7 +56,8 @@ final class AdapterFilters {
               handle.quotas().attach();
               Broker chain = abovePlugins(next, handle, clients);
               return mayReplicate(handle)
-                  ? new LeaderFence(new InactivityTimeouts(chain, electionTimeout), leader, handle)
+                  ? new LeaderFence(
+                      new InactivityTimeouts(chain, inactivityTimeout), leader, handle)
                   : chain;
             });
     broker.setPlugins(all.toArray(BrokerPlugin[]::new));

@@ -240,9 +240,9 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     setLocker(node.start(settings, brokerService, brokerName, otherBroker()));
   }
 
-  private Optional<Duration> electionTimeout() {
+  private Optional<Duration> inactivityTimeout() {
     return replication().isSet()
-        ? Optional.of(replication().options().electionTimeout())
+        ? Optional.of(replication().clientInactivityTimeout())
         : Optional.empty();
   }
 
@@ -401,7 +401,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     if (brokerService != null) {
       // The broker calls this just before it installs its plug-ins, whether it has started or not.
       AdapterFilters.install(
-          brokerService, handle, node, this::hasStrictXaSends, this::electionTimeout);
+          brokerService, handle, node, this::hasStrictXaSends, this::inactivityTimeout);
     }
     Optional<BrokerStores> open = handle.current();
     return open.isPresent() ? open.get().transactions() : new LazyTransactionStore(handle);

@@ -39,6 +39,14 @@ abstract class ReplicationSettings extends KahaDbAttributes {
     replication.set("electionTimeoutMillis", Long.toString(millis));
   }
 
+  /**
+   * OpenWire clients leave a leader that has been silent for two to three times this long. From
+   * 1,000 to 30,000; default: 10,000. It is raised to 1.5 election timeouts, up to 30,000.
+   */
+  public void setClientInactivityTimeoutMillis(long millis) {
+    replication.set("clientInactivityTimeoutMillis", Long.toString(millis));
+  }
+
   /** How much Raft log is kept for nodes that are behind. Default: {@code 256mb}. */
   public void setRaftLogRetention(String size) {
     replication.set("raftLogRetention", size);

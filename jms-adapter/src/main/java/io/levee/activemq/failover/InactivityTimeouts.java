@@ -1,47 +1,46 @@
 package io.levee.activemq.failover;
 
+import io.levee.activemq.reflect.AcceptHook;
 import io.levee.activemq.reflect.PrivateMembers;
-import io.levee.activemq.reflect.ServerOptions;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
-import org.apache.activemq.broker.ConnectionContext;
-import org.apache.activemq.broker.TransportConnection;
 import org.apache.activemq.broker.TransportConnector;
-import org.apache.activemq.command.ConnectionInfo;
+import org.apache.activemq.command.WireFormatInfo;
+import org.apache.activemq.openwire.OpenWireFormat;
 import org.apache.activemq.openwire.OpenWireFormatFactory;
 import org.apache.activemq.transport.InactivityMonitor;
-import org.apache.activemq.transport.TransportServer;
-import org.apache.activemq.transport.auto.AutoTcpTransportServer;
-import org.apache.activemq.transport.auto.AutoTransportUtils;
+import org.apache.activemq.transport.Transport;
+import org.apache.activemq.transport.TransportFilter;
+import org.apache.activemq.transport.WireFormatNegotiator;
 import org.apache.activemq.transport.tcp.TcpTransportServer;
+import org.apache.activemq.util.ByteSequence;
 import org.apache.activemq.util.URISupport;
 
 /**
  * Makes OpenWire clients leave a leader whose machine is silent, without a change to their URL.
  *
  * <p>Both ends of a connection use the lower of their two inactivity timeouts, and fail it after
- * two to three timeouts of silence. So the leader announces a short one, with which a client waits
- * at least the three election timeouts after which a silent leader is replaced anyway. That would
- * also drop a client that pauses, so the broker's own check gets ActiveMQ's default back. A
- * connection thread that waits for flow control or an fsync is safe, because another thread sends
- * the keep-alives.
+ * two to three timeouts of silence. So the leader announces a short one, and a client may ask for
+ * less. Either would also drop a client that pauses, so the broker's own check gets ActiveMQ's
+ * default back. A connection thread that waits for flow control or an fsync is safe, because
+ * another thread sends the keep-alives.
  */
 public final class InactivityTimeouts extends BrokerFilter {
 
-  private static final long MIN_MILLIS = 2_000;
   private static final OpenWireFormatFactory STOCK = new OpenWireFormatFactory();
-  private static final String TIMEOUT = "maxInactivityDuration";
-  private static final String INITIAL_DELAY = "maxInactivityDurationInitalDelay"; // sic
+
+  /** ActiveMQ leaves a new connection unchecked for 10 s, which would add to a failover. */
+  private static final long INITIAL_DELAY_MILLIS = 2_000;
+
+  /** The time since the last keep-alive adds to the silence that a client sees in an outage. */
+  private static final long KEEP_ALIVE_MILLIS = 500;
+
   private static final Pattern OPENWIRE = Pattern.compile("(?i)(tcp|ssl|nio|auto)(\\+\\w+)*:.*");
 
   /** The options with which an operator configures or disables the inactivity monitor. */
@@ -50,84 +49,113 @@ public final class InactivityTimeouts extends BrokerFilter {
           "wireFormat\\.(default\\.)?maxInactivityDuration|transport\\.(useInactivityMonitor"
               + "|useKeepAlive|ignoreRemoteWireFormat|ignoreAllWireFormatInfo)");
 
-  private final Supplier<Optional<Duration>> electionTimeout;
-  private final Set<TransportServer> shortened = ConcurrentHashMap.newKeySet();
+  private final Supplier<Optional<Duration>> announced;
 
-  /** {@code electionTimeout} is read at the start, and is empty without replication. */
-  public InactivityTimeouts(Broker next, Supplier<Optional<Duration>> electionTimeout) {
+  /** {@code announced} is read at the start, and is empty without replication. */
+  public InactivityTimeouts(Broker next, Supplier<Optional<Duration>> announced) {
     super(next);
-    this.electionTimeout = electionTimeout;
+    this.announced = announced;
   }
 
   /** The broker starts its connectors after this, so none has accepted a client yet. */
   @Override
   public void start() throws Exception {
     next.start();
-    long stock = STOCK.getMaxInactivityDuration();
-    long millis =
-        electionTimeout
-            .get()
-            .map(time -> Math.max(MIN_MILLIS, time.toMillis() * 3 / 2))
-            .orElse(stock);
-    if (millis >= stock) {
+    Optional<Duration> timeout = announced.get();
+    if (timeout.isEmpty()) {
       return;
     }
     for (TransportConnector connector : getBrokerService().getTransportConnectors()) {
       // The election has bound the port. Binding it here could outlast a stop during the start.
       if (OPENWIRE.matcher(String.valueOf(connector.getUri())).matches()
           && PrivateMembers.boundServer(connector) instanceof TcpTransportServer server) {
-        shorten(server, millis);
+        Set<String> options = URISupport.parseParameters(server.getBindLocation()).keySet();
+        if (options.stream().noneMatch(MONITOR_OPTION.asMatchPredicate())) {
+          AcceptHook.install(
+              connector, server, accepted -> filter(accepted, timeout.get(), options));
+        }
       }
     }
   }
 
-  private void shorten(TcpTransportServer server, long millis)
-      throws URISyntaxException, IOException {
-    Map<String, String> options =
-        new HashMap<>(URISupport.parseParameters(server.getBindLocation()));
-    if (options.keySet().stream().anyMatch(MONITOR_OPTION.asMatchPredicate())
-        || !(server.getWireFormatFactory() instanceof OpenWireFormatFactory format)
-        || format.getMaxInactivityDuration() != STOCK.getMaxInactivityDuration()) {
-      return;
-    }
-    Map<String, Object> changes = new HashMap<>(Map.of(TIMEOUT, millis));
-    long stockDelay = STOCK.getMaxInactivityDurationInitalDelay();
-    format.setMaxInactivityDuration(millis);
-    if (millis < stockDelay
-        && format.getMaxInactivityDurationInitalDelay() == stockDelay
-        && options.keySet().stream().noneMatch(name -> name.endsWith(INITIAL_DELAY))) {
-      // The delay leaves a new connection unchecked, but also limits the handshake.
-      changes.put(INITIAL_DELAY, millis);
-      format.setMaxInactivityDurationInitalDelay(millis);
-      ServerOptions.setDefault(server, "negotiateTimeout", stockDelay);
-    }
-    if (server instanceof AutoTcpTransportServer auto) { // it makes a factory for each connection
-      Map<String, Map<String, Object>> formats =
-          AutoTransportUtils.extractWireFormatOptions(options);
-      formats.get(AutoTransportUtils.OPENWIRE).putAll(changes);
-      auto.setWireFormatOptions(formats);
-    }
-    shortened.add(server);
-  }
-
-  /** The monitor's timer keeps its period, but skips each check that comes too early. */
   @Override
-  public void addConnection(ConnectionContext context, ConnectionInfo info) throws Exception {
-    if (context.getConnection() instanceof TransportConnection connection
-        && connection.getRemoteWireFormatInfo() != null
-        && connection.getConnector() instanceof TransportConnector connector
-        && isShortened(connector)) {
-      InactivityMonitor monitor = connection.getTransport().narrow(InactivityMonitor.class);
-      if (monitor != null) {
-        long clients = connection.getRemoteWireFormatInfo().getMaxInactivityDuration();
-        monitor.setReadCheckTime(Math.min(clients, STOCK.getMaxInactivityDuration()));
-      }
-    }
-    next.addConnection(context, info);
+  public void brokerServiceStarted() {
+    getBrokerService().getTransportConnectors().forEach(AcceptHook::restoreServer);
+    next.brokerServiceStarted();
   }
 
-  private boolean isShortened(TransportConnector connector) {
-    TransportServer server = PrivateMembers.boundServer(connector);
-    return server != null && shortened.contains(server);
+  /** An {@code auto} connector also accepts other protocols, which have other monitors. */
+  private static Transport filter(Transport accepted, Duration timeout, Set<String> options) {
+    return accepted.narrow(InactivityMonitor.class) != null
+            && accepted.getWireFormat() instanceof OpenWireFormat format
+        ? new Handshake(accepted, format.getPreferedWireFormatInfo(), timeout, options)
+        : accepted;
+  }
+
+  /** Sets one connection's timeouts, except those that its connector's URI or a program has set. */
+  private static final class Handshake extends TransportFilter {
+
+    private final WireFormatInfo offer;
+    private final Duration timeout;
+    private final Set<String> options;
+    private volatile boolean shortened;
+
+    Handshake(Transport next, WireFormatInfo offer, Duration timeout, Set<String> options) {
+      super(next);
+      this.offer = offer;
+      this.timeout = timeout;
+      this.options = options;
+    }
+
+    @Override
+    public void start() throws Exception {
+      if (offer.getMaxInactivityDuration() == STOCK.getMaxInactivityDuration()) {
+        shortened = true;
+        setInitialTimeouts();
+        announce();
+      }
+      super.start();
+    }
+
+    /**
+     * The client gets the offer's marshalled properties. The broker's monitor reads the
+     * unmarshalled ones, and sends three keep-alives in each timeout.
+     */
+    private void announce() throws IOException {
+      offer.setMaxInactivityDuration(timeout.toMillis());
+      offer.beforeMarshall(getWireFormat());
+      ByteSequence forClient = offer.getMarshalledProperties();
+      offer.setMaxInactivityDuration(Math.min(timeout.toMillis(), 3 * KEEP_ALIVE_MILLIS));
+      offer.setMarshalledProperties(forClient);
+    }
+
+    private void setInitialTimeouts() throws IOException {
+      if (isStockDelay("InitalDelay", offer.getMaxInactivityDurationInitalDelay())) { // sic
+        offer.setMaxInactivityDurationInitalDelay(INITIAL_DELAY_MILLIS);
+        WireFormatNegotiator negotiator = narrow(WireFormatNegotiator.class);
+        if (isStockDelay("negotiateTimeout", negotiator.getNegotiateTimeout())) {
+          negotiator.setNegotiateTimeout(STOCK.getMaxInactivityDuration());
+        }
+      }
+    }
+
+    private boolean isStockDelay(String option, long millis) {
+      return millis == STOCK.getMaxInactivityDurationInitalDelay()
+          && options.stream().noneMatch(name -> name.endsWith(option));
+    }
+
+    /**
+     * The monitor's timer keeps the negotiated period, but skips each check that comes too early.
+     */
+    @Override
+    public void onCommand(Object command) {
+      if (command instanceof WireFormatInfo && shortened) {
+        InactivityMonitor monitor = narrow(InactivityMonitor.class);
+        if (monitor.isMonitorStarted()) { // a client can turn it off
+          monitor.setReadCheckTime(STOCK.getMaxInactivityDuration());
+        }
+      }
+      super.onCommand(command);
+    }
   }
 }

@@ -150,6 +150,15 @@ public final class PrivateMembers {
 
   /** Returns null if the connector is not bound. {@link TransportConnector#getServer} binds it. */
   public static TransportServer boundServer(TransportConnector connector) {
+    return AcceptHook.unwrap(server(connector));
+  }
+
+  static TransportServer server(TransportConnector connector) {
     return (TransportServer) SERVER.get(connector);
+  }
+
+  static void replaceServer(
+      TransportConnector connector, TransportServer from, TransportServer to) {
+    SERVER.compareAndSet(connector, from, to);
   }
 }

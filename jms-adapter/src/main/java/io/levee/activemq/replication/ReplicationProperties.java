@@ -20,6 +20,12 @@ public final class ReplicationProperties {
   private static final List<String> TLS =
       List.of("keyStore", "keyStorePassword", "trustStore", "trustStorePassword");
 
+  private static final long MIN_INACTIVITY_MILLIS = 1_000;
+  private static final long DEFAULT_INACTIVITY_MILLIS = 10_000;
+
+  /** The default of ActiveMQ's client, which uses the lower of its own and the broker's. */
+  private static final long MAX_INACTIVITY_MILLIS = 30_000;
+
   private final Map<String, String> values = new LinkedHashMap<>();
 
   /** Null and the empty string, which a placeholder's default gives, unset the property. */
@@ -43,6 +49,7 @@ public final class ReplicationProperties {
    */
   public ReplicaOptions options() {
     requireAll(REQUIRED, "Replication", List.copyOf(values.keySet()));
+    inactivityMillis(); // a standby must refuse a bad value too, not only once it leads
     ClusterOptions cluster =
         parse("peers", ClusterOptions::of)
             .orElseThrow()
@@ -55,6 +62,26 @@ public final class ReplicationProperties {
     node = size("raftLogRetention", node::withLogRetentionBytes).orElse(node);
     node = size("storeCopyRate", node::withCopyBytesPerSecond).orElse(node);
     return node.withRejoinEmpty(values.containsKey("rejoinEmpty"));
+  }
+
+  /**
+   * The inactivity timeout to announce. A client waits at least two of them, which should cover the
+   * three election timeouts after which a silent leader is replaced.
+   */
+  public Duration clientInactivityTimeout() {
+    long floor = Math.min(options().electionTimeout().toMillis() * 3 / 2, MAX_INACTIVITY_MILLIS);
+    return Duration.ofMillis(Math.max(inactivityMillis(), floor));
+  }
+
+  private long inactivityMillis() {
+    String property = "clientInactivityTimeoutMillis";
+    long millis = parse(property, Long::parseLong).orElse(DEFAULT_INACTIVITY_MILLIS);
+    if (millis < MIN_INACTIVITY_MILLIS || millis > MAX_INACTIVITY_MILLIS) {
+      throw new IllegalArgumentException(
+          "%s: Invalid timeout of %s ms. Use %s to %s."
+              .formatted(property, millis, MIN_INACTIVITY_MILLIS, MAX_INACTIVITY_MILLIS));
+    }
+    return millis;
   }
 
   private Optional<ReplicaOptions> millis(

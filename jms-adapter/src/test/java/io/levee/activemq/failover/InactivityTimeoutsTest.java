@@ -27,7 +27,9 @@ import org.apache.activemq.transport.DefaultTransportListener;
 import org.apache.activemq.transport.InactivityMonitor;
 import org.apache.activemq.transport.Transport;
 import org.apache.activemq.transport.WireFormatNegotiator;
+import org.apache.activemq.transport.tcp.TcpTransportServer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,6 +46,11 @@ final class InactivityTimeoutsTest {
 
   @TempDir Path directory;
 
+  @BeforeEach
+  void turnJmxOff() {
+    broker.setUseJmx(false);
+  }
+
   @AfterEach
   void stop() throws Exception {
     for (ActiveMQConnection connection : connections) {
@@ -54,42 +61,63 @@ final class InactivityTimeoutsTest {
 
   @ParameterizedTest
   @CsvSource({
-    // scheme, election timeout, connector's and client's options, client's timeout and delay,
-    // broker's timeout
-    "tcp,  1000,  '', '', 2000, 2000, 30000",
-    "nio,  400,   '', '', 2000, 2000, 30000",
-    "auto, 1000,  '', '', 2000, 2000, 30000",
-    "tcp,  8000,  '', '', 12000, 10000, 30000",
-    "tcp,  60000, '', '', 30000, 10000, 30000",
-    "tcp,  1000,  ?wireFormat.maxInactivityDuration=30000, '', 30000, 10000, 30000",
-    "tcp,  1000,  ?wireFormat.maxInactivityDuration=8000, '', 8000, 10000, 8000",
-    "auto, 1000,  ?wireFormat.default.maxInactivityDuration=8000, '', 8000, 10000, 8000",
-    "tcp,  1000,  ?wireFormat.maxInactivityDurationInitalDelay=10000, '', 2000, 10000, 30000",
-    "tcp,  1000,  ?transport.useKeepAlive=false, '', 30000, 10000, 30000",
-    "tcp,  1000,  '', ?wireFormat.maxInactivityDuration=9000, 2000, 2000, 9000",
-    "tcp,  1000,  '', ?wireFormat.maxInactivityDuration=0, 0, 2000, 0"
+    // scheme, announced timeout, connector's and client's options, client's timeout and delay,
+    // broker's timeout, limit for the handshake and period of keep-alives
+    "tcp,  10000, '', '', 10000, 2000, 30000, 30000, 500",
+    "nio,  2000,  '', '', 2000, 2000, 30000, 30000, 500",
+    "auto, 10000, '', '', 10000, 2000, 30000, 30000, 500",
+    "tcp,  10000, ?wireFormat.maxInactivityDuration=30000, '', 30000, 10000, 30000, 10000, 10000",
+    "tcp,  2000,  ?wireFormat.maxInactivityDuration=8000, '', 8000, 10000, 8000, 10000, 2666",
+    "auto, 2000,  ?wireFormat.default.maxInactivityDuration=8000, '', 8000, 10000, 8000, 10000, 2666",
+    "tcp,  2000,  ?wireFormat.maxInactivityDurationInitalDelay=10000, '', 2000, 10000, 30000, 10000, 500",
+    "tcp,  10000, ?transport.negotiateTimeout=10000, '', 10000, 2000, 30000, 10000, 500",
+    "tcp,  10000, ?transport.useKeepAlive=false, '', 30000, 10000, 30000, 10000, 10000",
+    "tcp,  2000,  '', ?wireFormat.maxInactivityDuration=9000, 2000, 2000, 30000, 30000, 500",
+    "tcp,  30000, '', ?wireFormat.maxInactivityDuration=4000, 4000, 2000, 30000, 30000, 500",
+    "tcp,  10000, '', ?wireFormat.maxInactivityDuration=0, 0, 2000, 0, 30000, 0"
   })
   void onlyTheClientsCheckIsShortenedAndSetValuesStay(
       String scheme,
-      long election,
+      long announced,
       String connectorOptions,
       String clientOptions,
       long clientTimeout,
       long clientDelay,
-      long brokerTimeout)
+      long brokerTimeout,
+      long handshakeLimit,
+      long keepAlive)
       throws Exception {
     broker.setPersistent(false);
-    start(scheme, connectorOptions, timeouts(election));
+    start(scheme, connectorOptions, timeouts(announced));
 
     InactivityMonitor client = monitor(connect(clientOptions).getTransport());
 
     assertThat(client.getReadCheckTime()).isEqualTo(clientTimeout);
     assertThat(client.getInitialDelayTime()).isEqualTo(clientDelay);
     List<TransportConnection> listed = broker.getTransportConnectors().get(0).getConnections();
-    await().forever().until(() -> !listed.isEmpty()); // another thread lists it
+    await()
+        .forever()
+        .until(() -> listed.stream().anyMatch(each -> each.getRemoteWireFormatInfo() != null));
     Transport accepted = listed.get(0).getTransport();
     assertThat(monitor(accepted).getReadCheckTime()).isEqualTo(brokerTimeout);
-    assertThat(accepted.narrow(WireFormatNegotiator.class).getNegotiateTimeout()).isEqualTo(10_000);
+    assertThat(accepted.narrow(WireFormatNegotiator.class).getNegotiateTimeout())
+        .isEqualTo(handshakeLimit);
+    assertThat(monitor(accepted).getWriteCheckTime()).isEqualTo(keepAlive);
+    assertThat(broker.getTransportConnectors().get(0).getServer())
+        .isInstanceOf(TcpTransportServer.class);
+  }
+
+  /** With JMX, the broker replaces each connector as it starts it. */
+  @Test
+  void aManagedConnectorAnnouncesItAndKeepsItsServer() throws Exception {
+    broker.setPersistent(false);
+    broker.setUseJmx(true);
+    broker.getManagementContext().setCreateConnector(false);
+    start("tcp", "", timeouts(10_000));
+
+    assertThat(monitor(connect("").getTransport()).getReadCheckTime()).isEqualTo(10_000);
+    assertThat(broker.getTransportConnectors().get(0).getServer())
+        .isInstanceOf(TcpTransportServer.class);
   }
 
   /** Without its monitor, a client is as silent as a paused one. */
@@ -101,7 +129,7 @@ final class InactivityTimeoutsTest {
     start("tcp", "", timeouts(1000), next -> blockSends(next, unblock));
     ActiveMQConnection silent = connect("?useInactivityMonitor=false");
     ActiveMQConnection blocked = connect("?useInactivityMonitor=false");
-    CountDownLatch keepAlives = new CountDownLatch(8); // 7 s, so past three checks of 2 s
+    CountDownLatch keepAlives = new CountDownLatch(10); // 5 s, so past the delay and three checks
     blocked.addTransportListener(
         new DefaultTransportListener() {
           @Override
@@ -141,14 +169,12 @@ final class InactivityTimeoutsTest {
     return null;
   }
 
-  private static BrokerPlugin timeouts(long electionMillis) {
-    return next ->
-        new InactivityTimeouts(next, () -> Optional.of(Duration.ofMillis(electionMillis)));
+  private static BrokerPlugin timeouts(long millis) {
+    return next -> new InactivityTimeouts(next, () -> Optional.of(Duration.ofMillis(millis)));
   }
 
   private void start(String scheme, String options, BrokerPlugin... plugins) throws Exception {
     broker.setDataDirectoryFile(directory.toFile());
-    broker.setUseJmx(false);
     broker.setUseShutdownHook(false);
     broker.setPlugins(plugins);
     broker.addConnector(scheme + "://127.0.0.1:" + port + options);
@@ -160,7 +186,8 @@ final class InactivityTimeoutsTest {
         (ActiveMQConnection)
             new ActiveMQConnectionFactory("tcp://127.0.0.1:" + port + options).createConnection();
     connections.add(connection);
-    connection.start();
+    // The handshake is complete, and the client has sent no command.
+    await().pollInterval(Duration.ofMillis(5)).until(() -> connection.getBrokerInfo() != null);
     return connection;
   }
 

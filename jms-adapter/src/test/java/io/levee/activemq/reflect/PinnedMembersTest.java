@@ -51,7 +51,6 @@ final class PinnedMembersTest {
       TopicRegion.cleanupTask
       TopicRegion.cleanupTimer
       TransportConnector.server
-      TransportServerSupport.transportOptions
       """;
 
   @Test

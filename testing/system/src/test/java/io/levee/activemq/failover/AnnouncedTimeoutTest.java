@@ -19,13 +19,14 @@ final class AnnouncedTimeoutTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @CsvSource({"true, 2000", "false, 30000"})
+  @CsvSource({"true, 7000", "false, 30000"})
   void theAdapterShortensItOnlyWithReplication(boolean replicated, long timeout) throws Exception {
     try (TestBroker broker = TestBroker.levee(directory)) {
       if (replicated) {
         // Not a TestCluster, which changes the election timeout.
         broker.withLevee(adapter -> adapter.setNodeId("a"));
         broker.withLevee(adapter -> adapter.setPeers("a=127.0.0.1:" + Ports.free()));
+        broker.withLevee(adapter -> adapter.setClientInactivityTimeoutMillis(7_000));
       }
       broker.with(service -> service.setUseShutdownHook(false)).start();
 

@@ -86,6 +86,7 @@ public final class ClusterSwarm implements ClusterCampaign {
             .customizer(LogOnDataDisk.class)
             .jvmOptions(SHORT_LIVED_JVM)
             .adapter("electionTimeoutMillis", Rig.ELECTION_TIMEOUT_MILLIS)
+            .adapter("clientInactivityTimeoutMillis", 2_000)
             .adapter("stallTimeoutMillis", STALL_TIMEOUT_MILLIS)
             .adapter("rejoinEmpty", true)
             .adapter("raftLogRetention", "1mb")
