@@ -62,6 +62,9 @@
              Keep it above the longest GC pause, and the same on all nodes. -->
         <!-- <property name="electionTimeoutMillis" value="1000"/> -->
 
+        <!-- OpenWire clients leave a leader that has been silent for two to three times this long. -->
+        <!-- <property name="clientInactivityTimeoutMillis" value="10000"/> -->
+
         <!-- The Raft log that is kept for nodes that are behind. A node that needs more copies the whole store. -->
         <!-- <property name="raftLogRetention" value="256mb"/> -->
 
@@ -125,8 +128,8 @@
     </managementContext>
 
     <!-- Only the leader opens these ports. Clients use
-         failover:(tcp://mq1.example.com:61616?connectionTimeout=1000,tcp://mq2.example.com:61616?connectionTimeout=1000,tcp://mq3.example.com:61616?connectionTimeout=1000)?maxReconnectDelay=100
-         Levee gives OpenWire clients an inactivity timeout of 2 s, unless the URI sets wireFormat.maxInactivityDuration.
+         failover:(tcp://mq1.example.com:61616?connectionTimeout=1000&wireFormat.maxInactivityDuration=4000,tcp://mq2.example.com:61616?connectionTimeout=1000&wireFormat.maxInactivityDuration=4000,tcp://mq3.example.com:61616?connectionTimeout=1000&wireFormat.maxInactivityDuration=4000)?maxReconnectDelay=100
+         wireFormat.maxInactivityDuration in a connector's URI overrides clientInactivityTimeoutMillis.
          0.0.0.0 listens on every network interface, and these connectors do not encrypt. If others can reach
          the broker, use the ssl variants and an authentication plug-in. -->
     <transportConnectors>

@@ -49,6 +49,9 @@ brokerName: ""
 # Keep it above the longest pause of a pod.
 electionTimeoutMillis: 1000
 
+# OpenWire clients leave a leader that has been silent for two to three times this long. With your own config, set it there.
+# clientInactivityTimeoutMillis: 10000
+
 # The heap is half of the memory limit. A CPU limit can pause a leader long enough to depose it.
 resources:
   requests:

@@ -111,6 +111,14 @@ final class ChartTest {
   }
 
   @Test
+  void theClientsTimeoutBecomesAProperty() throws Exception {
+    Manifest release = Manifest.render(home, "--set clientInactivityTimeoutMillis=2000");
+
+    assertThat(release.object("ConfigMap", "mq-config").text("data", "activemq.xml"))
+        .contains("  <property name=\"clientInactivityTimeoutMillis\" value=\"2000\"/>\n");
+  }
+
+  @Test
   void anOwnConfigurationArrivesUnchangedAndReplacesThePods() throws Exception {
     String own = "  <beans a=\"{{ b }}\">\n\t<!-- \\ ü: ${c} -->\n</beans>\n";
     Files.writeString(home.resolve("own.xml"), own);

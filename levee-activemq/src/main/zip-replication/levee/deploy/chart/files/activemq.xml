@@ -28,6 +28,7 @@
         <!-- The pod's own name may not resolve yet, or still lead to its previous address. -->
         <property name="replicationBindAddress" value="0.0.0.0"/>
         <property name="electionTimeoutMillis" value="${LEVEE_ELECTION_TIMEOUT_MILLIS}"/>
+        <!-- <property name="clientInactivityTimeoutMillis" value="10000"/> -->
         <property name="rejoinEmpty" value="${LEVEE_REJOIN_EMPTY}"/>
         <property name="keyStore" value="${LEVEE_KEY_STORE}"/>
         <property name="trustStore" value="${LEVEE_TRUST_STORE}"/>
@@ -68,7 +69,7 @@
     </managementContext>
 
     <!-- Neither encrypted nor authenticated. List other ports in the chart's clientPorts too.
-         Levee gives OpenWire clients an inactivity timeout of 2 s, unless the URI sets wireFormat.maxInactivityDuration. -->
+         wireFormat.maxInactivityDuration in a connector's URI overrides clientInactivityTimeoutMillis. -->
     <transportConnectors>
       <transportConnector name="openwire"
           uri="tcp://0.0.0.0:61616?maximumConnections=1000&amp;wireFormat.maxFrameSize=10485760"/>

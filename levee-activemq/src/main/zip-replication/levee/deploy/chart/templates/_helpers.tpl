@@ -23,8 +23,13 @@ app.kubernetes.io/instance: {{ include "levee.name" . | quote }}
 {{- end -}}
 {{- end -}}
 
+{{- /* An older image refuses a property that it does not know, so this one is set only on request. */ -}}
 {{- define "levee.config" -}}
-{{- .Values.config | default (.Files.Get "files/activemq.xml") -}}
+{{- $xml := .Values.config | default (.Files.Get "files/activemq.xml") -}}
+{{- with .Values.clientInactivityTimeoutMillis -}}
+{{- $xml = regexReplaceAll `<!-- (<property name="clientInactivityTimeoutMillis").*-->` $xml (printf `${1} value="%d"/>` (int .)) -}}
+{{- end -}}
+{{- $xml -}}
 {{- end -}}
 
 {{- define "levee.containerSecurity" -}}
