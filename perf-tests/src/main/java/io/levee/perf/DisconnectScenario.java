@@ -43,7 +43,7 @@ final class DisconnectScenario extends Scenario {
     cluster.start();
     cluster.awaitCaughtUp();
     long firstTerm = term(cluster);
-    String url = FailoverScenario.tunedUrl(cluster.urls());
+    String url = RecommendedUrl.of(cluster, "tcp");
     int rounds = (int) Math.ceil(seconds / (2 * MAX_ROUND_SECONDS));
     try (RemoteLoad flow = new RemoteLoad(url, FLOW);
         RemoteLoad batch = new RemoteLoad(url, BATCH)) {

@@ -3,8 +3,6 @@ package io.levee.perf;
 import io.levee.faults.cluster.BrokerCluster;
 import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.ClusterBuilder;
-import io.levee.faults.cluster.fault.Network;
-import io.levee.faults.system.Prerequisites;
 import io.levee.perf.TakeoverLog.Phases;
 import io.levee.perf.process.PeakHeap;
 import io.levee.perf.process.Processes;
@@ -12,8 +10,8 @@ import io.levee.perf.result.Spread;
 import io.levee.perf.sample.SampleStore;
 import io.levee.perf.work.GapProbe;
 import io.levee.perf.work.StoredFiles;
-import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
+import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -29,15 +27,16 @@ import picocli.CommandLine.Option;
 @Command(
     name = "failover",
     description = "Measures a client's gap when the leader is killed or cut off.")
-final class FailoverScenario extends Scenario {
+final class FailoverScenario extends NetworkScenario {
 
   private static final double LIMIT_SECONDS = 6;
-  private static final String IN_NAMESPACE = "--in-namespace";
   private static final String QUEUE = "orders.0";
   private static final double CUT_OFF_LIMIT_SECONDS = 15;
 
-  /** The period of a client's inactivity check. The cuts are spread over it. */
-  private static final long CHECK_MILLIS = 2_000;
+  /** More than a socket's buffers hold, so the TLS client is blocked in a write at most cuts. */
+  private static final int TLS_BODY_BYTES = 300 * 1024;
+
+  private static final long TLS_PAUSE_MILLIS = 250;
 
   /** Lets a restarted node's JIT compiler finish, as it has long before a real failure. */
   private static final long SETTLE_MILLIS = 2_000;
@@ -60,36 +59,17 @@ final class FailoverScenario extends Scenario {
       names = "--cut-off",
       description =
           "Takes the leader's machine off the network before the kill, so that no reset reaches"
-              + " the clients. Needs root, for network namespaces.")
+              + " the clients, and adds a TLS client. Needs root, for network namespaces.")
   private boolean cutOff;
-
-  @Option(names = IN_NAMESPACE, hidden = true)
-  private boolean inNamespace;
 
   @Mixin private BrokerOptions brokers;
 
-  private final Network network = new Network();
-
-  /** The machines' network is built in a new namespace, so this machine's own is never changed. */
   @Override
   public Integer call() throws Exception {
     require(
         rounds >= 1 && bodyBytes >= 0 && backlogs.stream().allMatch(backlog -> backlog >= 0),
         "--rounds must be at least 1, and --backlog and --bytes at least 0.");
-    if (cutOff && !inNamespace) {
-      Prerequisites.requireRoot("ip", "unshare", "nsenter");
-      Launcher java = Launcher.java(List.of(), Main.class).wrapper(List.of("unshare", "--net"));
-      try (ChildProcess child =
-          java.arguments(commandLine()).arguments(IN_NAMESPACE).inheritIo().start()) {
-        return child.waitFor();
-      }
-    }
-    try (network) {
-      if (cutOff) {
-        network.create(ClusterBuilder.NODE_IDS);
-      }
-      return super.call();
-    }
+    return cutOff ? callInNamespace() : super.call();
   }
 
   @Override
@@ -98,7 +78,7 @@ final class FailoverScenario extends Scenario {
       Path directory = workplace.fresh("cluster").toAbsolutePath();
       ClusterBuilder nodes = brokers.replicated(directory);
       if (cutOff) {
-        nodes.hosts(network::host).wrappers(network::enter).adapter("allowPlaintext", true);
+        onMachines(nodes, workplace).adapter("allowPlaintext", true);
       }
       try (BrokerCluster cluster =
           nodes
@@ -127,26 +107,33 @@ final class FailoverScenario extends Scenario {
     }
     cluster.start();
     List<Round> kills = new ArrayList<>();
+    List<GapProbe.Gap> tlsGaps = new ArrayList<>();
     long peakResidentBytes = 0;
     String url = "failover:(" + cluster.urls() + ")";
     try (GapProbe stock = new GapProbe(url, QUEUE, bodyBytes);
-        GapProbe tuned = new GapProbe(tunedUrl(cluster.urls()), QUEUE, bodyBytes)) {
+        GapProbe tuned = new GapProbe(RecommendedUrl.of(cluster, "tcp"), QUEUE, bodyBytes);
+        GapProbe tls = cutOff ? tlsProbe(cluster) : null) {
+      List<GapProbe> probes = cutOff ? List.of(stock, tuned, tls) : List.of(stock, tuned);
       for (int round = 1; round <= rounds; round++) {
         cluster.awaitCaughtUp();
-        Thread.sleep(SETTLE_MILLIS + (cutOff ? CHECK_MILLIS * round / rounds : 0));
-        awaitSends(cluster, stock, tuned);
+        // The cuts are spread over the period of a client's inactivity check.
+        Thread.sleep(SETTLE_MILLIS + (cutOff ? RecommendedUrl.TIMEOUT_MILLIS * round / rounds : 0));
+        awaitSends(cluster, probes);
         BrokerProcess leader = cluster.awaitActive();
         peakResidentBytes = Math.max(peakResidentBytes, peakResidentBytes(List.of(leader)));
 
         setLink(leader, "down");
         Instant killed = Instant.now();
         leader.kill();
-        awaitSends(cluster, stock, tuned);
+        awaitSends(cluster, probes);
         TakeoverLog takeover = TakeoverLog.parse(Files.readAllLines(cluster.awaitActive().log()));
         Round kill =
             new Round(stock.longestGapAfter(killed), tuned.longestGapAfter(killed), takeover);
         kill.print();
         kills.add(kill);
+        if (cutOff) {
+          tlsGaps.add(tls.longestGapAfter(killed));
+        }
 
         peakResidentBytes = Math.max(peakResidentBytes, peakResidentBytes(cluster.others(leader)));
         setLink(leader, "up");
@@ -156,17 +143,16 @@ final class FailoverScenario extends Scenario {
       }
     }
     if (cutOff) {
-      reportCutOff(prefix(backlog), kills);
+      reportCutOff(prefix(backlog), kills, tlsGaps);
     } else {
       report(prefix(backlog), kills);
     }
     metric(prefix(backlog) + "peak_rss", peakResidentBytes / 0x1p20, "MiB");
   }
 
-  /** Builds the URL that replication.md recommends, from comma-separated addresses. */
-  static String tunedUrl(String addresses) {
-    return "failover:(%s)?maxReconnectDelay=100"
-        .formatted(addresses.replaceAll("[^,]+", "$0?connectionTimeout=1000"));
+  private static GapProbe tlsProbe(BrokerCluster cluster) throws JMSException {
+    return new GapProbe(
+        RecommendedUrl.of(cluster, "ssl"), "large", TLS_BODY_BYTES, TLS_PAUSE_MILLIS);
   }
 
   private void setLink(BrokerProcess node, String state) throws IOException {
@@ -175,10 +161,11 @@ final class FailoverScenario extends Scenario {
     }
   }
 
-  private static void awaitSends(BrokerCluster cluster, GapProbe stock, GapProbe tuned)
+  private static void awaitSends(BrokerCluster cluster, List<GapProbe> probes)
       throws InterruptedException {
     Instant now = Instant.now();
-    cluster.await("confirmed sends", () -> stock.hasSentAfter(now) && tuned.hasSentAfter(now));
+    cluster.await(
+        "confirmed sends", () -> probes.stream().allMatch(each -> each.hasSentAfter(now)));
   }
 
   private static long peakResidentBytes(List<BrokerProcess> nodes) throws IOException {
@@ -216,11 +203,14 @@ final class FailoverScenario extends Scenario {
     metric(prefix + "tuned_gap_max", tuned.max(), "s");
   }
 
-  /** The limit is for the manual's URL: a stock client may wait 30 s for the silent address. */
-  void reportCutOff(String prefix, List<Round> rounds) {
+  /** The limit is for the manual's URLs: a stock client may wait 30 s for the silent address. */
+  void reportCutOff(String prefix, List<Round> rounds, List<GapProbe.Gap> tlsGaps) {
     Spread tuned = Spread.over(rounds, Round::tuned);
     metric(prefix + "tuned_gap", tuned.median(), "s");
     atMost(prefix + "tuned_gap_max", tuned.max(), CUT_OFF_LIMIT_SECONDS, "s");
+    Spread tls = Spread.over(tlsGaps, GapProbe.Gap::seconds);
+    metric(prefix + "tls_gap", tls.median(), "s");
+    atMost(prefix + "tls_gap_max", tls.max(), CUT_OFF_LIMIT_SECONDS, "s");
     Spread stock = Spread.over(rounds, Round::stock);
     metric(prefix + "gap", stock.median(), "s");
     metric(prefix + "gap_max", stock.max(), "s");

@@ -34,6 +34,7 @@ import picocli.CommandLine.ParseResult;
       WorkerRateScenario.class,
       FailoverScenario.class,
       DisconnectScenario.class,
+      OutageScenario.class,
       ReplicationScenario.class,
       XaCrashes.class,
       Bench.class

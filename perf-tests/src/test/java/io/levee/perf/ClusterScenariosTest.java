@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The arithmetic and the options of {@code failover} and {@code replication}; starts no broker. */
@@ -60,19 +61,37 @@ class ClusterScenariosTest {
   }
 
   @Test
-  void theLimitOfACutOffAppliesToTheLongestGapWithTheManualsUrl() throws IOException {
+  void theLimitOfACutOffAppliesToTheLongestGapWithTheManualsUrls() {
     TakeoverLog.Phases phases = new TakeoverLog.Phases(0, 0, 0, 0);
-    scenario.reportCutOff("a_", List.of(new Round(40, 15, phases)));
+    Gap inTime = new Gap(KILL, KILL.plusSeconds(15));
+    scenario.reportCutOff("a_", List.of(new Round(40, 15, phases)), List.of(inTime));
     assertThat(scenario.allHeld()).isTrue();
 
     Round quick = new Round(4, 4, phases);
-    scenario.reportCutOff("b_", List.of(quick, quick, new Round(4, 16, phases)));
-    assertThat(scenario.allHeld()).isFalse();
-    assertThat(Files.readString(Path.of("../docs/operate/replication.md")))
-        .contains(
-            FailoverScenario.tunedUrl(
-                    "tcp://mq1.example.com:61616,tcp://mq2.example.com:61616,tcp://mq3.example.com:61616")
-                + "\n");
+    scenario.reportCutOff(
+        "b_",
+        List.of(quick, quick, new Round(4, 16, phases)),
+        List.of(inTime, inTime, new Gap(KILL, KILL.plusSeconds(16))));
+    assertThat(scenario.verdicts())
+        .filteredOn(verdict -> !verdict.held())
+        .extracting(verdict -> verdict.name())
+        .containsExactly("b_tuned_gap_max", "b_tls_gap_max");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "docs/operate/replication.md, tcp://mq#.example.com:61616, 1",
+    "docs/operate/replication.md, ssl://mq#.example.com:61617, 1",
+    "docs/operate/deploy.md, tcp://mq-#.messaging:61616, 0",
+    "levee-activemq/src/main/zip-replication/conf/activemq-replicated.xml, tcp://mq#.example.com:61616, 1"
+  })
+  void theScenariosUseThePrintedUrls(String file, String address, int first) throws IOException {
+    List<String> addresses =
+        IntStream.range(first, first + 3)
+            .mapToObj(node -> address.replace("#", "" + node))
+            .toList();
+
+    assertThat(Files.readString(Path.of("..", file))).contains(RecommendedUrl.of(addresses) + "\n");
   }
 
   @Test
@@ -108,6 +127,7 @@ class ClusterScenariosTest {
         "failover --bytes=-1",
         "failover --cut-off --rounds=0",
         "disconnects --seconds=0",
+        "outages --seconds=4,0",
         "replication --producers=0",
         "replication --seconds=NaN",
         "replication --warm-up=0",

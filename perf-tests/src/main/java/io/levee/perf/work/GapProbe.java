@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
 
-/** A producer that sends a message every 10 ms and records when each send is confirmed. */
+/** A producer that sends messages at intervals and records when each send is confirmed. */
 public final class GapProbe implements AutoCloseable {
 
   /** The time between two consecutive confirmations. */
@@ -32,15 +32,20 @@ public final class GapProbe implements AutoCloseable {
   private final Thread thread;
   private volatile Exception failure;
 
-  /** Starts to send to {@code queue}. */
+  /** Starts to send to {@code queue} every 10 ms. */
   public GapProbe(String url, String queue, int bodyBytes) throws JMSException {
+    this(url, queue, bodyBytes, PAUSE_MILLIS);
+  }
+
+  /** Starts to send to {@code queue}, with a pause after each confirmation. */
+  public GapProbe(String url, String queue, int bodyBytes, long pauseMillis) throws JMSException {
     connection = new ActiveMQConnectionFactory(url).createConnection();
-    thread = new Thread(() -> send(queue, bodyBytes), "perf-probe");
+    thread = new Thread(() -> send(queue, bodyBytes, pauseMillis), "perf-probe");
     thread.setDaemon(true);
     thread.start();
   }
 
-  private void send(String queue, int bodyBytes) {
+  private void send(String queue, int bodyBytes, long pauseMillis) {
     try {
       Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
       Sender sender =
@@ -48,7 +53,7 @@ public final class GapProbe implements AutoCloseable {
       while (true) {
         sender.work();
         confirmations.add(Instant.now());
-        Thread.sleep(PAUSE_MILLIS);
+        Thread.sleep(pauseMillis);
       }
     } catch (JMSException | InterruptedException e) {
       failure = e;

@@ -40,7 +40,8 @@ public final class Network implements AutoCloseable {
   public void create(List<String> ids) throws IOException {
     requireEmptyNamespace();
     run(List.of(), "ip link set lo up");
-    run(List.of(), "ip link add name " + BRIDGE + " type bridge");
+    // Without an address of its own, a bridge changes it when a node is unplugged.
+    run(List.of(), "ip link add name " + BRIDGE + " address 02:00:00:00:00:fe type bridge");
     run(List.of(), "ip address add " + SUBNET + "254/24 dev " + BRIDGE);
     run(List.of(), "ip link set dev " + BRIDGE + " up");
     for (String id : ids) {
@@ -83,6 +84,18 @@ public final class Network implements AutoCloseable {
   /** The words that run a command in the namespace of node {@code id}. */
   public List<String> enter(String id) {
     return List.of("nsenter", "--net", "--target", Long.toString(holders.get(id).handle().pid()));
+  }
+
+  /**
+   * Loses all packets to and from node {@code id}. Its link stays up, so no sender sees an error.
+   */
+  public void unplug(String id) throws IOException {
+    run(List.of(), "ip link set dev node-" + id + " nomaster");
+  }
+
+  /** Undoes {@link #unplug}. */
+  public void plugIn(String id) throws IOException {
+    run(List.of(), "ip link set dev node-" + id + " master " + BRIDGE);
   }
 
   /** Drops the packets from one node to another, on arrival, so the sender sees no error. */

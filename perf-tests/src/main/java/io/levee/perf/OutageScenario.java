@@ -1,0 +1,141 @@
+package io.levee.perf;
+
+import io.levee.faults.cluster.BrokerCluster;
+import io.levee.faults.cluster.ClusterBuilder;
+import io.levee.perf.work.Listeners;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.Session;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.List;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Takes a cluster of one node and a broker on KahaDB off their clients' network for a moment. */
+@Command(
+    name = "outages",
+    description = "Counts disconnects and dead letters after short network outages. Needs root.")
+final class OutageScenario extends NetworkScenario {
+
+  private static final String MACHINE = ClusterBuilder.NODE_IDS.get(0);
+  private static final int RECOMMENDED_URL_SECONDS = 4;
+
+  /** A rare message delays the next keep-alive, which makes for the longest silence. */
+  private static final long[] HANDLER_MILLIS = {0, 200, 3_100, 7_300};
+
+  /** Their starts are spread over the default timeout, so an outage meets each phase of a check. */
+  private static final int CONNECTIONS = 24;
+
+  private static final long SPREAD_MILLIS = 10_000;
+
+  @Option(
+      names = "--seconds",
+      split = ",",
+      description = "The length of each outage. The recommended URLs take part in those up to 4.",
+      defaultValue = "1,2,3,4,5,6,7,8")
+  private List<Integer> lengths;
+
+  @Mixin private BrokerOptions brokers;
+
+  private record Group(String name, Listeners listeners) {
+    Group(String name, String url) {
+      this(name, new Listeners(url));
+    }
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    require(lengths.stream().allMatch(seconds -> seconds > 0), "--seconds must be positive.");
+    return callInNamespace();
+  }
+
+  @Override
+  void measure(Workplace workplace) throws Exception {
+    ClusterBuilder node =
+        brokers.replicated(workplace.fresh("levee")).singleNode().adapter("allowPlaintext", true);
+    ClusterBuilder control =
+        brokers.single(workplace.fresh("kahadb")).otherAdapter(KahaDBPersistenceAdapter.class);
+    try (BrokerCluster levee = onMachines(node, workplace).build();
+        BrokerCluster kahaDb = onMachines(control, workplace).build()) {
+      try {
+        levee.start();
+        kahaDb.start();
+        measure(levee, kahaDb);
+      } catch (Exception e) {
+        BrokerOptions.printLogs(levee);
+        BrokerOptions.printLogs(kahaDb);
+        throw e;
+      }
+    }
+  }
+
+  private void measure(BrokerCluster levee, BrokerCluster kahaDb) throws Exception {
+    List<Group> defaults =
+        List.of(
+            new Group("tcp", levee.urls()),
+            new Group("failover", "failover:(" + levee.urls() + ")"),
+            new Group("kahadb_tcp", kahaDb.urls()),
+            new Group("kahadb_failover", "failover:(" + kahaDb.urls() + ")"));
+    List<Group> recommended =
+        List.of(
+            new Group("tuned", RecommendedUrl.of(levee, "tcp")),
+            new Group("tuned_tls", RecommendedUrl.of(levee, "ssl")));
+    List<Group> all = new ArrayList<>(defaults);
+    all.addAll(recommended);
+    try {
+      connect(all);
+      interrupt(lengths.stream().filter(each -> each <= RECOMMENDED_URL_SECONDS).toList());
+      recommended.forEach(this::finish);
+      interrupt(lengths.stream().filter(each -> each > RECOMMENDED_URL_SECONDS).toList());
+      defaults.forEach(this::finish);
+    } finally {
+      all.forEach(group -> group.listeners().close());
+    }
+    atMost("dead_letters", deadLetters(levee), 0, "messages");
+    atMost("kahadb_dead_letters", deadLetters(kahaDb), 0, "messages");
+  }
+
+  private static void connect(List<Group> groups) throws JMSException, InterruptedException {
+    for (int number = 0; number < CONNECTIONS; number++) {
+      for (Group group : groups) {
+        group.listeners().add(HANDLER_MILLIS[number % HANDLER_MILLIS.length]);
+      }
+      Thread.sleep(SPREAD_MILLIS / CONNECTIONS);
+    }
+  }
+
+  private void interrupt(List<Integer> outages) throws Exception {
+    for (int seconds : outages) {
+      print("An outage of %d s", seconds);
+      network.unplug(MACHINE);
+      try {
+        Thread.sleep(seconds * 1_000L);
+      } finally {
+        network.plugIn(MACHINE);
+      }
+      // TCP doubles its wait between retransmissions, so it can stay silent for as long again.
+      Thread.sleep(seconds * 1_000L + 3_000);
+    }
+  }
+
+  private void finish(Group group) {
+    atLeast(group.name() + "_handled", group.listeners().handled(), 1, "messages");
+    atMost(group.name() + "_disconnects", group.listeners().disconnects(), 0, "times");
+    group.listeners().close();
+  }
+
+  private static int deadLetters(BrokerCluster broker) throws JMSException {
+    try (Connection connection = new ActiveMQConnectionFactory(broker.urls()).createConnection()) {
+      connection.start();
+      Session session = connection.createSession();
+      Enumeration<?> letters =
+          session.createBrowser(session.createQueue("ActiveMQ.DLQ")).getEnumeration();
+      return Collections.list(letters).size();
+    }
+  }
+}
