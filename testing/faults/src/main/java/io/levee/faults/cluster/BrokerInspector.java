@@ -14,6 +14,7 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
+import org.apache.activemq.ScheduledMessage;
 
 /** Reads the active broker's queues and prepared branches, while no fault is injected. */
 public record BrokerInspector(BrokerCluster brokers) {
@@ -35,11 +36,22 @@ public record BrokerInspector(BrokerCluster brokers) {
 
   /** Consumes all messages of {@code queue}. A text message marks the end. */
   public List<Message> drain(String queue) throws JMSException, InterruptedException {
+    return drain(queue, 0);
+  }
+
+  /**
+   * Also consumes the scheduled messages that are due within {@code millis}: they fire in order.
+   */
+  public List<Message> drain(String queue, long millis) throws JMSException, InterruptedException {
     String url = brokers.awaitActive().url() + UNFILTERED;
     try (Connection connection = new ActiveMQConnectionFactory(url).createConnection()) {
       connection.start();
       Session session = connection.createSession(Session.SESSION_TRANSACTED);
-      session.createProducer(session.createQueue(queue)).send(session.createTextMessage("end"));
+      Message end = session.createTextMessage("end");
+      if (millis > 0) {
+        end.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, millis);
+      }
+      session.createProducer(session.createQueue(queue)).send(end);
       session.commit();
       MessageConsumer consumer = session.createConsumer(session.createQueue(queue));
       List<Message> messages = new ArrayList<>();

@@ -93,7 +93,7 @@ final class Audit {
       long before = forwarder.forwarded();
       progress = deployment.await(IDLE_LIMIT, () -> forwarder.forwarded() > before);
     }
-    List<Message> invoices = broker.drain(InvoiceForwarder.TARGET);
+    List<Message> invoices = broker.drain(InvoiceForwarder.TARGET, Messages.MAX_DELAY_MILLIS);
     for (Message invoice : invoices) {
       if (Messages.isEarly(invoice)) {
         long order = invoice.getLongProperty(Messages.ORDER);

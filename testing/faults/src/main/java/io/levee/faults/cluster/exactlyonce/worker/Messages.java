@@ -24,8 +24,10 @@ public final class Messages {
   /** The property that marks the copy of an invoice that came before its time. */
   public static final String WAS_EARLY = "wasEarly";
 
+  /** The upper bound of a {@link #delay}. */
+  public static final int MAX_DELAY_MILLIS = 1_500;
+
   private static final String NOT_BEFORE = "notBefore";
-  private static final int MAX_DELAY_MILLIS = 1_500;
 
   private Messages() {}
 
