@@ -9,9 +9,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Checks that the short inactivity timeout of a cluster drops no client under full load. */
+/**
+ * Checks that the short inactivity timeout of a cluster drops no client under load or in outages.
+ */
 @Command(name = "disconnects", description = "Counts disconnects from a cluster at full load.")
-final class DisconnectScenario extends Scenario {
+final class DisconnectScenario extends NetworkScenario {
 
   private static final double MAX_ROUND_SECONDS = 30;
   private static final RemoteLoad.Shape FLOW = new RemoteLoad.Shape("flow", 64, 8, 0, 1024);
@@ -20,10 +22,27 @@ final class DisconnectScenario extends Scenario {
   @Option(names = "--seconds", description = "Length of the load.", defaultValue = "600")
   private double seconds;
 
+  @Option(
+      names = "--outages",
+      split = ",",
+      paramLabel = "SECONDS",
+      description = "Network outages of these lengths instead of the load. Needs root.")
+  private List<Integer> outages;
+
   @Mixin private BrokerOptions brokers;
 
   @Override
+  public Integer call() throws Exception {
+    return outages == null ? super.call() : callInNamespace();
+  }
+
+  @Override
   void measure(Workplace workplace) throws Exception {
+    if (outages != null) {
+      require(outages.stream().allMatch(length -> length > 0), "--outages must be positive.");
+      new Outages(this, brokers, outages).measure(workplace);
+      return;
+    }
     require(seconds > 0, "--seconds must be positive.");
     try (BrokerCluster cluster = brokers.replicated(workplace.fresh("cluster")).build()) {
       try {

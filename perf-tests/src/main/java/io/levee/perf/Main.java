@@ -34,7 +34,6 @@ import picocli.CommandLine.ParseResult;
       WorkerRateScenario.class,
       FailoverScenario.class,
       DisconnectScenario.class,
-      OutageScenario.class,
       ReplicationScenario.class,
       XaCrashes.class,
       Bench.class

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 @Tag("harnesses")
-final class OutageScenarioTest {
+final class OutagesTest {
 
   @Test
   void theLongestPromisedOutagesHarmNoClient(@TempDir Path directory) throws IOException {
@@ -29,7 +29,7 @@ final class OutageScenarioTest {
 
     String output =
         Launcher.java(List.of(), Main.class)
-            .arguments("outages", "--seconds=4,8", "--dir=" + directory)
+            .arguments("disconnects", "--outages=4,8", "--dir=" + directory)
             .run();
 
     assertThat(output).contains("tuned_tls_disconnects", "dead_letters").doesNotContain("NOT MET");

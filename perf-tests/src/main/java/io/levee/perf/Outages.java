@@ -12,15 +12,9 @@ import java.util.Enumeration;
 import java.util.List;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** Takes a cluster of one node and a broker on KahaDB off their clients' network for a moment. */
-@Command(
-    name = "outages",
-    description = "Counts disconnects and dead letters after short network outages. Needs root.")
-final class OutageScenario extends NetworkScenario {
+final class Outages {
 
   private static final String MACHINE = ClusterBuilder.NODE_IDS.get(0);
   private static final int RECOMMENDED_URL_SECONDS = 4;
@@ -33,14 +27,9 @@ final class OutageScenario extends NetworkScenario {
 
   private static final long SPREAD_MILLIS = 10_000;
 
-  @Option(
-      names = "--seconds",
-      split = ",",
-      description = "The length of each outage. The recommended URLs take part in those up to 4.",
-      defaultValue = "1,2,3,4,5,6,7,8")
-  private List<Integer> lengths;
-
-  @Mixin private BrokerOptions brokers;
+  private final NetworkScenario scenario;
+  private final BrokerOptions brokers;
+  private final List<Integer> lengths;
 
   private record Group(String name, Listeners listeners) {
     Group(String name, String url) {
@@ -48,20 +37,20 @@ final class OutageScenario extends NetworkScenario {
     }
   }
 
-  @Override
-  public Integer call() throws Exception {
-    require(lengths.stream().allMatch(seconds -> seconds > 0), "--seconds must be positive.");
-    return callInNamespace();
+  /** {@code lengths} are in seconds. The verdicts go to {@code scenario}. */
+  Outages(NetworkScenario scenario, BrokerOptions brokers, List<Integer> lengths) {
+    this.scenario = scenario;
+    this.brokers = brokers;
+    this.lengths = lengths;
   }
 
-  @Override
   void measure(Workplace workplace) throws Exception {
     ClusterBuilder node =
         brokers.replicated(workplace.fresh("levee")).singleNode().adapter("allowPlaintext", true);
     ClusterBuilder control =
         brokers.single(workplace.fresh("kahadb")).otherAdapter(KahaDBPersistenceAdapter.class);
-    try (BrokerCluster levee = onMachines(node, workplace).build();
-        BrokerCluster kahaDb = onMachines(control, workplace).build()) {
+    try (BrokerCluster levee = scenario.onMachines(node, workplace).build();
+        BrokerCluster kahaDb = scenario.onMachines(control, workplace).build()) {
       try {
         levee.start();
         kahaDb.start();
@@ -96,8 +85,8 @@ final class OutageScenario extends NetworkScenario {
     } finally {
       all.forEach(group -> group.listeners().close());
     }
-    atMost("dead_letters", deadLetters(levee), 0, "messages");
-    atMost("kahadb_dead_letters", deadLetters(kahaDb), 0, "messages");
+    scenario.atMost("dead_letters", deadLetters(levee), 0, "messages");
+    scenario.atMost("kahadb_dead_letters", deadLetters(kahaDb), 0, "messages");
   }
 
   private static void connect(List<Group> groups) throws JMSException, InterruptedException {
@@ -111,12 +100,12 @@ final class OutageScenario extends NetworkScenario {
 
   private void interrupt(List<Integer> outages) throws Exception {
     for (int seconds : outages) {
-      print("An outage of %d s", seconds);
-      network.unplug(MACHINE);
+      Scenario.print("An outage of %d s", seconds);
+      scenario.network.unplug(MACHINE);
       try {
         Thread.sleep(seconds * 1_000L);
       } finally {
-        network.plugIn(MACHINE);
+        scenario.network.plugIn(MACHINE);
       }
       // TCP doubles its wait between retransmissions, so it can stay silent for as long again.
       Thread.sleep(seconds * 1_000L + 3_000);
@@ -124,8 +113,8 @@ final class OutageScenario extends NetworkScenario {
   }
 
   private void finish(Group group) {
-    atLeast(group.name() + "_handled", group.listeners().handled(), 1, "messages");
-    atMost(group.name() + "_disconnects", group.listeners().disconnects(), 0, "times");
+    scenario.atLeast(group.name() + "_handled", group.listeners().handled(), 1, "messages");
+    scenario.atMost(group.name() + "_disconnects", group.listeners().disconnects(), 0, "times");
     group.listeners().close();
   }
 
