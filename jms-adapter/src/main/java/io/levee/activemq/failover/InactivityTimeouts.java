@@ -3,6 +3,7 @@ package io.levee.activemq.failover;
 import io.levee.activemq.reflect.AcceptHook;
 import io.levee.activemq.reflect.PrivateMembers;
 import java.io.IOException;
+import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -10,7 +11,10 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.TransportConnection;
 import org.apache.activemq.broker.TransportConnector;
+import org.apache.activemq.command.ConnectionInfo;
 import org.apache.activemq.command.WireFormatInfo;
 import org.apache.activemq.openwire.OpenWireFormat;
 import org.apache.activemq.openwire.OpenWireFormatFactory;
@@ -50,6 +54,7 @@ public final class InactivityTimeouts extends BrokerFilter {
               + "|useKeepAlive|ignoreRemoteWireFormat|ignoreAllWireFormatInfo)");
 
   private final Supplier<Optional<Duration>> announced;
+  private volatile boolean replicated;
 
   /** {@code announced} is read at the start, and is empty without replication. */
   public InactivityTimeouts(Broker next, Supplier<Optional<Duration>> announced) {
@@ -62,14 +67,15 @@ public final class InactivityTimeouts extends BrokerFilter {
   public void start() throws Exception {
     next.start();
     Optional<Duration> timeout = announced.get();
-    if (timeout.isEmpty()) {
+    replicated = timeout.isPresent();
+    if (!replicated) {
       return;
     }
     for (TransportConnector connector : getBrokerService().getTransportConnectors()) {
       // The election has bound the port. Binding it here could outlast a stop during the start.
       if (OPENWIRE.matcher(String.valueOf(connector.getUri())).matches()
           && PrivateMembers.boundServer(connector) instanceof TcpTransportServer server) {
-        Set<String> options = URISupport.parseParameters(server.getBindLocation()).keySet();
+        Set<String> options = options(server);
         if (options.stream().noneMatch(MONITOR_OPTION.asMatchPredicate())) {
           AcceptHook.install(
               connector, server, accepted -> filter(accepted, timeout.get(), options));
@@ -82,6 +88,33 @@ public final class InactivityTimeouts extends BrokerFilter {
   public void brokerServiceStarted() {
     getBrokerService().getTransportConnectors().forEach(AcceptHook::restoreServer);
     next.brokerServiceStarted();
+  }
+
+  private static Set<String> options(TcpTransportServer server) throws URISyntaxException {
+    return URISupport.parseParameters(server.getBindLocation()).keySet();
+  }
+
+  /** A connector that was restarted or added later has no hook, but its clients may pause too. */
+  @Override
+  public void addConnection(ConnectionContext context, ConnectionInfo info) throws Exception {
+    if (replicated
+        && context.getConnection() instanceof TransportConnection connection
+        && connection.getConnector() instanceof TransportConnector connector
+        && PrivateMembers.boundServer(connector) instanceof TcpTransportServer server
+        && server.getWireFormatFactory() instanceof OpenWireFormatFactory format
+        && format.getMaxInactivityDuration() == STOCK.getMaxInactivityDuration()
+        && options(server).stream().noneMatch(MONITOR_OPTION.asMatchPredicate())) {
+      restoreOwnCheck(connection.getTransport());
+    }
+    next.addConnection(context, info);
+  }
+
+  /** The monitor's timer keeps the negotiated period, but skips each check that comes too early. */
+  private static void restoreOwnCheck(Transport transport) {
+    InactivityMonitor monitor = transport.narrow(InactivityMonitor.class);
+    if (monitor != null && monitor.isMonitorStarted()) { // a client can turn it off
+      monitor.setReadCheckTime(STOCK.getMaxInactivityDuration());
+    }
   }
 
   /** An {@code auto} connector also accepts other protocols, which have other monitors. */
@@ -144,16 +177,10 @@ public final class InactivityTimeouts extends BrokerFilter {
           && options.stream().noneMatch(name -> name.endsWith(option));
     }
 
-    /**
-     * The monitor's timer keeps the negotiated period, but skips each check that comes too early.
-     */
     @Override
     public void onCommand(Object command) {
       if (command instanceof WireFormatInfo && shortened) {
-        InactivityMonitor monitor = narrow(InactivityMonitor.class);
-        if (monitor.isMonitorStarted()) { // a client can turn it off
-          monitor.setReadCheckTime(STOCK.getMaxInactivityDuration());
-        }
+        restoreOwnCheck(this);
       }
       super.onCommand(command);
     }

@@ -14,6 +14,7 @@ import org.apache.activemq.transport.TransportServerFilter;
 public final class AcceptHook extends TransportServerFilter {
 
   private final UnaryOperator<Transport> change;
+  private volatile boolean listening; // not yet for a connector without autoStart
 
   private AcceptHook(TransportServer server, UnaryOperator<Transport> change) {
     super(server);
@@ -28,7 +29,7 @@ public final class AcceptHook extends TransportServerFilter {
 
   /** Gives a started connector its server back, which programs cast. The change stays in effect. */
   public static void restoreServer(TransportConnector connector) {
-    if (PrivateMembers.server(connector) instanceof AcceptHook hook) {
+    if (PrivateMembers.server(connector) instanceof AcceptHook hook && hook.listening) {
       PrivateMembers.replaceServer(connector, hook, hook.next);
     }
   }
@@ -39,6 +40,7 @@ public final class AcceptHook extends TransportServerFilter {
 
   @Override
   public void setAcceptListener(TransportAcceptListener listener) {
+    listening = true;
     next.setAcceptListener(
         new TransportAcceptListener() {
           @Override

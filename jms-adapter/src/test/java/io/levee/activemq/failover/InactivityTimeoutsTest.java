@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.levee.testkit.process.Ports;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.TransportConnection;
+import org.apache.activemq.broker.TransportConnector;
 import org.apache.activemq.command.KeepAliveInfo;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.transport.DefaultTransportListener;
@@ -28,6 +30,7 @@ import org.apache.activemq.transport.InactivityMonitor;
 import org.apache.activemq.transport.Transport;
 import org.apache.activemq.transport.WireFormatNegotiator;
 import org.apache.activemq.transport.tcp.TcpTransportServer;
+import org.apache.activemq.util.IntrospectionSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -120,6 +123,37 @@ final class InactivityTimeoutsTest {
         .isInstanceOf(TcpTransportServer.class);
   }
 
+  @Test
+  void aConnectorThatIsStartedByHandAnnouncesIt() throws Exception {
+    broker.setPersistent(false);
+    TransportConnector connector = broker.addConnector("tcp://127.0.0.1:" + port);
+    boolean byHand = IntrospectionSupport.setProperty(connector, "autoStart", false); // not in 6.1
+    start(timeouts(10_000));
+    if (byHand) {
+      connector.start();
+    }
+
+    assertThat(monitor(connect("").getTransport()).getReadCheckTime()).isEqualTo(10_000);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', 30000", "?wireFormat.maxInactivityDuration=30000, 4000"})
+  void aRestartedConnectorStillLetsAClientPause(String options, long brokerTimeout)
+      throws Exception {
+    broker.setPersistent(false);
+    start("tcp", options, timeouts(10_000));
+    TransportConnector connector = broker.getTransportConnectors().get(0);
+    connector.setUri(URI.create("tcp://127.0.0.1:" + port + options)); // as in an XML file
+    connector.stop();
+    connector.start();
+
+    connect("?wireFormat.maxInactivityDuration=4000").start();
+
+    await().until(() -> !connector.getConnections().isEmpty());
+    assertThat(monitor(connector.getConnections().get(0).getTransport()).getReadCheckTime())
+        .isEqualTo(brokerTimeout);
+  }
+
   /** Without its monitor, a client is as silent as a paused one. */
   @Tag("slow")
   @Test
@@ -174,10 +208,14 @@ final class InactivityTimeoutsTest {
   }
 
   private void start(String scheme, String options, BrokerPlugin... plugins) throws Exception {
+    broker.addConnector(scheme + "://127.0.0.1:" + port + options);
+    start(plugins);
+  }
+
+  private void start(BrokerPlugin... plugins) throws Exception {
     broker.setDataDirectoryFile(directory.toFile());
     broker.setUseShutdownHook(false);
     broker.setPlugins(plugins);
-    broker.addConnector(scheme + "://127.0.0.1:" + port + options);
     broker.start();
   }
 
