@@ -46,7 +46,6 @@ public final class ForkedJvm implements AutoCloseable {
       throws IOException {
     List<String> options =
         new ArrayList<>(List.of("-ea", "-XX:TieredStopAtLevel=1", "-XX:+ErrorFileToStdout"));
-    options.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
     if (!configuresMemory(jvmArgs)) {
       options.add("-XX:+UseSerialGC");
     }
