@@ -27,6 +27,7 @@ import org.springframework.core.io.ByteArrayResource;
 
 /** Runs the manual's recipe for joining two clusters, with only its addresses replaced. */
 @Tag("slow")
+@Tag("harnesses")
 final class JoinedClustersTest {
 
   private static final String QUEUE = "orders";
