@@ -53,8 +53,8 @@ final class JoinedClustersTest {
   void waitingMessagesFollowAConsumerBackAndForth(@TempDir Path root) throws Exception {
     try (TestCluster east = new TestCluster(root, "east1", "east2", "east3");
         TestCluster west = new TestCluster(root, "west1", "west2", "west3")) {
-      join("east", east, west);
-      join("west", west, east);
+      join(east, west);
+      join(west, east);
       List<String> sent = IntStream.range(0, COUNT).mapToObj(Integer::toString).toList();
       Clients.send(url(east), QUEUE, sent.toArray(String[]::new));
 
@@ -93,9 +93,9 @@ final class JoinedClustersTest {
     return cluster.url() + "?maxReconnectDelay=100";
   }
 
-  private static void join(String name, TestCluster cluster, TestCluster other) throws Exception {
+  private static void join(TestCluster cluster, TestCluster other) throws Exception {
     String xml = CONFIGURATION.formatted(recipeFor(other));
-    cluster.each(node -> node.with(broker -> apply(name, xml, broker))).start();
+    cluster.each(node -> node.with(broker -> apply(xml, broker))).start();
   }
 
   private static String recipeFor(TestCluster other) throws IOException {
@@ -109,8 +109,8 @@ final class JoinedClustersTest {
     return recipe;
   }
 
-  private static void apply(String name, String xml, BrokerService broker) throws Exception {
-    broker.setBrokerName(name);
+  /** Each node keeps its own name, by which a bridge finds its local broker in this shared JVM. */
+  private static void apply(String xml, BrokerService broker) throws Exception {
     try (var beans =
         new ResourceXmlApplicationContext(new ByteArrayResource(xml.getBytes(UTF_8)))) {
       BrokerService printed = beans.getBean(BrokerService.class);
