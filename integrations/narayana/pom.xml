@@ -58,6 +58,16 @@
       <artifactId>agroal-pool</artifactId>
       <version>${agroal.version}</version>
     </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-tx</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-context</artifactId>
+      <optional>true</optional>
+    </dependency>
 
     <dependency>
       <groupId>io.levee</groupId>

@@ -1,49 +1,39 @@
 package io.levee.narayana;
 
-import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionImple;
 import com.arjuna.ats.jta.common.jtaPropertyManager;
-import io.levee.dtx.XaResourceManager;
 import io.levee.dtx.XaSession;
 import io.levee.dtx.narayana.NamedResource;
 import io.levee.narayana.jdbc.DatabaseBranch;
 import io.levee.narayana.jdbc.DatabasePool;
+import io.levee.narayana.jdbc.Outage;
 import io.levee.store.StoreTransaction;
-import jakarta.transaction.HeuristicMixedException;
-import jakarta.transaction.HeuristicRollbackException;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.SystemException;
-import jakarta.transaction.Transaction;
-import jakarta.transaction.TransactionManager;
 import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Enlists a resource at its first use in a transaction, and releases it when that completes. */
 final class Enlistments {
 
-  private final TransactionManager manager;
-  private final Runnable requestRecovery;
+  /** The databases of one transaction. */
+  private static final class Databases {
+    final List<DatabaseBranch> branches = new CopyOnWriteArrayList<>();
+    volatile boolean readOnly;
+    volatile int isolation = -1;
+  }
+
+  private final NodeManager manager;
   private final TransactionSynchronizationRegistry current =
       jtaPropertyManager.getJTAEnvironmentBean().getTransactionSynchronizationRegistry();
 
-  Enlistments(TransactionManager manager, Runnable requestRecovery) {
+  Enlistments(NodeManager manager) {
     this.manager = manager;
-    this.requestRecovery = requestRecovery;
-  }
-
-  /** Commits this thread's transaction. Narayana reports success if only a second phase fails. */
-  void commit()
-      throws RollbackException,
-          HeuristicMixedException,
-          HeuristicRollbackException,
-          SystemException {
-    Transaction transaction = manager.getTransaction();
-    manager.commit();
-    if (transaction instanceof TransactionImple own && !own.getDeferredThrowables().isEmpty()) {
-      requestRecovery.run();
-    }
   }
 
   /** A transaction that has timed out counts, or its remaining work would commit by itself. */
@@ -52,25 +42,44 @@ final class Enlistments {
     return status != Status.STATUS_NO_TRANSACTION && status != Status.STATUS_COMMITTED;
   }
 
-  StoreTransaction transaction(String name, XaResourceManager store) {
-    requireActive(name);
-    if (current.getResource(store) instanceof XaSession enlisted) {
+  StoreTransaction transaction(RegisteredStore store) {
+    requireActive(store.name());
+    if (current.getResource(store.manager()) instanceof XaSession enlisted) {
       return enlisted.transaction();
     }
-    XaSession session = store.openSession();
-    enlist(new NamedResource(name, session.resource()), session::close);
-    current.putResource(store, session);
+    XaSession session = store.manager().openSession();
+    StoreBranch branch = new StoreBranch(store, session.resource(), databases().branches);
+    enlist(branch, session::close);
+    branch.orderLast();
+    current.putResource(store.manager(), session);
     return session.transaction();
   }
 
   /** Makes this thread's transaction a consumer's job, and returns the store's part of it. */
-  JobBranch job(String name, XaResourceManager store) {
-    XaSession session = store.openConsumerSession();
-    JobBranch job = new JobBranch(name, session.resource());
+  JobBranch job(RegisteredStore store) {
+    requireActive(store.name());
+    XaSession session = store.manager().openConsumerSession();
+    JobBranch job = new JobBranch(store, session.resource(), databases().branches);
     enlist(job, session::close);
-    current.putResource(store, session);
+    current.putResource(store.manager(), session);
     current.putResource(JobBranch.class, job);
     return job;
+  }
+
+  void configure(boolean readOnly, int isolation) {
+    requireActive("the databases");
+    Databases databases = databases();
+    databases.readOnly = readOnly;
+    databases.isolation = isolation;
+  }
+
+  private Databases databases() {
+    if (current.getResource(Databases.class) instanceof Databases known) {
+      return known;
+    }
+    Databases first = new Databases();
+    current.putResource(Databases.class, first);
+    return first;
   }
 
   Connection connection(DatabasePool pool) throws SQLException {
@@ -78,13 +87,47 @@ final class Enlistments {
     if (current.getResource(pool) instanceof Connection enlisted) {
       return enlisted;
     }
-    DatabaseBranch branch =
-        current.getResource(JobBranch.class) instanceof JobBranch job
-            ? job.borrow(pool)
-            : pool.borrow();
-    enlist(branch, branch::release);
+    Databases databases = databases();
+    Optional<JobBranch> own = Optional.ofNullable((JobBranch) current.getResource(JobBranch.class));
+    Optional<JobBranch> job = own.or(JobOutages::job);
+    DatabaseBranch branch;
+    try {
+      branch = pool.borrow();
+      if (own.isPresent()) {
+        own.get().adopt(branch);
+      }
+    } catch (SQLException e) {
+      JobOutages.report(job, Outage.ofBorrow(pool.name(), e));
+      throw e;
+    }
+    if (current.getTransactionStatus() != Status.STATUS_ACTIVE) {
+      String message = "The transaction has timed out while it waited for a connection to ";
+      JobOutages.report(job, new Outage(message + pool.name(), null, false));
+    }
+    branch.configure(databases.readOnly, databases.isolation);
+    databases.branches.add(branch);
+    enlist(branch, own.isPresent() ? branch::release : watch(branch, job));
     current.putResource(pool, branch.connection());
     return branch.connection();
+  }
+
+  /** Returns what releases a branch that is not a job's own, and reports its outage. */
+  private static Runnable watch(DatabaseBranch branch, Optional<JobBranch> job) {
+    job.ifPresent(outer -> outer.nested().add(branch));
+    return () -> {
+      branch.release();
+      branch.outage(false).ifPresent(outage -> JobOutages.report(job, outage));
+      job.ifPresent(outer -> outer.nested().remove(branch));
+    };
+  }
+
+  Connection localConnection(DatabasePool pool) throws SQLException {
+    try {
+      return pool.borrowLocal(this::isInTransaction, JobOutages::report);
+    } catch (SQLException e) {
+      JobOutages.report(Outage.ofBorrow(pool.name(), e));
+      throw e;
+    }
   }
 
   private void requireActive(String name) {
@@ -99,6 +142,12 @@ final class Enlistments {
           "Cannot use %s: the XA transaction has timed out, has ended or is marked for rollback."
               .formatted(name));
     }
+    if (!manager.ownsTransaction()) {
+      throw new IllegalStateException(
+          ("Cannot use %s: the XA transaction belongs to another Narayana instance. Begin it with the"
+                  + " transactionManager() of the instance that has this resource.")
+              .formatted(name));
+    }
   }
 
   private void enlist(NamedResource resource, Runnable release) {
@@ -111,7 +160,11 @@ final class Enlistments {
     }
     try {
       if (!manager.getTransaction().enlistResource(resource)) {
-        throw new RollbackException("see Narayana's log for the cause");
+        RollbackException refused = new RollbackException("see Narayana's log for the cause");
+        if (resource instanceof DatabaseBranch database) {
+          database.outage(false).map(Outage::cause).ifPresent(refused::initCause);
+        }
+        throw refused;
       }
     } catch (RollbackException | SystemException e) {
       throw cannotEnlist(resource, e);

@@ -1,8 +1,6 @@
 package io.levee.narayana;
 
-import io.levee.dtx.narayana.NamedResource;
 import io.levee.narayana.jdbc.DatabaseBranch;
-import io.levee.narayana.jdbc.DatabasePool;
 import io.levee.narayana.jdbc.Outage;
 import io.levee.store.StoreException;
 import java.sql.SQLException;
@@ -10,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -23,20 +22,20 @@ import org.jboss.tm.LastResource;
  * refuses to prepare, the store has therefore not prepared. The rollback of a prepared branch would
  * offer the message to other workers before its failure is recorded.
  */
-final class JobBranch extends NamedResource implements LastResource {
+final class JobBranch extends StoreBranch implements LastResource {
 
   /** Doubles with each lost run, so that a slow prepare succeeds in the end. */
   private static final long XA_CALL_SECONDS = 10;
 
-  private final List<DatabaseBranch> databases = new CopyOnWriteArrayList<>();
+  private final List<DatabaseBranch> nested = new CopyOnWriteArrayList<>();
   private volatile StoreException refusal;
-  private volatile Outage failedBorrow;
+  private final AtomicReference<Outage> noted = new AtomicReference<>();
   private volatile boolean rejected;
   private volatile Object position; // null before the handler runs
   private volatile int lostRuns;
 
-  JobBranch(String name, XAResource resource) {
-    super(name, resource);
+  JobBranch(RegisteredStore store, XAResource resource, List<DatabaseBranch> databases) {
+    super(store, resource, databases);
   }
 
   /** Notes which message the job handles, and its number of {@link LostRuns}. */
@@ -49,27 +48,25 @@ final class JobBranch extends NamedResource implements LastResource {
     return position;
   }
 
-  /** Borrows a connection for the job's transaction. */
-  DatabaseBranch borrow(DatabasePool pool) throws SQLException {
-    try {
-      DatabaseBranch branch = pool.borrow();
-      branch.requireTwoPhaseCommit();
-      branch.limitXaCalls(XA_CALL_SECONDS << Math.min(lostRuns, 20));
-      branch.reportMissingAsHazard(); // otherwise the job could run twice
-      databases.add(branch);
-      return branch;
-    } catch (SQLException e) {
-      failedBorrow =
-          new Outage(
-              "Cannot connect to the database %s: %s".formatted(pool.name(), e.getMessage()),
-              e,
-              true);
-      throw e;
-    }
+  /** Prepares a borrowed connection for the job's own transaction, or releases it and throws. */
+  void adopt(DatabaseBranch branch) throws SQLException {
+    branch.requireTwoPhaseCommit();
+    branch.limitXaCalls(XA_CALL_SECONDS << Math.min(lostRuns, 20));
+    branch.reportMissingAsHazard(); // otherwise the job could run twice
   }
 
-  List<DatabaseBranch> databases() {
-    return databases;
+  /** Returns the open branches of the handler's own transactions, for the caller to update. */
+  List<DatabaseBranch> nested() {
+    return nested;
+  }
+
+  List<DatabaseBranch> allDatabases() {
+    return Stream.concat(databases().stream(), nested.stream()).toList();
+  }
+
+  void note(Outage outage) {
+    noted.updateAndGet(
+        known -> known == null || (outage.certain() && !known.certain()) ? outage : known);
   }
 
   /** Notes that the handler has rejected the job, which it may do in an outage too. */
@@ -80,8 +77,8 @@ final class JobBranch extends NamedResource implements LastResource {
   /** Returns why a database is to blame for the rollback. The handler may have caught the error. */
   Optional<Outage> outage(boolean timedOut) {
     return Stream.concat(
-            Stream.ofNullable(failedBorrow),
-            databases.stream().flatMap(database -> database.outage(timedOut).stream()))
+            Stream.ofNullable(noted.get()),
+            allDatabases().stream().flatMap(database -> database.outage(timedOut).stream()))
         .filter(outage -> !rejected)
         .max(Comparator.comparing(Outage::certain));
   }

@@ -27,7 +27,7 @@ final class JoiningDataSource implements DataSource {
   @Override
   public Connection getConnection() throws SQLException {
     if (!enlistments.isInTransaction()) {
-      return pool.borrowLocal(enlistments::isInTransaction);
+      return enlistments.localConnection(pool);
     }
     try {
       return enlistments.connection(pool);

@@ -5,7 +5,9 @@ import io.levee.dtx.XaResourceManager;
 import io.levee.dtx.narayana.NamedResource;
 import io.levee.dtx.narayana.NarayanaRecovery;
 import io.levee.narayana.jdbc.DatabasePool;
+import io.levee.store.ConnectionPoolStatus;
 import io.levee.store.ConsumerOptions;
+import io.levee.store.Internal;
 import io.levee.store.MessageStore;
 import io.levee.store.QueueConsumer;
 import io.levee.store.QueueHandler;
@@ -13,8 +15,6 @@ import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
 import io.levee.store.XaRecoveryStatus;
-import jakarta.transaction.HeuristicMixedException;
-import jakarta.transaction.HeuristicRollbackException;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -39,10 +40,20 @@ import javax.sql.XADataSource;
  * Narayana with a file-based transaction log and crash recovery, over registered stores and
  * databases. It opens no socket. Thread-safe; a transaction belongs to the thread that began it.
  *
- * <p>Narayana keeps its state in static fields, so a process runs one instance at a time, and
- * starts the first before any other use of Narayana. Close it before the stores.
+ * <p>Start the first instance before any other use of Narayana, and close each before its stores.
+ * Several can run in one process, each with its own log, node identifier and transactions.
+ * Narayana's static transaction manager belongs to the oldest.
+ *
+ * <p>If Spring 6 or later is on the class path, {@link #transact} and each job of {@link #consume}
+ * are Spring transactions, which a {@code JtaTransactionManager} joins.
  */
 public final class Narayana implements AutoCloseable {
+
+  /** The default limit per database. Three such programs fit into a stock PostgreSQL. */
+  public static final int DEFAULT_MAX_CONNECTIONS = 30;
+
+  /** How long a thread waits at the connection limit by default. */
+  public static final Duration DEFAULT_MAX_WAIT = Duration.ofSeconds(30);
 
   /** The body of a transaction. */
   @FunctionalInterface
@@ -58,12 +69,16 @@ public final class Narayana implements AutoCloseable {
   public static final class Builder {
 
     private static final int MAX_NODE_BYTES = 28;
+    private static final int MIN_CONNECTIONS = 3;
+
+    private record Limit(int maxConnections, Duration maxWait) {}
 
     private final Path log;
     private final String node;
     private final Set<String> names = new HashSet<>();
     private final IdentityHashMap<MessageStore, String> stores = new IdentityHashMap<>();
     private final IdentityHashMap<XADataSource, String> databases = new IdentityHashMap<>();
+    private final IdentityHashMap<XADataSource, Limit> limits = new IdentityHashMap<>();
     private final List<XAResourceRecoveryHelper> others = new ArrayList<>();
 
     private Builder(Path log, String node) {
@@ -82,9 +97,47 @@ public final class Narayana implements AutoCloseable {
       return register(stores, name, store);
     }
 
-    /** Registers a database. Its connections are opened on demand and reused. */
+    /** Registers a database with {@link #DEFAULT_MAX_CONNECTIONS} and {@link #DEFAULT_MAX_WAIT}. */
     public Builder database(String name, XADataSource database) {
-      return register(databases, name, database);
+      return database(name, database, DEFAULT_MAX_CONNECTIONS, DEFAULT_MAX_WAIT);
+    }
+
+    /**
+     * Registers a database. Its connections are opened on demand and reused.
+     *
+     * @param database the driver's data source, without a pool of its own
+     * @param maxConnections the limit for transactions, ordinary use and recovery together; at
+     *     least 3. One is reserved for recovery. A quarter of the rest, from one to four, is
+     *     reserved for threads that already hold a connection
+     * @param maxWait how long a thread waits at the limit before it gets a {@link
+     *     java.sql.SQLTransientConnectionException}
+     * @throws IllegalArgumentException if a value is out of range, or {@code database} is a {@code
+     *     MariaDbPoolDataSource}
+     */
+    public Builder database(
+        String name, XADataSource database, int maxConnections, Duration maxWait) {
+      if (maxConnections < MIN_CONNECTIONS || maxWait.isNegative()) {
+        throw new IllegalArgumentException(
+            ("Cannot register '%s' with %d connections and a wait of %s. Allow at least %d"
+                    + " connections, and a wait of zero or more.")
+                .formatted(name, maxConnections, maxWait, MIN_CONNECTIONS));
+      }
+      refusePooled(name, Objects.requireNonNull(database, "database"));
+      register(databases, name, database);
+      limits.put(database, new Limit(maxConnections, maxWait));
+      return this;
+    }
+
+    /** That pool takes a connection back when its first handle closes, and Agroal closes one. */
+    private static void refusePooled(String name, XADataSource database) {
+      for (Class<?> type = database.getClass(); type != null; type = type.getSuperclass()) {
+        if (type.getName().equals("org.mariadb.jdbc.MariaDbPoolDataSource")) {
+          throw new IllegalArgumentException(
+              ("Cannot register '%s': MariaDbPoolDataSource would give one session to several"
+                      + " transactions. Use MariaDbDataSource; Levee pools its connections.")
+                  .formatted(name));
+        }
+      }
     }
 
     /**
@@ -114,11 +167,11 @@ public final class Narayana implements AutoCloseable {
      * is logged, shows in {@link Narayana#recoveryStatus}, and is recovered when it returns.
      *
      * @throws IOException if the log directory cannot be created
-     * @throws IllegalStateException if another instance is running in this process
+     * @throws IllegalStateException if a running instance has this log or node identifier
      */
     public Narayana start() throws IOException {
       Files.createDirectories(log);
-      Narayana narayana = new Narayana(this);
+      Narayana narayana = new Narayana(this, log.toRealPath());
       try {
         narayana.recover(this);
       } catch (RuntimeException | Error e) {
@@ -139,21 +192,28 @@ public final class Narayana implements AutoCloseable {
   private final List<QueueConsumer> consumers = new CopyOnWriteArrayList<>();
   private final RunningWork running = new RunningWork();
   private final NarayanaRuntime runtime;
-  private final TransactionManager manager;
+  private final NodeManager manager;
+  private final Demarcation demarcation;
   private final Enlistments enlistments;
   private volatile boolean closed;
   private volatile boolean stopped; // closed, and the running transactions have completed
 
-  private Narayana(Builder builder) {
-    builder.databases.forEach((source, name) -> pools.put(source, new DatabasePool(name, source)));
+  private Narayana(Builder builder, Path log) {
+    builder.databases.forEach(
+        (source, name) -> {
+          Builder.Limit limit = builder.limits.get(source);
+          pools.put(
+              source, new DatabasePool(name, source, limit.maxConnections(), limit.maxWait()));
+        });
     try {
-      runtime = NarayanaRuntime.start(builder.log, builder.node, pools.values());
+      runtime = NarayanaRuntime.start(log, builder.node, pools.values());
     } catch (RuntimeException | Error e) {
       pools.values().forEach(DatabasePool::close);
       throw e;
     }
-    manager = com.arjuna.ats.jta.TransactionManager.transactionManager();
-    enlistments = new Enlistments(manager, runtime.decisions()::request);
+    manager = new NodeManager(runtime);
+    demarcation = Demarcation.of(manager);
+    enlistments = new Enlistments(manager);
     pools.forEach(
         (source, pool) ->
             dataSources.put(source, new JoiningDataSource(source, pool, enlistments)));
@@ -250,14 +310,14 @@ public final class Narayana implements AutoCloseable {
     if (closed) {
       throw new IllegalStateException("Narayana is closed, and cannot begin a transaction.");
     }
-    manager.begin();
+    Demarcation.Scope scope = demarcation.begin(0);
     Transaction transaction = manager.getTransaction();
     running.enter(transaction);
     try {
       work.run();
     } catch (Exception | Error e) {
       try {
-        manager.rollback();
+        scope.rollback();
       } catch (SystemException | RuntimeException rollbackFailure) {
         e.addSuppressed(rollbackFailure);
       }
@@ -265,19 +325,7 @@ public final class Narayana implements AutoCloseable {
     } finally {
       running.leave(transaction);
     }
-    try {
-      enlistments.commit();
-    } catch (RollbackException | HeuristicRollbackException e) {
-      if (!XaTransactor.hidesACommit(e)) {
-        throw e;
-      }
-      HeuristicMixedException mixed =
-          new HeuristicMixedException(
-              "The XA transaction was rolled back, but a resource may have committed its branch."
-                  + " Check the databases for its writes before you repeat it.");
-      mixed.initCause(e);
-      throw mixed;
-    }
+    scope.commit();
   }
 
   /**
@@ -290,8 +338,10 @@ public final class Narayana implements AutoCloseable {
    *       marks the transaction rollback-only.
    *   <li>No attempt is counted if a database is to blame: it is unreachable, cannot prepare or
    *       write, has lost the connection, or holds an in-doubt branch of this node while the job
-   *       waits. The worker pauses for up to four seconds, and calls the handler again. A job that
-   *       loses its connection in ten runs is taken for the cause. {@code REJECT} always applies.
+   *       waits. That includes the handler's own transactions and ordinary connections, and a
+   *       timeout at the connection limit. The worker pauses for up to four seconds, and calls the
+   *       handler again. A job that loses its connection in ten runs is taken for the cause. {@code
+   *       REJECT} always applies.
    *   <li>The transaction times out one to two seconds after {@link ConsumerOptions#maxRunMillis},
    *       which cancels a running statement.
    *   <li>Once {@link QueueConsumer#close(java.time.Duration)} has interrupted a handler, any call
@@ -307,7 +357,17 @@ public final class Narayana implements AutoCloseable {
    * @throws IllegalArgumentException if the store is not registered
    * @throws IllegalStateException if this instance is closed
    */
-  public synchronized QueueConsumer consume(
+  public QueueConsumer consume(
+      MessageStore store,
+      WorkQueue queue,
+      int workers,
+      ConsumerOptions options,
+      QueueHandler handler) {
+    return consume(demarcation, store, queue, workers, options, handler);
+  }
+
+  synchronized QueueConsumer consume(
+      Demarcation jobs,
       MessageStore store,
       WorkQueue queue,
       int workers,
@@ -316,7 +376,7 @@ public final class Narayana implements AutoCloseable {
     RegisteredStore registered = registered(find(store), "store", "Builder.store or registerStore");
     XaTransactor transactor =
         new XaTransactor(
-            manager, enlistments, running, () -> closed, registered, options.maxRunMillis());
+            manager, jobs, enlistments, running, () -> closed, registered, options.maxRunMillis());
     QueueConsumer consumer =
         QueueConsumer.start(
             store, queue, workers, options, transactor, transactor.observing(handler));
@@ -327,14 +387,15 @@ public final class Narayana implements AutoCloseable {
 
   /**
    * Returns the part of this thread's XA transaction that changes {@code store}. Do not commit or
-   * roll it back.
+   * roll it back. It commits after the other resources. If a registered database fails to commit,
+   * the store's new messages and values stay invisible until recovery has committed there.
    *
    * @throws IllegalArgumentException if the store is not registered
    * @throws IllegalStateException if the thread has no active transaction
    */
   public StoreTransaction transaction(MessageStore store) {
     RegisteredStore registered = registered(find(store), "store", "Builder.store or registerStore");
-    return enlistments.transaction(registered.name(), registered.manager());
+    return enlistments.transaction(registered);
   }
 
   /**
@@ -369,6 +430,29 @@ public final class Narayana implements AutoCloseable {
     return registered(dataSources.get(database), "database", "Builder.database");
   }
 
+  /**
+   * Not API: the Spring Boot starter passes on the attributes of a transaction that it has just
+   * begun. {@code isolation} is a JDBC level, or -1 for the default.
+   */
+  @Internal
+  public void configureConnections(boolean readOnly, int isolation) {
+    enlistments.configure(readOnly, isolation);
+  }
+
+  /**
+   * Returns the use of the connections to {@code database}, also after a close.
+   *
+   * @throws IllegalArgumentException if the database is not registered
+   */
+  public ConnectionPoolStatus poolStatus(XADataSource database) {
+    DatabasePool pool = pools.get(database);
+    if (pool == null) {
+      throw new IllegalArgumentException(
+          "This database is not registered. Pass it to Builder.database.");
+    }
+    return pool.status();
+  }
+
   /** Returns what recovery last found in the databases. It does not contact them. */
   public XaRecoveryStatus recoveryStatus() {
     return runtime.decisions().status();
@@ -393,10 +477,10 @@ public final class Narayana implements AutoCloseable {
 
   /**
    * Closes the {@linkplain #consume consumers}, stops recovery, waits for the running transactions,
-   * and closes the database connections. A new instance can then be started, also with another log
-   * or node identifier. If a handler or a {@link Work} has called {@code System.exit}, its
-   * transaction is rolled back, so a shutdown hook may call this method. After five seconds, and
-   * then every minute, it logs what it is waiting for.
+   * and closes the database connections. A new instance can then use its log and node identifier.
+   * If a handler or a {@link Work} has called {@code System.exit}, its transaction is rolled back,
+   * so a shutdown hook may call this method. After five seconds, and then every minute, it logs
+   * what it is waiting for.
    *
    * @throws IllegalStateException if a handler or a {@link Work} calls it; nothing is closed
    */

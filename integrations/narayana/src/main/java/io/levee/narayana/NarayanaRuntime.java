@@ -4,6 +4,7 @@ import com.arjuna.ats.arjuna.common.CoordinatorEnvironmentBean;
 import com.arjuna.ats.arjuna.common.CoreEnvironmentBean;
 import com.arjuna.ats.arjuna.common.CoreEnvironmentBeanException;
 import com.arjuna.ats.arjuna.common.RecoveryEnvironmentBean;
+import com.arjuna.ats.arjuna.coordinator.ActionManager;
 import com.arjuna.ats.arjuna.coordinator.TransactionReaper;
 import com.arjuna.ats.arjuna.coordinator.TxControl;
 import com.arjuna.ats.arjuna.recovery.RecoveryManager;
@@ -12,7 +13,7 @@ import com.arjuna.ats.internal.jta.recovery.arjunacore.JTAActionStatusServiceXAR
 import com.arjuna.ats.internal.jta.recovery.arjunacore.JTANodeNameXAResourceOrphanFilter;
 import com.arjuna.ats.internal.jta.recovery.arjunacore.JTATransactionLogXAResourceOrphanFilter;
 import com.arjuna.ats.internal.jta.recovery.arjunacore.RecoveryXids;
-import com.arjuna.ats.internal.jta.recovery.arjunacore.XARecoveryModule;
+import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionImple;
 import com.arjuna.ats.jta.common.JTAEnvironmentBean;
 import com.arjuna.ats.jta.common.jtaPropertyManager;
 import com.arjuna.ats.jta.recovery.XAResourceRecoveryHelper;
@@ -20,38 +21,73 @@ import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
 import io.levee.narayana.jdbc.DatabasePool;
 import io.levee.narayana.recovery.LocationLogger;
 import io.levee.narayana.recovery.Recovery;
+import io.levee.narayana.recovery.ResourceScan;
+import jakarta.transaction.Transaction;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 
-/** Configures Narayana's static state: a file-based log, background recovery and no sockets. */
+/**
+ * One instance's share of Narayana's static state: a file-based log, background recovery and no
+ * sockets. The first instance starts Narayana's threads, and the last one stops them.
+ */
 final class NarayanaRuntime {
 
-  private static final AtomicBoolean RUNNING = new AtomicBoolean();
+  private static final List<NarayanaRuntime> RUNNING = new CopyOnWriteArrayList<>(); // oldest first
+  private static volatile boolean scanning;
 
+  private final Path directory;
+  private final String node;
+  private final TransactionLog log;
   private final RecoveryManager recovery;
   private final Recovery decisions;
-  private final XARecoveryModule resources;
+  private final ResourceScan resources;
   private final List<XAResourceRecoveryHelper> helpers = new ArrayList<>();
 
-  static NarayanaRuntime start(Path log, String node, Collection<DatabasePool> pools) {
-    if (RUNNING.getAndSet(true)) {
-      throw new IllegalStateException(
-          "Narayana was already started in this process, and is still running."
-              + " Register every store and database with that instance, or close it first.");
+  /** {@code directory} is a real path. */
+  static synchronized NarayanaRuntime start(
+      Path directory, String node, Collection<DatabasePool> pools) {
+    for (NarayanaRuntime other : RUNNING) {
+      if (other.directory.equals(directory) || other.node.equals(node)) {
+        throw new IllegalStateException(
+            ("Narayana was already started in this process with the log %s and the node identifier"
+                    + " '%s'. Close that instance, or give this one its own log and identifier.")
+                .formatted(other.directory, other.node));
+      }
     }
+    if (RUNNING.isEmpty()) {
+      configure(node);
+    }
+    TransactionLog log = TransactionLog.open(directory);
     try {
-      return new NarayanaRuntime(log, node, pools);
+      NarayanaRuntime runtime = new NarayanaRuntime(directory, node, log, pools);
+      RUNNING.add(runtime);
+      runtime.publishNodes();
+      return runtime;
     } catch (RuntimeException | Error e) {
-      RUNNING.set(false);
+      log.close();
       throw e;
     }
   }
 
-  private NarayanaRuntime(Path log, String node, Collection<DatabasePool> pools) {
+  private NarayanaRuntime(
+      Path directory, String node, TransactionLog log, Collection<DatabasePool> pools) {
+    this.directory = directory;
+    this.node = node;
+    this.log = log;
+    decisions = new Recovery(directory, log.store(), node, pools);
+    resources = ResourceScan.instance();
+    configureRecovery(BeanPopulator.getDefaultInstance(RecoveryEnvironmentBean.class));
+    RecoveryManager.delayRecoveryManagerThread();
+    recovery = RecoveryManager.manager(RecoveryManager.INDIRECT_MANAGEMENT);
+  }
+
+  private static void configure(String node) {
     CoreEnvironmentBean core = BeanPopulator.getDefaultInstance(CoreEnvironmentBean.class);
     try {
       core.setNodeIdentifier(node);
@@ -61,15 +97,16 @@ final class NarayanaRuntime {
     core.setProcessImplementationClassName(UuidProcessId.class.getName()); // needs no port
     configureCoordinator(BeanPopulator.getDefaultInstance(CoordinatorEnvironmentBean.class));
     configureOrphans(BeanPopulator.getDefaultInstance(JTAEnvironmentBean.class), node);
+  }
 
-    TransactionLog.open(log);
-    TxControl.setXANodeName(node); // it reads the node identifier only once
-
-    decisions = new Recovery(log, node, pools);
-    resources = decisions.resourceScan();
-    configureRecovery(BeanPopulator.getDefaultInstance(RecoveryEnvironmentBean.class));
-    RecoveryManager.delayRecoveryManagerThread();
-    recovery = RecoveryManager.manager(RecoveryManager.INDIRECT_MANAGEMENT);
+  /** A node's orphans may be rolled back only while its log is open. The lock excludes a scan. */
+  private void publishNodes() {
+    synchronized (resources) {
+      List<String> nodes = RUNNING.stream().map(NarayanaRuntime::node).toList();
+      jtaPropertyManager.getJTAEnvironmentBean().setXaRecoveryNodes(nodes);
+      TxControl.setXANodeName(nodes.get(0)); // it reads the node identifier only once
+      resources.setShared(nodes.size() > 1);
+    }
   }
 
   /**
@@ -86,21 +123,48 @@ final class NarayanaRuntime {
   private void configureRecovery(RecoveryEnvironmentBean settings) {
     settings.setRecoveryListener(false);
     settings.setRecoveryBackoffPeriod(1); // seconds between the two passes of a scan
-    settings.setRecoveryModules(List.of(decisions, resources));
+    settings.setRecoveryModules(List.of(resources.decisions(), resources));
   }
 
   /**
    * A prepared branch with no entry in the log is an orphan. It is rolled back if this node started
-   * it and its transaction is no longer running.
+   * it and its transaction is no longer running. The log is asked last, because a transaction
+   * writes its entry before it stops running.
    */
   private static void configureOrphans(JTAEnvironmentBean jta, String node) {
-    jta.setXAResourceRecordWrappingPlugin(new LocationLogger());
+    jta.setXAResourceRecordWrappingPlugin(
+        new LocationLogger(
+            () ->
+                ownerOf(TransactionImple.getTransaction()).map(owner -> owner.decisions.stores())));
     jta.setXaRecoveryNodes(List.of(node));
     jta.setXaResourceOrphanFilterClassNames(
         List.of(
-            JTATransactionLogXAResourceOrphanFilter.class.getName(),
             JTANodeNameXAResourceOrphanFilter.class.getName(),
-            JTAActionStatusServiceXAResourceOrphanFilter.class.getName()));
+            JTAActionStatusServiceXAResourceOrphanFilter.class.getName(),
+            JTATransactionLogXAResourceOrphanFilter.class.getName()));
+  }
+
+  String node() {
+    return node;
+  }
+
+  TransactionLog log() {
+    return log;
+  }
+
+  boolean isRunning() {
+    return RUNNING.contains(this);
+  }
+
+  /** Returns whether this instance's log gets the decision of {@code transaction}. */
+  boolean owns(Transaction transaction) {
+    return ownerOf(transaction).filter(this::equals).isPresent();
+  }
+
+  private static Optional<NarayanaRuntime> ownerOf(Transaction transaction) {
+    return transaction instanceof NodeTransaction own
+        ? Optional.of(own.runtime)
+        : RUNNING.stream().findFirst();
   }
 
   Recovery decisions() {
@@ -120,9 +184,21 @@ final class NarayanaRuntime {
 
   /** Resolves the branches that an earlier run left in doubt, then scans every two minutes. */
   void startRecovery() {
-    scan();
+    resources.add(decisions);
+    if (scanning || RUNNING.size() > 1) {
+      recoverNow();
+    } else {
+      scan();
+    }
     decisions.start();
-    recovery.startRecoveryManagerThread();
+    startPeriodicScans(recovery);
+  }
+
+  private static synchronized void startPeriodicScans(RecoveryManager recovery) {
+    if (!scanning) {
+      recovery.startRecoveryManagerThread();
+      scanning = true;
+    }
   }
 
   /** Resolves the branches of a resource that was registered after {@link #startRecovery}. */
@@ -148,13 +224,35 @@ final class NarayanaRuntime {
   /** Waits for the running transactions and for a running recovery scan. */
   void stop() {
     try {
+      while (hasTransactions() && !Thread.currentThread().isInterrupted()) {
+        LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+      }
       decisions.close();
+      resources.remove(decisions);
       helpers.forEach(resources::removeXAResourceRecoveryHelper);
-      recovery.terminate();
-      TransactionReaper.terminate(true);
-      TransactionLog.close();
     } finally {
-      RUNNING.set(false);
+      leave(this);
+    }
+  }
+
+  private boolean hasTransactions() {
+    return TransactionImple.getTransactions().entrySet().stream()
+        .filter(each -> ActionManager.manager().get(each.getKey()) != null)
+        .anyMatch(each -> owns(each.getValue()));
+  }
+
+  private static synchronized void leave(NarayanaRuntime runtime) {
+    RUNNING.remove(runtime);
+    try {
+      if (RUNNING.isEmpty()) {
+        scanning = false;
+        runtime.recovery.terminate();
+        TransactionReaper.terminate(true);
+      } else {
+        runtime.publishNodes();
+      }
+    } finally {
+      runtime.log.close();
     }
   }
 }

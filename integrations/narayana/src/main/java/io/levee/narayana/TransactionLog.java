@@ -4,8 +4,10 @@ import com.arjuna.ats.arjuna.common.ObjectStoreEnvironmentBean;
 import com.arjuna.ats.arjuna.common.Uid;
 import com.arjuna.ats.arjuna.exceptions.ObjectStoreException;
 import com.arjuna.ats.arjuna.objectstore.ObjectStoreAPI;
+import com.arjuna.ats.arjuna.objectstore.StateStatus;
 import com.arjuna.ats.arjuna.objectstore.StoreManager;
 import com.arjuna.ats.arjuna.state.OutputObjectState;
+import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionImple;
 import com.arjuna.common.internal.util.ClassloadingUtility;
 import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
 import java.io.FileOutputStream;
@@ -16,12 +18,13 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Points Narayana at a log directory. Its recovery classes keep the first object store that they
- * see in static fields, and would go on reading that directory after a restart with another one. So
- * they are given a proxy for the current store.
+ * The log directory of one instance. Narayana has one object store, and its recovery classes keep
+ * the first that they see in static fields. So they get a proxy that finds each transaction's log.
  */
 final class TransactionLog {
 
@@ -35,40 +38,94 @@ final class TransactionLog {
   /** Where Narayana's default object store keeps its entries. */
   private static final String ENTRIES = "ShadowNoFileLockStore/defaultStore";
 
-  private static volatile ObjectStoreAPI current;
-  private static volatile Path root;
+  private static final List<TransactionLog> OPEN = new CopyOnWriteArrayList<>();
 
-  private TransactionLog() {}
+  /** The oldest open log, or the last that was closed. */
+  private static volatile TransactionLog fallback;
 
-  static void open(Path directory) {
+  private final ObjectStoreAPI store;
+  private final Path root;
+
+  private TransactionLog(Path directory) {
+    root = directory;
+    configure(directory);
+    String type =
+        BeanPopulator.getDefaultInstance(ObjectStoreEnvironmentBean.class).getObjectStoreType();
+    store =
+        Objects.requireNonNull(
+            ClassloadingUtility.loadAndInstantiateClass(ObjectStoreAPI.class, type, null, true),
+            () -> "Narayana cannot create its object store " + type);
+    store.start();
+  }
+
+  private static void configure(Path directory) {
     // Set all three object stores, or Narayana writes some files to the working directory.
     for (String store : new String[] {null, "communicationStore", "stateStore"}) {
       BeanPopulator.getNamedInstance(ObjectStoreEnvironmentBean.class, store)
           .setObjectStoreDir(directory.toString());
     }
-    StoreManager.shutdown(); // in case a transaction ran since the last close
-    String type =
-        BeanPopulator.getDefaultInstance(ObjectStoreEnvironmentBean.class).getObjectStoreType();
-    current =
-        Objects.requireNonNull(
-            ClassloadingUtility.loadAndInstantiateClass(ObjectStoreAPI.class, type, null, true),
-            () -> "Narayana cannot create its object store " + type);
-    root = directory;
-    current.start();
-    var unused = new StoreManager(PROXY, null, null); // the constructor sets the static fields
   }
 
-  static void close() {
-    StoreManager.shutdown();
+  static synchronized TransactionLog open(Path directory) {
+    if (OPEN.isEmpty()) {
+      StoreManager.shutdown(); // in case a transaction ran since the last close
+    }
+    TransactionLog log = new TransactionLog(directory);
+    OPEN.add(log);
+    chooseFallback();
+    if (OPEN.size() == 1) {
+      var unused = new StoreManager(PROXY, null, null); // the constructor sets the static fields
+    }
+    return log;
+  }
+
+  void close() {
+    synchronized (TransactionLog.class) {
+      OPEN.remove(this);
+      if (OPEN.isEmpty()) {
+        StoreManager.shutdown();
+      } else {
+        chooseFallback();
+        store.stop();
+      }
+    }
+  }
+
+  private static void chooseFallback() {
+    fallback = OPEN.get(0);
+    configure(fallback.root);
+  }
+
+  ObjectStoreAPI store() {
+    return store;
+  }
+
+  private static TransactionLog of(Object[] arguments) throws ObjectStoreException {
+    if (arguments != null
+        && arguments.length > 1
+        && arguments[0] instanceof Uid id
+        && arguments[1] instanceof String type) {
+      if (TransactionImple.getTransaction(id) instanceof NodeTransaction running) {
+        return running.runtime.log();
+      }
+      for (TransactionLog log : OPEN) {
+        if (log.store.currentState(id, type) != StateStatus.OS_UNKNOWN) {
+          return log;
+        }
+      }
+    }
+    return fallback;
   }
 
   private static Object forward(Method method, Object[] arguments) throws Throwable {
+    TransactionLog log = of(arguments);
     if (method.getName().equals("write_committed")
-        && replace((Uid) arguments[0], (String) arguments[1], (OutputObjectState) arguments[2])) {
+        && log.replace(
+            (Uid) arguments[0], (String) arguments[1], (OutputObjectState) arguments[2])) {
       return true;
     }
     try {
-      return method.invoke(current, arguments);
+      return method.invoke(log.store, arguments);
     } catch (InvocationTargetException e) {
       throw e.getCause();
     }
@@ -78,7 +135,7 @@ final class TransactionLog {
    * Replaces an entry atomically, and returns false if there is none. Narayana truncates it first,
    * so a kill or a full disk would lose a commit decision that a branch still awaits.
    */
-  private static boolean replace(Uid id, String type, OutputObjectState state)
+  private boolean replace(Uid id, String type, OutputObjectState state)
       throws ObjectStoreException {
     Path entry = root.resolve(ENTRIES + "/" + type + "/" + id.fileStringForm());
     if (!entry.toFile().exists()) {

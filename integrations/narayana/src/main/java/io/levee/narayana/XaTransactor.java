@@ -1,6 +1,6 @@
 package io.levee.narayana;
 
-import io.levee.dtx.XaResourceManager;
+import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionImple;
 import io.levee.narayana.jdbc.DatabaseBranch;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
@@ -17,7 +17,6 @@ import io.levee.store.worker.HandlerException;
 import io.levee.store.worker.ResourceUnavailableException;
 import io.levee.store.worker.Transactor;
 import io.levee.store.worker.UnknownOutcomeException;
-import jakarta.transaction.HeuristicMixedException;
 import jakarta.transaction.HeuristicRollbackException;
 import jakarta.transaction.NotSupportedException;
 import jakarta.transaction.RollbackException;
@@ -25,7 +24,6 @@ import jakarta.transaction.Status;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,7 +33,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import javax.transaction.xa.XAException;
 
 /** Runs each attempt of a queue consumer in an XA transaction, and translates the outcome. */
 final class XaTransactor implements Transactor {
@@ -50,13 +47,14 @@ final class XaTransactor implements Transactor {
   private final Enlistments enlistments;
   private final RunningWork running;
   private final BooleanSupplier closed;
-  private final String name;
+  private final Demarcation demarcation;
+  private final RegisteredStore registered;
   private final MessageStore store;
-  private final XaResourceManager branches;
   private final int timeoutSeconds;
 
   XaTransactor(
       TransactionManager manager,
+      Demarcation demarcation,
       Enlistments enlistments,
       RunningWork running,
       BooleanSupplier closed,
@@ -66,9 +64,9 @@ final class XaTransactor implements Transactor {
     this.enlistments = enlistments;
     this.running = running;
     this.closed = closed;
-    this.name = store.name();
+    this.demarcation = demarcation;
+    this.registered = store;
     this.store = store.store();
-    this.branches = store.manager();
     // One to two seconds after the handler's interrupt, which does not end a JDBC call.
     this.timeoutSeconds = (int) Math.min(Integer.MAX_VALUE, (maxRunMillis - 1) / 1_000 + 2);
   }
@@ -103,28 +101,32 @@ final class XaTransactor implements Transactor {
 
   @Override
   public void transact(Consumer<StoreTransaction> work) {
-    Transaction transaction = begin();
+    Demarcation.Scope scope = begin();
+    Transaction transaction = TransactionImple.getTransaction();
     running.enter(transaction);
     try {
-      commit(run(work, transaction));
+      commit(run(work, scope, transaction), scope);
     } finally {
+      JobOutages.leave();
       running.leave(transaction);
     }
   }
 
-  private JobBranch run(Consumer<StoreTransaction> work, Transaction transaction) {
+  private JobBranch run(
+      Consumer<StoreTransaction> work, Demarcation.Scope scope, Transaction transaction) {
     JobBranch job = null;
     try {
       job = enlist();
       handling.put(Thread.currentThread(), job);
-      work.accept(enlistments.transaction(name, branches));
+      JobOutages.enter(job);
+      work.accept(enlistments.transaction(registered));
       requireCurrent(transaction);
       return job;
     } catch (Throwable e) {
-      rollBack(transaction, e);
+      rollBack(scope, transaction, e);
       boolean timedOut = e instanceof HandlerException && e.getCause() instanceof TimeoutException;
       Optional<RuntimeException> outage =
-          job == null || e instanceof Error ? Optional.empty() : excuse(job, timedOut);
+          job == null || e instanceof Error ? Optional.empty() : excuse(job, e, timedOut);
       if (outage.isPresent()) {
         throw outage.get();
       }
@@ -135,13 +137,14 @@ final class XaTransactor implements Transactor {
   }
 
   /** Returns the exception that repeats the job without a failed attempt, if it deserves that. */
-  private Optional<RuntimeException> excuse(JobBranch job, boolean timedOut) {
+  private Optional<RuntimeException> excuse(JobBranch job, Throwable failure, boolean timedOut) {
+    JobOutages.causing(failure).forEach(job::note);
     return job.outage(timedOut)
         .filter(outage -> outage.certain() || lostRuns.excuse(job.position()))
         .map(
             outage ->
                 new ResourceUnavailableException(
-                    outage.message(), outage.cause(), outage.certain()));
+                    outage.message(), outage.cause(), outage.isLasting()));
   }
 
   /** Uses a thread for each job, because a cancel blocks if the database does not answer. */
@@ -159,7 +162,7 @@ final class XaTransactor implements Transactor {
   /** Keeps watching, because the handler may block in a later call. */
   private void cancelBlockedCalls(Thread worker, JobBranch job) {
     while (job.equals(handling.get(worker))) {
-      for (DatabaseBranch database : job.databases()) {
+      for (DatabaseBranch database : job.allDatabases()) {
         if (job.equals(handling.get(worker))) { // the last cancel may have taken long
           database.cancelIfBlocked();
         }
@@ -168,26 +171,24 @@ final class XaTransactor implements Transactor {
     }
   }
 
-  private Transaction begin() {
+  private Demarcation.Scope begin() {
     if (closed.getAsBoolean()) {
       throw new ResourceUnavailableException("Narayana is closed. Close its consumers too.", null);
     }
     try {
-      manager.setTransactionTimeout(timeoutSeconds);
       try {
-        manager.begin();
+        return demarcation.begin(timeoutSeconds);
       } finally {
         manager.setTransactionTimeout(0); // the handler's own transactions get the default
       }
-      return manager.getTransaction();
-    } catch (NotSupportedException | SystemException e) {
+    } catch (NotSupportedException | SystemException | RuntimeException e) {
       throw new ResourceUnavailableException("Cannot begin an XA transaction: " + e, e);
     }
   }
 
   private JobBranch enlist() {
     try {
-      return enlistments.job(name, branches);
+      return enlistments.job(registered);
     } catch (IllegalStateException e) {
       store.begin(); // throws if the store has stopped, which Narayana only logs
       throw new ResourceUnavailableException(e.getMessage(), e);
@@ -206,11 +207,10 @@ final class XaTransactor implements Transactor {
   }
 
   /** Also rolls back a transaction that the handler has left in the place of its own. */
-  private void rollBack(Transaction transaction, Throwable failure) {
+  private static void rollBack(
+      Demarcation.Scope scope, Transaction transaction, Throwable failure) {
     try {
-      if (manager.getStatus() != Status.STATUS_NO_TRANSACTION) {
-        manager.rollback();
-      }
+      scope.rollback();
       int status = transaction.getStatus();
       if (status == Status.STATUS_ACTIVE || status == Status.STATUS_MARKED_ROLLBACK) {
         transaction.rollback();
@@ -220,40 +220,22 @@ final class XaTransactor implements Transactor {
     }
   }
 
-  private void commit(JobBranch job) {
+  private void commit(JobBranch job, Demarcation.Scope scope) {
     try {
-      enlistments.commit();
+      scope.commit();
       lostRuns.forget(job.position());
     } catch (RollbackException | HeuristicRollbackException e) {
-      if (hidesACommit(e)) {
-        throw unknownOutcome(e);
-      }
       throw job.refusal()
           .<RuntimeException>map(this::afterHold)
-          .or(() -> excuse(job, false))
+          .or(() -> excuse(job, e, false))
           .orElseGet(() -> rolledBack(e));
-    } catch (HeuristicMixedException | SystemException | RuntimeException e) {
+    } catch (Exception e) {
       Optional<StoreException> refusal = job.refusal();
       if (refusal.isPresent() && refusal.get().category() == Category.FATAL) {
         throw refusal.get();
       }
-      throw unknownOutcome(e);
+      throw unknownOutcome(e.getCause() instanceof RollbackException hidden ? hidden : e);
     }
-  }
-
-  /**
-   * If the first resource has rolled back instead of committing, Narayana rolls back the others. It
-   * then reports a plain rollback, whatever they have returned.
-   */
-  static boolean hidesACommit(Exception rollback) {
-    return Arrays.stream(rollback.getSuppressed()).anyMatch(XaTransactor::mayHaveCommitted);
-  }
-
-  private static boolean mayHaveCommitted(Throwable resourceError) {
-    return resourceError instanceof XAException error
-        && (error.errorCode == XAException.XA_HEURCOM
-            || error.errorCode == XAException.XA_HEURMIX
-            || error.errorCode == XAException.XA_HEURHAZ);
   }
 
   private static UnknownOutcomeException unknownOutcome(Exception outcome) {

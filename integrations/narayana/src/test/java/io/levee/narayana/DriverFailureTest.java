@@ -50,7 +50,8 @@ final class DriverFailureTest {
   }
 
   private final StubDatabase database = new StubDatabase();
-  private final DatabasePool pool = new DatabasePool("stub", database.source);
+  private final DatabasePool pool =
+      new DatabasePool("stub", database.source, 30, Narayana.DEFAULT_MAX_WAIT);
   private final Xid xid = new TestXid(1, "branch");
 
   @AfterEach

@@ -206,7 +206,10 @@ final class NarayanaTest {
             () -> Narayana.builder(directory, "n").store("a", store).database("a", DATABASE))
         .withMessageContaining("a name of its own");
     assertThatIllegalStateException()
-        .isThrownBy(() -> Narayana.builder(directory, "n").start())
+        .isThrownBy(() -> Narayana.builder(directory, "test").start())
+        .withMessageContaining("already started");
+    assertThatIllegalStateException()
+        .isThrownBy(() -> Narayana.builder(directory.resolve("log/."), "n").start())
         .withMessageContaining("already started");
   }
 

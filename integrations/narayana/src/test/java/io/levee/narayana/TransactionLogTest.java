@@ -20,7 +20,7 @@ final class TransactionLogTest {
   @Test
   void anEntryIsReplacedAtomically(@TempDir Path log) throws Exception {
     Uid id = new Uid();
-    TransactionLog.open(log);
+    TransactionLog opened = TransactionLog.open(log);
     try {
       write(id, "first");
       try (Stream<Path> files = Files.walk(log);
@@ -33,7 +33,7 @@ final class TransactionLogTest {
       assertThat(StoreManager.getRecoveryStore().read_committed(id, TYPE).unpackString())
           .isEqualTo("second");
     } finally {
-      TransactionLog.close();
+      opened.close();
     }
   }
 

@@ -38,6 +38,7 @@ final class BranchFaults {
   private final String database;
   private final Dialect dialect;
   private final boolean connectedReadOnly;
+  private final boolean cannotPrepare;
   private final DatabaseHealth health;
   private final long beginNanos;
   private long waitedNanos;
@@ -55,6 +56,7 @@ final class BranchFaults {
     this.database = database;
     this.dialect = session.dialect();
     this.connectedReadOnly = session.isReadOnly();
+    this.cannotPrepare = session.cannotPrepare().isPresent();
     this.health = health;
     this.beginNanos = beginNanos;
     this.waitedNanos = System.nanoTime() - beginNanos;
@@ -68,7 +70,7 @@ final class BranchFaults {
   synchronized void notePrepare(Throwable failure) {
     note(failure);
     sqlErrors(failure)
-        .filter(error -> NO_SLOT_TO_PREPARE.equals(error.getSQLState()))
+        .filter(error -> cannotPrepare || NO_SLOT_TO_PREPARE.equals(error.getSQLState()))
         .forEach(error -> serverFault = error);
   }
 

@@ -12,17 +12,17 @@ import javax.sql.XADataSource;
 /** Passes an existing data source to Agroal, which only instantiates one from its class. */
 public final class DataSourceBridge implements XADataSource {
 
-  private static final ThreadLocal<Connector> NEXT = new ThreadLocal<>();
+  private static final ThreadLocal<OpenConnections> NEXT = new ThreadLocal<>();
 
-  private final Connector connector = Objects.requireNonNull(NEXT.get(), "data source");
-  private final XADataSource database = connector.database();
+  private final OpenConnections connections = Objects.requireNonNull(NEXT.get(), "data source");
+  private final XADataSource database = connections.connector().database();
 
   /** Called by Agroal, inside {@link #during}. */
   public DataSourceBridge() {}
 
-  /** Every bridge that {@code construction} creates on this thread uses {@code connector}. */
-  static <T> T during(Connector connector, Supplier<T> construction) {
-    NEXT.set(connector);
+  /** Every bridge that {@code construction} creates on this thread uses {@code connections}. */
+  static <T> T during(OpenConnections connections, Supplier<T> construction) {
+    NEXT.set(connections);
     try {
       return construction.get();
     } finally {
@@ -32,7 +32,7 @@ public final class DataSourceBridge implements XADataSource {
 
   @Override
   public XAConnection getXAConnection() throws SQLException {
-    return connector.open();
+    return connections.open();
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.levee.dtx.narayana.NamedResource;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -49,6 +50,9 @@ public final class DatabaseBranch extends NamedResource {
   private volatile boolean refused; // the database has rolled back instead of preparing
   private volatile boolean completed;
   private volatile boolean committed;
+  private volatile boolean awaitsRecovery;
+  private volatile boolean readOnly;
+  private volatile int isolation = -1;
   private volatile boolean missingIsHazard;
   private volatile long workSeconds; // the network timeout of the application's calls; 0 for none
   private volatile long xaSeconds; // that of the XA calls, if it is lower
@@ -85,6 +89,17 @@ public final class DatabaseBranch extends NamedResource {
   /** Gives up the connection if an XA call takes longer. The caller must be able to retry. */
   public void limitXaCalls(long seconds) {
     xaSeconds = seconds;
+  }
+
+  /** Call it before the start. {@code isolation} is a JDBC level, or -1 for the default. */
+  public void configure(boolean readOnly, int isolation) {
+    this.readOnly = readOnly;
+    this.isolation = isolation;
+  }
+
+  /** Returns whether the commit has failed, and recovery will repeat it. */
+  public boolean awaitsRecovery() {
+    return awaitsRecovery;
   }
 
   /** Releases this branch and throws if its server cannot prepare. */
@@ -171,9 +186,10 @@ public final class DatabaseBranch extends NamedResource {
     started = true;
     try {
       if (flags == TMNOFLAGS) {
-        driverConnection().setAutoCommit(false);
+        begin(xid);
+      } else {
+        super.start(xid, flags);
       }
-      super.start(xid, flags);
     } catch (SQLException e) {
       faults.note(e);
       throw SecondPhase.exception(XAException.XAER_RMFAIL, "Cannot start a branch in " + this, e);
@@ -182,6 +198,24 @@ public final class DatabaseBranch extends NamedResource {
       throw e;
     }
     networkTimeout.set(workSeconds);
+  }
+
+  /** PostgreSQL's driver ignores {@code setReadOnly} in a branch. MariaDB's may change servers. */
+  private void begin(Xid xid) throws SQLException, XAException {
+    boolean postgresql = session.dialect() == Dialect.POSTGRESQL;
+    if (isolation >= 0) {
+      pooled.setTransactionIsolation(isolation);
+    }
+    if (readOnly && !postgresql && !session.mayMove()) {
+      pooled.setReadOnly(true);
+    }
+    driverConnection().setAutoCommit(false);
+    super.start(xid, TMNOFLAGS);
+    if (readOnly && postgresql) {
+      try (Statement statement = driverConnection().createStatement()) {
+        statement.execute("set transaction read only");
+      }
+    }
   }
 
   private void limitXaCall() {
@@ -262,12 +296,29 @@ public final class DatabaseBranch extends NamedResource {
   @Override
   public void commit(Xid xid, boolean onePhase) throws XAException {
     try {
-      super.commit(xid, onePhase);
+      complete(xid, () -> super.commit(xid, onePhase));
       completed = true;
       committed = true;
     } catch (XAException e) {
       faults.note(e);
-      throw onePhase ? withErrorCode(e) : failedCommit(xid, e);
+      if (onePhase) {
+        throw withErrorCode(e);
+      }
+      XAException failure = failedCommit(xid, e);
+      awaitsRecovery =
+          failure.errorCode == XAException.XAER_RMFAIL || failure.errorCode == XAException.XA_RETRY;
+      throw failure;
+    } catch (RuntimeException e) {
+      awaitsRecovery = !onePhase;
+      throw e;
+    }
+  }
+
+  private void complete(Xid xid, SecondPhase.Call call) throws XAException {
+    if (prepared && session.dialect() == Dialect.POSTGRESQL) {
+      secondPhase.runAsOwner(driverConnection(), xid, call);
+    } else {
+      call.run();
     }
   }
 
@@ -305,7 +356,7 @@ public final class DatabaseBranch extends NamedResource {
       return;
     }
     try {
-      super.rollback(xid);
+      complete(xid, () -> super.rollback(xid));
       completed = true;
     } catch (XAException e) {
       faults.note(e);

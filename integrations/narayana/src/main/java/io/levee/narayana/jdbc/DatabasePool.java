@@ -8,6 +8,7 @@ import io.agroal.api.configuration.supplier.AgroalDataSourceConfigurationSupplie
 import io.agroal.pool.ConnectionHandler;
 import io.agroal.pool.DataSource;
 import io.agroal.pool.wrapper.ConnectionWrapper;
+import io.levee.store.ConnectionPoolStatus;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -17,9 +18,10 @@ import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import javax.sql.XADataSource;
 
-/** The Agroal pools of one database. They grow to the number of concurrent users. */
+/** The Agroal pools of one database, for branches and for ordinary use, under one limit. */
 public final class DatabasePool implements AutoCloseable {
 
   /** What the pool knows about one of its connections. */
@@ -34,6 +36,8 @@ public final class DatabasePool implements AutoCloseable {
   private final DatabaseHealth health = new DatabaseHealth();
   private final String name;
   private final Connector connector;
+  private final BorrowLimit limit;
+  private final OpenConnections connections;
   private final AgroalDataSource pool;
   private final SecondPhase secondPhase;
   private volatile long hungAtNanos = System.nanoTime();
@@ -41,27 +45,29 @@ public final class DatabasePool implements AutoCloseable {
   private boolean closed; // guarded by this
 
   /** Opens no connection yet. */
-  public DatabasePool(String name, XADataSource database) {
+  public DatabasePool(String name, XADataSource database, int maxConnections, Duration maxWait) {
     this.name = name;
     this.connector = new Connector(database);
     this.secondPhase = new SecondPhase(connector);
-    this.pool = newPool(this::isUsable, new Warnings(name));
+    this.limit = new BorrowLimit(name, maxConnections, maxWait);
+    this.connections = new OpenConnections(connector, limit.size());
+    this.pool = newPool(connections, new Warnings(name));
   }
 
-  private AgroalDataSource newPool(
-      ConnectionValidator validator, AgroalDataSourceListener... listeners) {
+  private AgroalDataSource newPool(AgroalDataSourceListener... listeners) {
     var configuration = new AgroalDataSourceConfigurationSupplier();
     configuration
         .connectionPoolConfiguration()
-        .maxSize(Integer.MAX_VALUE - 1) // none: a limit could deadlock nested transactions
+        .maxSize(Integer.MAX_VALUE - 1) // none of its own
         .connectionCache(ConnectionCache.none())
         .validateOnBorrow(true)
-        .connectionValidator(validator)
+        .connectionValidator(this::isUsable)
         .reapTimeout(MAX_IDLE)
         .establishmentRetryAttempts(0)
         .connectionFactoryConfiguration()
         .connectionProviderClass(DataSourceBridge.class);
-    return DataSourceBridge.during(connector, () -> new DataSource(configuration.get(), listeners));
+    return DataSourceBridge.during(
+        connections, () -> new DataSource(configuration.get(), listeners));
   }
 
   /** Once one connection has hung, the older ones are dropped without a wait for each. */
@@ -89,13 +95,25 @@ public final class DatabasePool implements AutoCloseable {
     return health;
   }
 
+  public ConnectionPoolStatus status() {
+    return limit.status(connections.count());
+  }
+
   /** Borrows a connection for one branch. The caller enlists the branch and releases it. */
   public DatabaseBranch borrow() throws SQLException {
     long begin = System.nanoTime();
+    ConnectionWrapper pooled = take(pool);
+    return new DatabaseBranch(name, pooled, inspect(pooled), secondPhase, health, begin);
+  }
+
+  private ConnectionWrapper take(AgroalDataSource source) throws SQLException {
+    BorrowLimit.Permit permit = limit.acquire();
     try {
-      ConnectionWrapper pooled = (ConnectionWrapper) pool.getConnection();
-      return new DatabaseBranch(name, pooled, inspect(pooled), secondPhase, health, begin);
-    } catch (SQLException e) {
+      ConnectionWrapper pooled = (ConnectionWrapper) source.getConnection();
+      connections.lend(pooled.getHandler(), permit);
+      return pooled;
+    } catch (SQLException | RuntimeException | Error e) {
+      permit.release();
       health.report();
       throw e;
     }
@@ -110,10 +128,12 @@ public final class DatabasePool implements AutoCloseable {
         NetworkTimeout timeout = about == null ? new NetworkTimeout(driver) : about.timeout();
         timeout.set(NetworkTimeout.SHORT_SECONDS);
         about = new Known(Dialect.inspect(driver), timeout);
+        timeout.set(0);
         known.put(handler, about);
       }
       return about;
     } catch (SQLException | RuntimeException e) {
+      health.report();
       handler.setFlushOnly();
       pooled.close();
       throw e;
@@ -126,9 +146,25 @@ public final class DatabasePool implements AutoCloseable {
    *
    * @param inTransaction whether the calling thread has an XA transaction, in which the connection
    *     refuses to work
+   * @param outages called on the thread whose call has met one
    */
-  public Connection borrowLocal(BooleanSupplier inTransaction) throws SQLException {
-    return LocalConnection.of(name, (ConnectionWrapper) localPool().getConnection(), inTransaction);
+  public Connection borrowLocal(BooleanSupplier inTransaction, Consumer<Outage> outages)
+      throws SQLException {
+    long begin = System.nanoTime();
+    ConnectionWrapper pooled = take(localPool());
+    Session session = inspect(pooled).session();
+    Consumer<SQLException> failures =
+        failure -> {
+          BranchFaults faults = new BranchFaults(name, session, health, begin);
+          faults.note(failure);
+          faults.noteEndOfWork(0);
+          faults.askServer(pooled);
+          if (faults.serverFault().isPresent()) {
+            pooled.getHandler().setFlushOnly(); // a new connection may reach another server
+          }
+          faults.outage(false).ifPresent(outages);
+        };
+    return LocalConnection.of(name, pooled, inTransaction, failures);
   }
 
   private synchronized AgroalDataSource localPool() throws SQLException {
@@ -136,11 +172,7 @@ public final class DatabasePool implements AutoCloseable {
       throw new SQLException("Cannot connect to %s: Narayana is closed.".formatted(name));
     }
     if (localPool == null) {
-      localPool =
-          newPool(
-              ConnectionValidator.defaultValidatorWithTimeout(VALIDATION_SECONDS),
-              new Warnings(name),
-              LocalConnection.ROLLBACK_ON_RETURN);
+      localPool = newPool(connections, new Warnings(name), LocalConnection.ROLLBACK_ON_RETURN);
     }
     return localPool;
   }

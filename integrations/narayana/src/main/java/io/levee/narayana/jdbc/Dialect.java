@@ -109,16 +109,6 @@ enum Dialect {
       return branches;
     }
 
-    /** Only the owner and a superuser may complete a branch; membership is not enough. */
-    @Override
-    void setRole(Connection connection, Optional<String> role) throws SQLException {
-      try (Statement statement = connection.createStatement()) {
-        statement.execute(
-            role.map(name -> "set role \"" + name.replace("\"", "\"\"") + '"')
-                .orElse("reset role"));
-      }
-    }
-
     /** A session that waits for a standby is left alone, or its commit could be lost. */
     @Override
     void terminate(Connection connection, Handle session) throws SQLException {
@@ -265,8 +255,33 @@ enum Dialect {
     return false;
   }
 
-  /** Assumes a role that {@link #list} has named, or with none returns to the session's own. */
-  void setRole(Connection connection, Optional<String> role) throws SQLException {}
+  /**
+   * Runs {@code call} in the role that {@link #list} has named, if any. In PostgreSQL only the
+   * owner and a superuser may complete a branch; membership is not enough.
+   */
+  static void withRole(Connection connection, Optional<String> role, SecondPhase.Call call)
+      throws SQLException, XAException {
+    String earlier = role.isEmpty() ? null : swapRole(connection, role.get());
+    try {
+      call.run();
+    } finally {
+      if (earlier != null) {
+        swapRole(connection, earlier);
+      }
+    }
+  }
+
+  private static String swapRole(Connection connection, String role) throws SQLException {
+    try (PreparedStatement swap =
+        connection.prepareStatement(
+            "select current_setting('role'), set_config('role', ?, false)")) {
+      swap.setString(1, role);
+      try (ResultSet row = swap.executeQuery()) {
+        row.next();
+        return row.getString(1);
+      }
+    }
+  }
 
   /** Ends another session of this user, if it still exists. */
   void terminate(Connection connection, Handle session) throws SQLException {}

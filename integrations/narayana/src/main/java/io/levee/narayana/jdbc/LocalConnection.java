@@ -10,7 +10,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** Adds to a pooled connection outside XA what users expect of a pool, and Agroal does not do. */
 final class LocalConnection {
@@ -39,18 +41,28 @@ final class LocalConnection {
   private final String database;
   private final ConnectionWrapper pooled;
   private final BooleanSupplier inTransaction;
+  private final Consumer<SQLException> failures;
+  private final AtomicBoolean returned = new AtomicBoolean();
   private final Connection connection;
 
   private LocalConnection(
-      String database, ConnectionWrapper pooled, BooleanSupplier inTransaction) {
+      String database,
+      ConnectionWrapper pooled,
+      BooleanSupplier inTransaction,
+      Consumer<SQLException> failures) {
     this.database = database;
     this.pooled = pooled;
     this.inTransaction = inTransaction;
+    this.failures = failures;
     this.connection = (Connection) guard(Connection.class, pooled);
   }
 
-  static Connection of(String database, ConnectionWrapper pooled, BooleanSupplier inTransaction) {
-    return new LocalConnection(database, pooled, inTransaction).connection;
+  static Connection of(
+      String database,
+      ConnectionWrapper pooled,
+      BooleanSupplier inTransaction,
+      Consumer<SQLException> failures) {
+    return new LocalConnection(database, pooled, inTransaction, failures).connection;
   }
 
   private Object guard(Class<?> type, Object target) {
@@ -76,10 +88,21 @@ final class LocalConnection {
     if (LASTING.contains(name) && !pooled.isClosed()) {
       pooled.getHandler().setFlushOnly();
     }
+    if (target instanceof Connection && (name.equals("close") || name.equals("abort"))) {
+      if (returned.getAndSet(true)) {
+        return null; // Agroal would return it again, from under its next borrower
+      }
+      if (pooled.getHandler().rawConnection().isClosed()) { // result sets are not guarded
+        failures.accept(new SQLException("the driver has closed it", "08006"));
+      }
+    }
     Object result;
     try {
       result = method.invoke(target, arguments);
     } catch (InvocationTargetException e) {
+      if (e.getCause() instanceof SQLException failure && !returned.get()) {
+        failures.accept(failure);
+      }
       throw e.getCause();
     }
     if (createsStatement) {

@@ -4,7 +4,6 @@ import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Optional;
 import javax.sql.XAConnection;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -80,33 +79,23 @@ public final class RecoveryConnection implements AutoCloseable {
   }
 
   public void commit(PreparedBranch branch) throws SQLException, XAException {
-    complete(branch, true);
+    complete(branch, () -> resource.commit(branch.xid(), false));
   }
 
   public void rollback(PreparedBranch branch) throws SQLException, XAException {
-    complete(branch, false);
+    // H2 2.4.240 rolls back only the first branch after a scan, and then its own connection.
+    SecondPhase.recover(resource);
+    complete(branch, () -> resource.rollback(branch.xid()));
   }
 
-  private void complete(PreparedBranch branch, boolean commit) throws SQLException, XAException {
-    if (branch.role().isPresent()) {
-      session.dialect().setRole(sql, branch.role());
-    }
+  private void complete(PreparedBranch branch, SecondPhase.Call call)
+      throws SQLException, XAException {
     try {
-      if (commit) {
-        resource.commit(branch.xid(), false);
-      } else {
-        // H2 2.4.240 rolls back only the first branch after a scan, and then its own connection.
-        SecondPhase.recover(resource);
-        resource.rollback(branch.xid());
-      }
+      Dialect.withRole(sql, branch.role(), call);
     } catch (XAException e) {
       // MariaDB drops a branch without writes when its session ends, but lists it until now.
       if (session.dialect() != Dialect.MARIADB || e.errorCode != XAException.XA_RBROLLBACK) {
         throw e;
-      }
-    } finally {
-      if (branch.role().isPresent()) {
-        session.dialect().setRole(sql, Optional.empty());
       }
     }
   }

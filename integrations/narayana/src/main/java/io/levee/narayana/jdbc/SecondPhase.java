@@ -1,7 +1,9 @@
 package io.levee.narayana.jdbc;
 
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.Optional;
 import javax.sql.XAConnection;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -15,10 +17,49 @@ import javax.transaction.xa.Xid;
  */
 final class SecondPhase {
 
+  /** A commit or a rollback. */
+  interface Call {
+    void run() throws XAException;
+  }
+
+  private static final String INSUFFICIENT_PRIVILEGE = "42501";
+
   private final Connector connector;
+  private volatile boolean rolesChange;
 
   SecondPhase(Connector connector) {
     this.connector = connector;
+  }
+
+  /**
+   * In PostgreSQL a branch belongs to the role that was set at its prepare, which also ends a
+   * {@code SET LOCAL ROLE}. Looking up that role costs a query, so it starts with the first
+   * refusal.
+   */
+  void runAsOwner(Connection connection, Xid xid, Call call) throws XAException {
+    if (!rolesChange) {
+      try {
+        call.run();
+        return;
+      } catch (XAException e) {
+        if (!(e.getCause() instanceof SQLException refusal
+            && INSUFFICIENT_PRIVILEGE.equals(refusal.getSQLState()))) {
+          throw e;
+        }
+        rolesChange = true;
+      }
+    }
+    try {
+      connection.setAutoCommit(true);
+      Optional<String> owner =
+          Dialect.POSTGRESQL.list(connection, null).stream()
+              .filter(branch -> same(xid, branch.xid()))
+              .findAny()
+              .flatMap(PreparedBranch::role);
+      Dialect.withRole(connection, owner, call);
+    } catch (SQLException e) {
+      throw exception(XAException.XAER_RMFAIL, "Cannot change the role; recovery retries", e);
+    }
   }
 
   /** Returns the exception to report after {@code resource} has thrown {@code failure}. */

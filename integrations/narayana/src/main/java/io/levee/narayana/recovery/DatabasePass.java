@@ -9,9 +9,11 @@ import io.levee.narayana.recovery.Problems.Kind;
 import io.levee.narayana.recovery.Problems.Problem;
 import io.levee.store.BranchId;
 import io.levee.store.worker.ConsumerLog;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +78,10 @@ final class DatabasePass {
       commit(able.get(), id, branch);
     } else if (own.filter(survey -> hasCommitted(survey, id, branch)).isPresent()) {
       branch.committed();
+    } else if (Files.exists(confirmation(branch)) && listing(id).isEmpty()) {
+      branch.committed();
+      ConsumerLog.info(
+          "Taking the XA branch %s for committed, as %s says.".formatted(id, confirmation(branch)));
     } else {
       problems.put(id, whyNotCommitted(id, branch, own, last));
     }
@@ -146,7 +152,15 @@ final class DatabasePass {
     String discard =
         " If you have made sure that it has committed, delete the file %s below %s instead."
             .formatted(Survey.transactionOf(branch.xid()).fileStringForm(), log);
-    return new Problem(Kind.BLOCKED, last ? message + discard : message);
+    String confirm =
+        " If you have made sure that it has committed, create the empty file %s instead."
+            .formatted(confirmation(branch));
+    return new Problem(Kind.BLOCKED, message + (last ? discard : confirm));
+  }
+
+  /** Deleting a decision that a store still awaits would roll that store back. */
+  private Path confirmation(LoggedBranch branch) {
+    return log.resolve(HexFormat.of().formatHex(branch.xid().getBranchQualifier()) + ".committed");
   }
 
   private Optional<String> obstacle(BranchId id) {

@@ -64,8 +64,11 @@ final class DatabaseWatch {
     return Optional.ofNullable(connection);
   }
 
-  /** Connects, unless the connection still works. One to a replica may find the primary now. */
-  void connect() {
+  /**
+   * Connects, unless the connection still works. One to a replica may find the primary now.
+   * Synchronized, because the connection limit has room for one.
+   */
+  synchronized void connect() {
     synchronized (lock) {
       if (closed
           || (connection != null && connection.refresh() && !connection.session().isReplica())) {

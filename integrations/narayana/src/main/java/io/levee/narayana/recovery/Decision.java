@@ -7,6 +7,7 @@ import com.arjuna.ats.arjuna.coordinator.ActionManager;
 import com.arjuna.ats.arjuna.coordinator.ActionStatus;
 import com.arjuna.ats.arjuna.coordinator.TwoPhaseOutcome;
 import com.arjuna.ats.arjuna.exceptions.ObjectStoreException;
+import com.arjuna.ats.arjuna.objectstore.RecoveryStore;
 import com.arjuna.ats.arjuna.objectstore.StateStatus;
 import com.arjuna.ats.arjuna.objectstore.StoreManager;
 import com.arjuna.ats.arjuna.recovery.RecoverAtomicAction;
@@ -30,9 +31,9 @@ final class Decision extends RecoverAtomicAction {
   }
 
   /** Lists the entries of transactions that are not running. */
-  static Set<Uid> list() throws ObjectStoreException, IOException {
+  static Set<Uid> list(RecoveryStore log) throws ObjectStoreException, IOException {
     InputObjectState listed = new InputObjectState();
-    if (!StoreManager.getRecoveryStore().allObjUids(TYPE, listed)) {
+    if (!log.allObjUids(TYPE, listed)) {
       throw new IOException("Narayana cannot list its transaction log.");
     }
     Set<Uid> transactions = new LinkedHashSet<>();
@@ -64,15 +65,38 @@ final class Decision extends RecoverAtomicAction {
   /** Returns those of the awaited branches that are in a database. */
   List<LoggedBranch> databaseBranches() {
     List<LoggedBranch> branches = new ArrayList<>();
-    for (AbstractRecord next = preparedList == null ? null : preparedList.peekFront();
-        next != null;
-        next = preparedList.peekNext(next)) {
-      if (next instanceof XAResourceRecord logged
-          && logged.getHeuristic() == TwoPhaseOutcome.FINISH_OK
-          && logged.value() instanceof LoggedBranch branch) {
+    for (XAResourceRecord logged : awaited()) {
+      if (logged.value() instanceof LoggedBranch branch) {
         branches.add(branch);
       }
     }
     return branches;
+  }
+
+  /**
+   * Makes the replay commit the stores after the other resources. With {@code withhold}, a store
+   * that would publish something is left out, and stays in the entry like a failed resource.
+   */
+  void orderStoresLast(StoreIds stores, boolean withhold) {
+    for (XAResourceRecord logged : awaited()) {
+      if (!(logged.value() instanceof LoggedBranch)
+          && stores.publishes(logged.getJndiName(), logged.getXid())) {
+        preparedList.remove(logged);
+        (withhold ? failedList : preparedList).putRear(logged);
+      }
+    }
+  }
+
+  private List<XAResourceRecord> awaited() {
+    List<XAResourceRecord> records = new ArrayList<>();
+    for (AbstractRecord next = preparedList == null ? null : preparedList.peekFront();
+        next != null;
+        next = preparedList.peekNext(next)) {
+      if (next instanceof XAResourceRecord logged
+          && logged.getHeuristic() == TwoPhaseOutcome.FINISH_OK) {
+        records.add(logged);
+      }
+    }
+    return records;
   }
 }

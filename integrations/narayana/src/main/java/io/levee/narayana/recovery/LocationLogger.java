@@ -4,6 +4,8 @@ import com.arjuna.ats.internal.jta.resources.arjunacore.XAResourceRecord;
 import com.arjuna.ats.internal.jta.resources.arjunacore.XAResourceRecordWrappingPlugin;
 import io.levee.dtx.narayana.ResourceNames;
 import io.levee.narayana.jdbc.DatabaseBranch;
+import java.util.Optional;
+import java.util.function.Supplier;
 import javax.transaction.xa.XAResource;
 
 /**
@@ -13,6 +15,12 @@ import javax.transaction.xa.XAResource;
 public final class LocationLogger implements XAResourceRecordWrappingPlugin {
 
   private final ResourceNames names = new ResourceNames();
+  private final Supplier<Optional<StoreIds>> stores;
+
+  /** {@code stores} returns those of the calling thread's transaction. */
+  public LocationLogger(Supplier<Optional<StoreIds>> stores) {
+    this.stores = stores;
+  }
 
   @Override
   public void transcribeWrapperData(XAResourceRecord entry) {
@@ -20,8 +28,9 @@ public final class LocationLogger implements XAResourceRecordWrappingPlugin {
     if (entry.value() instanceof DatabaseBranch branch) {
       entry.setProductVersion(branch.loggedLocation());
     } else {
-      ResourceScan.stores()
-          .flatMap(stores -> stores.loggedForm(entry.getJndiName()))
+      stores
+          .get()
+          .flatMap(known -> known.loggedForm(entry.getJndiName()))
           .ifPresent(entry::setProductVersion);
     }
   }

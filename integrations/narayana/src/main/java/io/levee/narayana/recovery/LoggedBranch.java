@@ -61,6 +61,10 @@ final class LoggedBranch implements XAResource {
     heuristic = outcome;
   }
 
+  boolean isOpenInDatabase() {
+    return !ended && wrongStore.isEmpty();
+  }
+
   boolean hasEnded() {
     return ended;
   }

@@ -2,7 +2,7 @@ package io.levee.narayana.recovery;
 
 import com.arjuna.ats.arjuna.common.Uid;
 import com.arjuna.ats.arjuna.exceptions.ObjectStoreException;
-import com.arjuna.ats.arjuna.recovery.RecoveryModule;
+import com.arjuna.ats.arjuna.objectstore.RecoveryStore;
 import com.arjuna.ats.internal.jta.resources.arjunacore.XAResourceRecord;
 import io.levee.narayana.jdbc.DatabaseHealth;
 import io.levee.narayana.jdbc.DatabasePool;
@@ -30,7 +30,7 @@ import javax.transaction.xa.XAResource;
  * database has a thread that connects to it. So one that does not answer delays the others only
  * until its open connection times out.
  */
-public final class Recovery implements RecoveryModule {
+public final class Recovery {
 
   /** Which decisions a pass replays. A replay that fails logs warnings. */
   private enum Scope {
@@ -54,25 +54,30 @@ public final class Recovery implements RecoveryModule {
   private final ResourceScan resources;
   private final String node;
   private final Path log;
+  private final RecoveryStore entries;
   private DatabasePass current; // null between passes
   private boolean closed;
   private volatile XaRecoveryStatus branches = new XaRecoveryStatus(List.of(), 0, List.of());
 
-  /** The transaction log in the directory {@code log} must be open. */
-  public Recovery(Path log, String node, Collection<DatabasePool> pools) {
+  /** {@code entries} is the open transaction log in the directory {@code log}. */
+  public Recovery(Path log, RecoveryStore entries, String node, Collection<DatabasePool> pools) {
     this.log = log;
+    this.entries = entries;
     this.node = node;
     databases =
         pools.stream().map(pool -> new DatabaseWatch(pool, lock, this::recoverDatabases)).toList();
     databases.forEach(database -> timers.add(database.timer()));
     otherResources = new RecoveryTimer("levee-xa-recovery", this::recoverOtherResources);
     timers.add(otherResources);
-    resources = ResourceScan.of(this);
+    resources = ResourceScan.instance();
   }
 
-  /** Returns the module that must follow this one in Narayana's scans. */
-  public ResourceScan resourceScan() {
-    return resources;
+  String node() {
+    return node;
+  }
+
+  boolean isReplaying() {
+    return Thread.holdsLock(lock);
   }
 
   public StoreIds stores() {
@@ -89,11 +94,8 @@ public final class Recovery implements RecoveryModule {
     otherResources.request();
   }
 
-  @Override
-  public void periodicWorkFirstPass() {}
-
-  @Override
-  public void periodicWorkSecondPass() {
+  /** This node's part of Narayana's scan. */
+  void scan() {
     connectAll();
     pass(Scope.ALL);
     if (branches.pendingBranches() > 0) {
@@ -135,7 +137,7 @@ public final class Recovery implements RecoveryModule {
       }
       long[] checks = databases.stream().mapToLong(db -> db.health().beginCheck()).toArray();
       try {
-        Set<Uid> decisions = Decision.list();
+        Set<Uid> decisions = Decision.list(entries);
         current = new DatabasePass(databases, node, decisions, log);
         scopes.keySet().retainAll(decisions);
         decisions.stream().filter(each -> isDue(each, scope)).forEach(this::tryReplay);
@@ -168,9 +170,12 @@ public final class Recovery implements RecoveryModule {
   private void replay(Uid transaction) {
     Decision decision = new Decision(transaction);
     List<LoggedBranch> awaited = decision.databaseBranches();
-    awaited.forEach(branch -> current.commit(branch, decision.awaitedCount() == 1));
+    awaited.stream()
+        .filter(branch -> !branch.hasEnded())
+        .forEach(branch -> current.commit(branch, decision.awaitedCount() == 1));
     boolean others = decision.awaitedCount() > awaited.size();
-    if (others) {
+    decision.orderStoresLast(stores, awaited.stream().anyMatch(LoggedBranch::isOpenInDatabase));
+    if (decision.awaitedCount() > awaited.size()) {
       // Narayana drops a branch whose resource a scan has reached since it last looked for it.
       synchronized (resources) {
         decision.replayPhase2();
@@ -211,14 +216,21 @@ public final class Recovery implements RecoveryModule {
         : Optional.empty();
   }
 
-  /** Narayana would take a branch for committed because the wrong store does not list it. */
-  Optional<XAResource> branchOfAnotherStore(XAResourceRecord logged) {
+  /**
+   * Returns the resource for a store's branch that no scan lists. Narayana would take it for
+   * committed if any resource of that name has answered, also the wrong store.
+   */
+  Optional<XAResource> unlistedStoreBranch(XAResourceRecord logged) {
     String name = logged.getJndiName();
-    return stores
-        .mismatch(name, logged.getProductVersion())
-        .map(
-            why ->
-                new LoggedBranch(this, logged.getXid(), name, Optional.empty(), Optional.of(why)));
+    Optional<String> mismatch = stores.mismatch(name, logged.getProductVersion());
+    LoggedBranch branch = new LoggedBranch(this, logged.getXid(), name, Optional.empty(), mismatch);
+    if (mismatch.isEmpty()) {
+      if (!stores.hasCompleted(name, logged.getXid())) {
+        return Optional.empty();
+      }
+      branch.committed();
+    }
+    return Optional.of(branch);
   }
 
   /** Passes on an operator's request to forget a heuristic outcome. */

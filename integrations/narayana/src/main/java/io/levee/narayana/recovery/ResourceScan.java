@@ -1,42 +1,98 @@
 package io.levee.narayana.recovery;
 
+import com.arjuna.ats.arjuna.recovery.RecoveryModule;
 import com.arjuna.ats.internal.jta.recovery.arjunacore.XARecoveryModule;
 import com.arjuna.ats.internal.jta.resources.arjunacore.XAResourceRecord;
+import com.arjuna.ats.internal.jta.utils.XAUtils;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import javax.transaction.xa.XAResource;
 
-/** Narayana's scan of resources, except that {@link Recovery} answers for the databases. */
+/**
+ * Narayana's scan of the resources of all running instances, except that each {@link Recovery}
+ * answers for its databases.
+ */
 public final class ResourceScan extends XARecoveryModule {
 
   private static ResourceScan instance; // one per process, because Narayana caches the first
 
-  private volatile Recovery recovery;
+  private final List<Recovery> recoveries = new CopyOnWriteArrayList<>();
+  private boolean shared;
+  private boolean scannedAlone = true;
 
   private ResourceScan() {}
 
-  /** The transaction log must be open, and the orphan filters set. */
-  static synchronized ResourceScan of(Recovery recovery) {
+  /** A transaction log must be open, and the orphan filters set. */
+  public static synchronized ResourceScan instance() {
     if (instance == null) {
       instance = new ResourceScan();
     }
-    instance.recovery = recovery;
     return instance;
+  }
+
+  /** Call it once the instance's resources are registered. */
+  public void add(Recovery recovery) {
+    recoveries.add(recovery);
+  }
+
+  public void remove(Recovery recovery) {
+    recoveries.remove(recovery);
+  }
+
+  /** Returns the module that replays the logs. It must precede this one in Narayana's scans. */
+  public RecoveryModule decisions() {
+    return new RecoveryModule() {
+      @Override
+      public void periodicWorkFirstPass() {}
+
+      @Override
+      public void periodicWorkSecondPass() {
+        recoveries.forEach(Recovery::scan);
+      }
+    };
+  }
+
+  /** Sets whether several instances are running. */
+  public synchronized void setShared(boolean several) {
+    shared = several;
+    scannedAlone &= !several;
+  }
+
+  @Override
+  public synchronized void periodicWorkFirstPass() {
+    super.periodicWorkFirstPass();
+    scannedAlone = !shared;
+  }
+
+  /** Narayana drops an unlisted branch if its name is here, but two instances may share a name. */
+  @Override
+  public synchronized Set<String> getContactedJndiNames() {
+    return scannedAlone ? super.getContactedJndiNames() : Set.of();
   }
 
   @Override
   public XAResource getNewXAResource(XAResourceRecord logged) {
-    XAResource database = recovery.databaseBranch(logged).orElse(null);
+    Optional<Recovery> owner = ownerOf(logged);
+    XAResource database = owner.flatMap(own -> own.databaseBranch(logged)).orElse(null);
     if (database != null) {
       return database;
     }
     synchronized (this) {
       XAResource listing = super.getNewXAResource(logged);
-      return listing != null ? listing : recovery.branchOfAnotherStore(logged).orElse(null);
+      return listing != null
+          ? listing
+          : owner.flatMap(own -> own.unlistedStoreBranch(logged)).orElse(null);
     }
   }
 
-  /** Returns the stores of the Narayana that was started last. */
-  static synchronized Optional<StoreIds> stores() {
-    return Optional.ofNullable(instance).map(scan -> scan.recovery.stores());
+  /** Narayana's log browser reads entries too, outside a replay. */
+  private Optional<Recovery> ownerOf(XAResourceRecord logged) {
+    String node = XAUtils.getXANodeName(logged.getXid());
+    return recoveries.stream()
+        .filter(Recovery::isReplaying)
+        .findAny()
+        .or(() -> recoveries.stream().filter(each -> each.node().equals(node)).findAny());
   }
 }

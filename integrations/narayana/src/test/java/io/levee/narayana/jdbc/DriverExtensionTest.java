@@ -11,6 +11,7 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.XAConnection;
@@ -34,7 +35,8 @@ final class DriverExtensionTest {
   public static final class BulkLoader {}
 
   private final List<String> calls = new CopyOnWriteArrayList<>();
-  private final DatabasePool pool = new DatabasePool("stub", (XADataSource) driver());
+  private final DatabasePool pool =
+      new DatabasePool("stub", (XADataSource) driver(), 30, Duration.ZERO);
 
   @AfterEach
   void close() {

@@ -1,0 +1,104 @@
+package io.levee.narayana;
+
+import com.arjuna.ats.arjuna.coordinator.TxControl;
+import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionImple;
+import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionManagerImple;
+import jakarta.transaction.HeuristicMixedException;
+import jakarta.transaction.HeuristicRollbackException;
+import jakarta.transaction.InvalidTransactionException;
+import jakarta.transaction.NotSupportedException;
+import jakarta.transaction.RollbackException;
+import jakarta.transaction.SystemException;
+import jakarta.transaction.Transaction;
+import java.util.Arrays;
+import javax.transaction.xa.XAException;
+
+/** The JTA transaction manager of one {@link Narayana} instance. */
+final class NodeManager extends TransactionManagerImple {
+
+  private final NarayanaRuntime runtime;
+
+  NodeManager(NarayanaRuntime runtime) {
+    this.runtime = runtime;
+  }
+
+  /** After a close it acts like Narayana's static manager, and so serves a restarted instance. */
+  @Override
+  public void begin() throws NotSupportedException, SystemException {
+    if (getTransaction() != null || !runtime.isRunning()) {
+      super.begin();
+    } else {
+      int seconds = getTimeout();
+      NodeTransaction.begin(runtime, seconds > 0 ? seconds : TxControl.getDefaultTimeout());
+    }
+  }
+
+  boolean ownsTransaction() {
+    return runtime.owns(TransactionImple.getTransaction());
+  }
+
+  /** Narayana reports success if only a second phase fails, so this then starts recovery. */
+  @Override
+  public void commit()
+      throws RollbackException,
+          HeuristicMixedException,
+          HeuristicRollbackException,
+          SystemException {
+    TransactionImple transaction = TransactionImple.getTransaction();
+    try {
+      super.commit();
+    } catch (Exception e) {
+      boolean rollback = e instanceof RollbackException || e instanceof HeuristicRollbackException;
+      HeuristicMixedException mixed = rollback ? hiddenCommit(e) : null;
+      if (transaction instanceof NodeTransaction own) {
+        own.commitFailure = mixed == null ? e : mixed;
+      }
+      if (mixed != null) {
+        throw mixed;
+      }
+      throw e;
+    }
+    if (!transaction.getDeferredThrowables().isEmpty()) {
+      runtime.decisions().request();
+    }
+  }
+
+  /**
+   * If the first resource has rolled back instead of committing, Narayana rolls back the others. It
+   * then reports a plain rollback, whatever they have returned. Returns null for a true rollback.
+   */
+  private static HeuristicMixedException hiddenCommit(Exception rollback) {
+    if (Arrays.stream(rollback.getSuppressed()).noneMatch(NodeManager::mayHaveCommitted)) {
+      return null;
+    }
+    HeuristicMixedException mixed =
+        new HeuristicMixedException(
+            "The XA transaction was rolled back, but a resource may have committed its branch."
+                + " Check the databases for its writes before you repeat it.");
+    mixed.initCause(rollback);
+    return mixed;
+  }
+
+  private static boolean mayHaveCommitted(Throwable resourceError) {
+    return resourceError instanceof XAException error
+        && (error.errorCode == XAException.XA_HEURCOM
+            || error.errorCode == XAException.XA_HEURMIX
+            || error.errorCode == XAException.XA_HEURHAZ);
+  }
+
+  @Override
+  public Transaction suspend() throws SystemException {
+    if (getTransaction() instanceof NodeTransaction own) {
+      own.onResume = own.onSuspend.get();
+    }
+    return super.suspend();
+  }
+
+  @Override
+  public void resume(Transaction transaction) throws InvalidTransactionException, SystemException {
+    super.resume(transaction);
+    if (transaction instanceof NodeTransaction own) {
+      own.onResume.run();
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package io.levee.narayana;
+
+import com.arjuna.ats.arjuna.common.Uid;
+import com.arjuna.ats.arjuna.exceptions.ObjectStoreException;
+import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionImple;
+import com.arjuna.ats.internal.jta.xa.XID;
+import com.arjuna.ats.jta.xa.XAModifier;
+import com.arjuna.ats.jta.xa.XidImple;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+
+/** A transaction with its instance's node identifier and log, in place of the static ones. */
+final class NodeTransaction extends TransactionImple {
+
+  final NarayanaRuntime runtime;
+
+  /** What the commit has thrown, before a framework translated it; otherwise null. */
+  volatile Exception commitFailure;
+
+  /** Unbinds a framework's state from the thread, and returns what binds it again. */
+  volatile Supplier<Runnable> onSuspend = () -> () -> {};
+
+  volatile Runnable onResume = () -> {};
+
+  private NodeTransaction(NarayanaRuntime runtime, int timeoutSeconds) {
+    super(timeoutSeconds);
+    this.runtime = runtime;
+  }
+
+  static void begin(NarayanaRuntime runtime, int timeoutSeconds) {
+    putTransaction(new NodeTransaction(runtime, timeoutSeconds));
+  }
+
+  /** Narayana's global id is the transaction's UID, followed by the node identifier. */
+  @Override
+  protected Xid createXid(boolean branch, XAModifier modifier, XAResource resource)
+      throws IOException, ObjectStoreException {
+    Xid usual = super.createXid(branch, modifier, resource);
+    if (!(usual instanceof XidImple)) {
+      return usual; // a driver's own class, from the modifier
+    }
+    byte[] node = runtime.node().getBytes(StandardCharsets.UTF_8);
+    byte[] qualifier = usual.getBranchQualifier();
+    XID own = new XID();
+    own.formatID = usual.getFormatId();
+    own.gtrid_length = Uid.UID_SIZE + node.length;
+    own.bqual_length = qualifier.length;
+    ByteBuffer.wrap(own.data).put(get_uid().getBytes()).put(node).put(qualifier);
+    return new XidImple(own);
+  }
+}

@@ -1,0 +1,149 @@
+package io.levee.narayana;
+
+import io.levee.store.ConsumerOptions;
+import io.levee.store.Internal;
+import io.levee.store.MessageStore;
+import io.levee.store.QueueConsumer;
+import io.levee.store.QueueHandler;
+import io.levee.store.WorkQueue;
+import io.levee.store.worker.ConsumerLog;
+import jakarta.transaction.NotSupportedException;
+import jakarta.transaction.RollbackException;
+import jakarta.transaction.Status;
+import jakarta.transaction.SystemException;
+import jakarta.transaction.TransactionManager;
+import java.util.List;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Not API: begins transactions through Spring. In a JTA transaction that Spring has not begun, each
+ * {@code @Transactional} call gets its own persistence context, and they overwrite each other's
+ * updates. This is the only class that needs Spring.
+ */
+@Internal
+public final class SpringTransactions {
+
+  private SpringTransactions() {}
+
+  /**
+   * Like {@link Narayana#consume}, but {@code spring} begins each job with {@code definition}.
+   *
+   * @param spring must use {@link Narayana#transactionManager}
+   */
+  public static QueueConsumer consume(
+      Narayana narayana,
+      PlatformTransactionManager spring,
+      TransactionDefinition definition,
+      MessageStore store,
+      WorkQueue queue,
+      int workers,
+      ConsumerOptions options,
+      QueueHandler handler) {
+    Demarcation demarcation =
+        seconds -> new SpringScope(narayana.transactionManager(), spring, definition, seconds);
+    return narayana.consume(demarcation, store, queue, workers, options, handler);
+  }
+
+  /** Spring's state belongs to the thread, so the application's own manager joins this one. */
+  static Demarcation implicit(TransactionManager manager) {
+    JtaTransactionManager spring = new JtaTransactionManager(manager);
+    return seconds -> {
+      SpringScope scope =
+          new SpringScope(manager, spring, TransactionDefinition.withDefaults(), seconds);
+      scope.transaction.onSuspend = scope::suspend;
+      return scope;
+    };
+  }
+
+  private static final class SpringScope implements Demarcation.Scope {
+
+    private final Thread thread = Thread.currentThread();
+    private final PlatformTransactionManager spring;
+    private final TransactionStatus status;
+    private final NodeTransaction transaction;
+    private List<TransactionSynchronization> suspended; // null unless suspended through JTA
+
+    SpringScope(
+        TransactionManager manager,
+        PlatformTransactionManager spring,
+        TransactionDefinition definition,
+        int timeoutSeconds)
+        throws NotSupportedException, SystemException {
+      if (manager.getTransaction() != null) {
+        throw new NotSupportedException("This thread already has a transaction. Suspend it first.");
+      }
+      DefaultTransactionDefinition timed = new DefaultTransactionDefinition(definition);
+      if (timeoutSeconds > 0 && timed.getTimeout() == TransactionDefinition.TIMEOUT_DEFAULT) {
+        timed.setTimeout(timeoutSeconds);
+      }
+      this.spring = spring;
+      status = spring.getTransaction(timed);
+      if (!(manager.getTransaction() instanceof NodeTransaction begun)) {
+        spring.rollback(status);
+        throw new NotSupportedException(
+            spring + " does not use the transactionManager() of a running Narayana.");
+      }
+      transaction = begun;
+    }
+
+    /**
+     * Code that suspends through JTA, as Spring cannot know, must not get the suspended
+     * transaction's connection from {@code JdbcTemplate}.
+     */
+    Runnable suspend() {
+      if (thread.equals(Thread.currentThread())
+          && TransactionSynchronizationManager.isSynchronizationActive()) {
+        suspended = TransactionSynchronizationManager.getSynchronizations();
+        suspended.forEach(TransactionSynchronization::suspend);
+        TransactionSynchronizationManager.clear();
+      }
+      return this::resume;
+    }
+
+    private void resume() {
+      if (thread.equals(Thread.currentThread()) && suspended != null) {
+        TransactionSynchronizationManager.initSynchronization();
+        TransactionSynchronizationManager.setActualTransactionActive(true);
+        suspended.forEach(TransactionSynchronization::resume);
+        suspended.forEach(TransactionSynchronizationManager::registerSynchronization);
+        suspended = null;
+      }
+    }
+
+    @Override
+    public void commit() throws Exception {
+      resume();
+      try {
+        spring.commit(status);
+      } catch (OutOfMemoryError e) {
+        throw e;
+      } catch (RuntimeException | Error e) {
+        if (transaction.commitFailure != null) {
+          throw transaction.commitFailure;
+        }
+        switch (transaction.getStatus()) {
+          case Status.STATUS_COMMITTED ->
+              ConsumerLog.error("A callback has failed after its transaction had committed.", e);
+          case Status.STATUS_ROLLEDBACK, Status.STATUS_ROLLING_BACK -> {
+            RollbackException rollback = new RollbackException("The commit has failed");
+            rollback.initCause(e);
+            throw rollback;
+          }
+          default -> throw e;
+        }
+      }
+    }
+
+    @Override
+    public void rollback() {
+      resume();
+      spring.rollback(status);
+    }
+  }
+}

@@ -1,0 +1,166 @@
+package io.levee.narayana.jdbc;
+
+import io.levee.store.ConnectionPoolStatus;
+import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Limits the borrowed connections of one database, without deadlocking nested transactions.
+ *
+ * <p>A thread's first connection must leave a reserve free, its second one less, and so on. The
+ * thread that holds the most can therefore always continue. Connections to all databases count,
+ * because two threads can borrow from two databases in opposite order.
+ */
+final class BorrowLimit {
+
+  /** The limit has kept a thread from getting a connection. */
+  static final class ExceededException extends SQLTransientConnectionException {
+    private static final long serialVersionUID = 1L;
+
+    /** Whether the waiting threads themselves held every connection. */
+    final boolean deadlock;
+
+    ExceededException(String message, boolean deadlock) {
+      super(message, "08001");
+      this.deadlock = deadlock;
+    }
+  }
+
+  /** The right to one connection. */
+  final class Permit {
+    private final AtomicInteger holder = HELD.get();
+    private final int depth = holder.get();
+    private final long arrival = arrivals++;
+    private final Condition turn = lock.newCondition();
+
+    /** Any thread may call it, also twice. */
+    void release() {
+      lock.lock();
+      try {
+        if (granted.remove(this)) {
+          holder.decrementAndGet();
+          signalNext();
+        }
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
+  private static final int MAX_RESERVE = 4;
+  private static final ThreadLocal<AtomicInteger> HELD =
+      ThreadLocal.withInitial(AtomicInteger::new);
+
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Set<Permit> granted = new HashSet<>();
+  private final TreeSet<Permit> waiting =
+      new TreeSet<>(
+          Comparator.<Permit>comparingInt(permit -> -permit.depth)
+              .thenComparingLong(permit -> permit.arrival));
+  private final String database;
+  private final int maxConnections;
+  private final int reserve;
+  private final long maxWaitNanos;
+  private long arrivals;
+  private long timeouts;
+
+  BorrowLimit(String database, int maxConnections, Duration maxWait) {
+    this.database = database;
+    this.maxConnections = maxConnections;
+    this.reserve = Math.max(1, Math.min(MAX_RESERVE, size() / 4));
+    this.maxWaitNanos = TimeUnit.NANOSECONDS.convert(maxWait);
+  }
+
+  /** Returns how many connections the pools may have. Recovery has one of its own. */
+  int size() {
+    return maxConnections - 1;
+  }
+
+  Permit acquire() throws SQLException {
+    lock.lock();
+    try {
+      Permit permit = new Permit();
+      waiting.add(permit);
+      try {
+        awaitTurn(permit);
+        granted.add(permit);
+        permit.holder.incrementAndGet();
+        return permit;
+      } finally {
+        waiting.remove(permit);
+        signalNext();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void awaitTurn(Permit permit) throws SQLException {
+    long nanos = maxWaitNanos;
+    while (waiting.first() != permit || !fits(permit)) {
+      if (permit.depth > 0 && isDeadlocked()) {
+        throw exceeded(
+            "this thread holds %d, and every thread that holds one needs another"
+                .formatted(permit.depth),
+            true);
+      }
+      if (nanos <= 0) {
+        throw exceeded(
+            "none became free within %d ms".formatted(TimeUnit.NANOSECONDS.toMillis(maxWaitNanos)),
+            false);
+      }
+      try {
+        nanos = permit.turn.awaitNanos(nanos);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw exceeded("the thread was interrupted while it waited", false);
+      }
+    }
+  }
+
+  private boolean fits(Permit permit) {
+    return size() - granted.size() > Math.max(0, reserve - permit.depth);
+  }
+
+  /** Only nesting that is deeper than the reserve gets here. */
+  private boolean isDeadlocked() {
+    return granted.size() == size()
+        && granted.stream()
+            .allMatch(held -> waiting.stream().anyMatch(next -> next.holder == held.holder));
+  }
+
+  private void signalNext() {
+    if (!waiting.isEmpty() && fits(waiting.first())) {
+      waiting.first().turn.signal();
+    }
+  }
+
+  private ExceededException exceeded(String reason, boolean deadlock) {
+    timeouts++;
+    return new ExceededException(
+        ("Cannot get a connection to %s: %s. In use: %d. Waiting threads: %d. The limit is %d, with"
+                + " 1 reserved for recovery and %d for nested transactions. Close connections"
+                + " sooner, or raise maxConnections (levee.datasource.max-connections).")
+            .formatted(database, reason, granted.size(), waiting.size(), maxConnections, reserve),
+        deadlock);
+  }
+
+  ConnectionPoolStatus status(int open) {
+    lock.lock();
+    try {
+      return new ConnectionPoolStatus(
+          maxConnections, open, granted.size(), waiting.size(), timeouts);
+    } finally {
+      lock.unlock();
+    }
+  }
+}
