@@ -60,7 +60,7 @@ final class ExampleRunner implements AutoCloseable {
     return Files.readString(classes.resolve(OUTPUT)).replace(System.lineSeparator(), "\n");
   }
 
-  /** Where the files that an example wrote are kept after its run. */
+  /** Where the files that an example wrote are kept after its run, and until its next. */
   static Path filesOf(Path classes) {
     return classes.resolve("files");
   }
@@ -82,8 +82,11 @@ final class ExampleRunner implements AutoCloseable {
     PrintStream parent = System.out;
     try (BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
       for (String classes = requests.readLine(); classes != null; classes = requests.readLine()) {
+        Path kept = Files.createDirectories(filesOf(Path.of(classes)));
+        Path work = Path.of("").toAbsolutePath();
+        moveFiles(kept, work);
         callMain(Path.of(classes), requests.readLine());
-        moveWorkingFilesTo(Files.createDirectory(filesOf(Path.of(classes))));
+        moveFiles(work, kept);
         parent.println(DONE);
       }
     } catch (IOException | ReflectiveOperationException e) {
@@ -103,8 +106,8 @@ final class ExampleRunner implements AutoCloseable {
     }
   }
 
-  private static void moveWorkingFilesTo(Path target) throws IOException {
-    try (Stream<Path> files = Files.list(Path.of("").toAbsolutePath())) {
+  private static void moveFiles(Path source, Path target) throws IOException {
+    try (Stream<Path> files = Files.list(source)) {
       for (Path file : files.toList()) {
         Files.move(file, target.resolve(file.getFileName()));
       }

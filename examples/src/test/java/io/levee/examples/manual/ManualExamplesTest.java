@@ -108,6 +108,19 @@ final class ManualExamplesTest {
   }
 
   @Test
+  @Tag("slow")
+  void theLogTopicExamplesAlsoRunOnTheStoreOfTheirFirstRun() throws IOException {
+    MarkdownPage page = MarkdownPage.read(MarkdownPage.ROOT.resolve("docs/embed/log-topics.md"));
+    for (JavaExample example : JavaExample.in(List.of(page))) {
+      Program program = example.program();
+      Path classes = compile(program);
+      run(classes, program.className());
+
+      assertThat(run(classes, program.className())).as("the output of %s", example).isNotEmpty();
+    }
+  }
+
+  @Test
   void theReadmeAndTheDeveloperPagesHaveExamples() throws IOException {
     assertThat(examples())
         .extracting(example -> example.page().name())

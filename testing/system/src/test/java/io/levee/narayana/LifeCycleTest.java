@@ -119,6 +119,32 @@ final class LifeCycleTest {
     assertThat(narayana.recoveryStatus().pendingBranches()).isZero();
   }
 
+  /** The neighbour's store has the same name, and must not be taken for the closed one. */
+  @Test
+  void aSecondInstanceKeepsItsOwnLogAndNode() throws Exception {
+    try (MessageStore other =
+        LevelDbMessageStore.open(directory.resolve("other"), StoreOptions.DEFAULT)) {
+      try (Narayana neighbour =
+          Narayana.builder(directory.resolve("first"), "first").store("queues", other).start()) {
+        start("second");
+        assertThatIllegalStateException()
+            .isThrownBy(() -> neighbour.transact(this::send))
+            .withMessageContaining("another Narayana instance");
+        closeStoreAfterItsPrepare(true);
+        NarayanaTimers.runFullScan();
+      }
+    }
+
+    open();
+    assertThat(store.dtx().list(0, 1).items().get(0).id().globalId().toArray())
+        .asString()
+        .endsWith("second");
+    narayana.registerStore("queues", store);
+    assertResolvedWith(1);
+    narayana.transact(this::send);
+    assertResolvedWith(2);
+  }
+
   @Test
   void timeoutsStillFireAfterARestart() throws Exception {
     start("node");

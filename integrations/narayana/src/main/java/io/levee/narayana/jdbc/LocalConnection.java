@@ -7,6 +7,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Set;
@@ -105,7 +106,7 @@ final class LocalConnection {
       }
       throw e.getCause();
     }
-    if (createsStatement) {
+    if (createsStatement || method.getReturnType() == DatabaseMetaData.class) {
       return guard(method.getReturnType(), result);
     }
     return method.getReturnType() == Connection.class ? connection : result;

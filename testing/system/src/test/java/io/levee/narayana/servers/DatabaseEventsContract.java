@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.narayana.Narayana;
 import io.levee.store.BranchId;
 import io.levee.store.topic.Settlement;
 import io.levee.system.Relay;
 import io.levee.testkit.process.database.SqlServer;
+import jakarta.transaction.Transaction;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -19,6 +21,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import javax.sql.XAConnection;
@@ -71,6 +74,76 @@ abstract class DatabaseEventsContract<S extends SqlServer> extends ServerCase<S>
 
     assertBooked(6);
     assertThat(dropped).isTrue();
+  }
+
+  /** The first run loses its connection, and the second cannot connect. */
+  @ParameterizedTest
+  @ValueSource(strings = {"nested", "ordinary", "nested on a thread", "ordinary on a thread"})
+  void anOutageOutsideTheJobsTransactionCostsNoAttempt(String kind) throws SQLException {
+    Narayana.Work query =
+        () -> {
+          shop.url = runs.get() == 2 ? server.url("unknown") : url();
+          try (Connection connection = narayana.dataSource(shop.source).getConnection()) {
+            if (runs.get() == 1) {
+              killSessions();
+            }
+            connection.createStatement().execute("select 1");
+          }
+        };
+    Narayana.Work audit = kind.startsWith("nested") ? () -> narayana.transact(query) : query;
+    send(1);
+
+    consume(
+        (job, tx) -> {
+          if (kind.endsWith("thread")) {
+            FutureTask<Void> task =
+                new FutureTask<>(
+                    () -> {
+                      audit.run();
+                      return null;
+                    });
+            new Thread(task).start();
+            task.get();
+            return book(job, tx);
+          }
+          Transaction outer = narayana.transactionManager().suspend();
+          try {
+            audit.run();
+          } catch (SQLException hiddenFromTheConsumer) {
+            return Settlement.RETRY;
+          } finally {
+            narayana.transactionManager().resume(outer);
+          }
+          return book(job, tx);
+        });
+
+    assertBooked(1);
+    assertThat(runs).hasValue(3);
+  }
+
+  @Test
+  void theSettingsOfATransactionEndWithIt() throws Exception {
+    narayana.transact(
+        () -> {
+          narayana.configureConnections(true, Connection.TRANSACTION_SERIALIZABLE);
+          assertThat(narayana.connection(shop.source).getTransactionIsolation())
+              .isEqualTo(Connection.TRANSACTION_SERIALIZABLE);
+        });
+    assertThatThrownBy(
+            () ->
+                narayana.transact(
+                    () -> {
+                      narayana.configureConnections(true, -1);
+                      execute("delete from stock");
+                    }))
+        .hasMessageFindingMatch("(?i)read.only");
+
+    narayana.transact(
+        () -> {
+          execute("insert into bookings values (1)");
+          assertThat(narayana.connection(shop.source).getTransactionIsolation())
+              .isLessThan(Connection.TRANSACTION_SERIALIZABLE);
+        });
   }
 
   @Test

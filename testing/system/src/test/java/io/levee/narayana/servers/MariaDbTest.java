@@ -1,6 +1,7 @@
 package io.levee.narayana.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -16,6 +17,7 @@ import javax.sql.XAConnection;
 import javax.sql.XADataSource;
 import javax.transaction.xa.XAException;
 import org.junit.jupiter.api.Test;
+import org.mariadb.jdbc.MariaDbPoolDataSource;
 
 final class MariaDbTest extends DatabaseEventsContract<MariaDbServer> {
 
@@ -58,6 +60,21 @@ final class MariaDbTest extends DatabaseEventsContract<MariaDbServer> {
   @Override
   String shortLockTimeout() {
     return "set innodb_lock_wait_timeout = 1";
+  }
+
+  @Test
+  void theDriversPoolIsRefusedBecauseItSharesAnOpenConnection() throws SQLException {
+    try (MariaDbPoolDataSource pooled = new MariaDbPoolDataSource(url() + "&maxPoolSize=1")) {
+      XAConnection first = pooled.getXAConnection();
+      first.getConnection().close();
+      try (var second = pooled.getXAConnection().getConnection()) {
+        assertThat(second).isSameAs(first.getConnection());
+      }
+
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> Narayana.builder(directory, "pooled").database("shop", pooled))
+          .withMessageContaining("Use MariaDbDataSource");
+    }
   }
 
   /** The server refuses to end the branch of the victim, although it has a rollback to do. */

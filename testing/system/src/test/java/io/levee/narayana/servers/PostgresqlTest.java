@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.levee.store.BranchId;
+import io.levee.store.Bytes;
+import io.levee.store.Message;
 import io.levee.store.topic.Settlement;
 import io.levee.testkit.process.database.PostgresServer;
 import java.io.IOException;
@@ -136,6 +138,21 @@ final class PostgresqlTest extends DatabaseEventsContract<PostgresServer> {
         });
 
     assertBooked(1);
+  }
+
+  @Test
+  void aLocalRoleNeedsNeitherRecoveryNorANewConnection() throws Exception {
+    for (int count = 1; count <= 3; count++) {
+      narayana.transact(
+          () -> {
+            execute("insert into bookings select pg_backend_pid() where current_user = 'blue'");
+            execute("set local role applications");
+            narayana.transaction(store).enqueue(JOBS, Message.of(Bytes.EMPTY, Bytes.EMPTY));
+          });
+
+      assertThat(store.find(JOBS).orElseThrow().messageCount()).isEqualTo(count);
+      assertThat(admin("select count(*) from bookings group by job")).containsExactly("" + count);
+    }
   }
 
   @Test
