@@ -13,7 +13,7 @@ interface Demarcation {
 
   /** An open transaction. Its thread must call one of these methods. */
   interface Scope {
-    /** Throws what {@link TransactionManager#commit} throws. */
+    /** Throws what {@link TransactionManager#commit} throws, or a callback after the commit. */
     void commit() throws Exception;
 
     /** Rolls back the thread's transaction, if it has one. */
@@ -23,15 +23,14 @@ interface Demarcation {
   /** {@code timeoutSeconds} is 0 for the thread's own timeout. */
   Scope begin(int timeoutSeconds) throws NotSupportedException, SystemException;
 
-  /** Uses Spring if the application has it. */
+  /** Uses Spring if the application may have persistence contexts that Spring manages. */
   static Demarcation of(TransactionManager manager) {
     try {
-      Class.forName("org.springframework.transaction.jta.JtaTransactionManager")
-          .getConstructor(TransactionManager.class);
-    } catch (ReflectiveOperationException | LinkageError absentOrForJavax) {
+      Class.forName("org.springframework.orm.ObjectRetrievalFailureException");
+      return SpringTransactions.implicit(manager);
+    } catch (ClassNotFoundException | LinkageError absentOrForJavax) {
       return direct(manager);
     }
-    return SpringTransactions.implicit(manager);
   }
 
   static Demarcation direct(TransactionManager manager) {

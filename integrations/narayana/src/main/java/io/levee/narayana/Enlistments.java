@@ -142,12 +142,7 @@ final class Enlistments {
           "Cannot use %s: the XA transaction has timed out, has ended or is marked for rollback."
               .formatted(name));
     }
-    if (!manager.ownsTransaction()) {
-      throw new IllegalStateException(
-          ("Cannot use %s: the XA transaction belongs to another Narayana instance. Begin it with the"
-                  + " transactionManager() of the instance that has this resource.")
-              .formatted(name));
-    }
+    manager.requireOwnTransaction(name);
   }
 
   private void enlist(NamedResource resource, Runnable release) {

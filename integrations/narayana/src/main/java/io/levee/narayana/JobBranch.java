@@ -1,6 +1,7 @@
 package io.levee.narayana;
 
 import io.levee.narayana.jdbc.DatabaseBranch;
+import io.levee.narayana.jdbc.DatabasePool;
 import io.levee.narayana.jdbc.Outage;
 import io.levee.store.StoreException;
 import java.sql.SQLException;
@@ -28,6 +29,7 @@ final class JobBranch extends StoreBranch implements LastResource {
   private static final long XA_CALL_SECONDS = 10;
 
   private final List<DatabaseBranch> nested = new CopyOnWriteArrayList<>();
+  private final long earlierWaits = DatabasePool.waitsOfThisThread();
   private volatile StoreException refusal;
   private final AtomicReference<Outage> noted = new AtomicReference<>();
   private volatile boolean rejected;
@@ -76,6 +78,9 @@ final class JobBranch extends StoreBranch implements LastResource {
 
   /** Returns why a database is to blame for the rollback. The handler may have caught the error. */
   Optional<Outage> outage(boolean timedOut) {
+    if (timedOut && DatabasePool.waitsOfThisThread() > earlierWaits) {
+      note(new Outage("The job has timed out after a wait at the connection limit.", null, false));
+    }
     return Stream.concat(
             Stream.ofNullable(noted.get()),
             allDatabases().stream().flatMap(database -> database.outage(timedOut).stream()))

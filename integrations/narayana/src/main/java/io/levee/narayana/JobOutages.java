@@ -44,7 +44,8 @@ final class JobOutages {
     if (job.isPresent()) {
       job.get().note(outage);
     } else if (outage.cause() != null) {
-      ELSEWHERE.put(outage.cause(), new Outage(outage.message(), null, outage.certain()));
+      // A timeout at the limit is not certain here: the job may hold the missing connection.
+      ELSEWHERE.put(outage.cause(), new Outage(outage.message(), null, outage.isLasting()));
     }
   }
 

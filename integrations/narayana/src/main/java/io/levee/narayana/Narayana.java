@@ -44,8 +44,8 @@ import javax.sql.XADataSource;
  * Several can run in one process, each with its own log, node identifier and transactions.
  * Narayana's static transaction manager belongs to the oldest.
  *
- * <p>If Spring 6 or later is on the class path, {@link #transact} and each job of {@link #consume}
- * are Spring transactions, which a {@code JtaTransactionManager} joins.
+ * <p>If {@code spring-orm} 6 or later is on the class path, {@link #transact} and each job of
+ * {@link #consume} are Spring transactions, which a {@code JtaTransactionManager} joins.
  */
 public final class Narayana implements AutoCloseable {
 

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
@@ -39,6 +40,7 @@ import java.util.concurrent.locks.LockSupport;
 final class NarayanaRuntime {
 
   private static final List<NarayanaRuntime> RUNNING = new CopyOnWriteArrayList<>(); // oldest first
+  private static final Object SAFETY_INTERVAL = new Object();
   private static volatile boolean scanning;
 
   private final Path directory;
@@ -48,6 +50,7 @@ final class NarayanaRuntime {
   private final Recovery decisions;
   private final ResourceScan resources;
   private final List<XAResourceRecoveryHelper> helpers = new ArrayList<>();
+  private volatile boolean stopping;
 
   /** {@code directory} is a real path. */
   static synchronized NarayanaRuntime start(
@@ -96,7 +99,7 @@ final class NarayanaRuntime {
     }
     core.setProcessImplementationClassName(UuidProcessId.class.getName()); // needs no port
     configureCoordinator(BeanPopulator.getDefaultInstance(CoordinatorEnvironmentBean.class));
-    configureOrphans(BeanPopulator.getDefaultInstance(JTAEnvironmentBean.class), node);
+    configureOrphans(BeanPopulator.getDefaultInstance(JTAEnvironmentBean.class));
   }
 
   /** A node's orphans may be rolled back only while its log is open. The lock excludes a scan. */
@@ -131,12 +134,11 @@ final class NarayanaRuntime {
    * it and its transaction is no longer running. The log is asked last, because a transaction
    * writes its entry before it stops running.
    */
-  private static void configureOrphans(JTAEnvironmentBean jta, String node) {
+  private static void configureOrphans(JTAEnvironmentBean jta) {
     jta.setXAResourceRecordWrappingPlugin(
         new LocationLogger(
             () ->
                 ownerOf(TransactionImple.getTransaction()).map(owner -> owner.decisions.stores())));
-    jta.setXaRecoveryNodes(List.of(node));
     jta.setXaResourceOrphanFilterClassNames(
         List.of(
             JTANodeNameXAResourceOrphanFilter.class.getName(),
@@ -150,6 +152,10 @@ final class NarayanaRuntime {
 
   TransactionLog log() {
     return log;
+  }
+
+  boolean isStopping() {
+    return stopping;
   }
 
   boolean isRunning() {
@@ -213,20 +219,22 @@ final class NarayanaRuntime {
    */
   private void scan() {
     int usualMillis = jtaPropertyManager.getJTAEnvironmentBean().getOrphanSafetyInterval();
-    RecoveryXids.setSafetyIntervalMillis(900); // less than the pause between the passes
-    try {
-      recovery.scan();
-    } finally {
-      RecoveryXids.setSafetyIntervalMillis(usualMillis);
+    synchronized (SAFETY_INTERVAL) {
+      RecoveryXids.setSafetyIntervalMillis(900); // less than the pause between the passes
+      try {
+        recovery.scan();
+      } finally {
+        RecoveryXids.setSafetyIntervalMillis(usualMillis);
+      }
     }
   }
 
   /** Waits for the running transactions and for a running recovery scan. */
   void stop() {
     try {
-      while (hasTransactions() && !Thread.currentThread().isInterrupted()) {
-        LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
-      }
+      awaitTransactions(); // these may still begin nested ones
+      stopping = true;
+      awaitTransactions();
       decisions.close();
       resources.remove(decisions);
       helpers.forEach(resources::removeXAResourceRecoveryHelper);
@@ -235,10 +243,17 @@ final class NarayanaRuntime {
     }
   }
 
-  private boolean hasTransactions() {
-    return TransactionImple.getTransactions().entrySet().stream()
-        .filter(each -> ActionManager.manager().get(each.getKey()) != null)
-        .anyMatch(each -> owns(each.getValue()));
+  /** Waits for those that are running now. */
+  private void awaitTransactions() {
+    Map.copyOf(TransactionImple.getTransactions())
+        .forEach(
+            (id, transaction) -> {
+              while (owns(transaction)
+                  && ActionManager.manager().get(id) != null
+                  && !Thread.currentThread().isInterrupted()) {
+                LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+              }
+            });
   }
 
   private static synchronized void leave(NarayanaRuntime runtime) {

@@ -33,8 +33,17 @@ final class NodeManager extends TransactionManagerImple {
     }
   }
 
-  boolean ownsTransaction() {
-    return runtime.owns(TransactionImple.getTransaction());
+  /** Throws unless this instance's log will take the decision of this thread's transaction. */
+  void requireOwnTransaction(String resource) {
+    if (runtime.isStopping()) {
+      throw new IllegalStateException("Cannot use %s: Narayana is closed.".formatted(resource));
+    }
+    if (!runtime.owns(TransactionImple.getTransaction())) {
+      throw new IllegalStateException(
+          ("Cannot use %s: the XA transaction belongs to another Narayana instance. Begin it with the"
+                  + " transactionManager() of the instance that has this resource.")
+              .formatted(resource));
+    }
   }
 
   /** Narayana reports success if only a second phase fails, so this then starts recovery. */

@@ -1,6 +1,8 @@
 package io.levee.narayana;
 
 import com.arjuna.ats.arjuna.common.Uid;
+import com.arjuna.ats.arjuna.coordinator.ActionStatus;
+import com.arjuna.ats.arjuna.coordinator.BasicAction;
 import com.arjuna.ats.arjuna.exceptions.ObjectStoreException;
 import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionImple;
 import com.arjuna.ats.internal.jta.xa.XID;
@@ -16,6 +18,7 @@ import javax.transaction.xa.Xid;
 /** A transaction with its instance's node identifier and log, in place of the static ones. */
 final class NodeTransaction extends TransactionImple {
 
+  private final BasicAction action = BasicAction.Current();
   final NarayanaRuntime runtime;
 
   /** What the commit has thrown, before a framework translated it; otherwise null. */
@@ -33,6 +36,15 @@ final class NodeTransaction extends TransactionImple {
 
   static void begin(NarayanaRuntime runtime, int timeoutSeconds) {
     putTransaction(new NodeTransaction(runtime, timeoutSeconds));
+  }
+
+  boolean isRolledBack() {
+    int status = action.status();
+    return status == ActionStatus.ABORTING || status == ActionStatus.ABORTED;
+  }
+
+  boolean isCommitted() {
+    return commitFailure == null && action.status() == ActionStatus.COMMITTED;
   }
 
   /** Narayana's global id is the transaction's UID, followed by the node identifier. */

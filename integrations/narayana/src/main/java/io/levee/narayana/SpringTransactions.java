@@ -6,10 +6,8 @@ import io.levee.store.MessageStore;
 import io.levee.store.QueueConsumer;
 import io.levee.store.QueueHandler;
 import io.levee.store.WorkQueue;
-import io.levee.store.worker.ConsumerLog;
 import jakarta.transaction.NotSupportedException;
 import jakarta.transaction.RollbackException;
-import jakarta.transaction.Status;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.TransactionManager;
 import java.util.List;
@@ -127,16 +125,12 @@ public final class SpringTransactions {
         if (transaction.commitFailure != null) {
           throw transaction.commitFailure;
         }
-        switch (transaction.getStatus()) {
-          case Status.STATUS_COMMITTED ->
-              ConsumerLog.error("A callback has failed after its transaction had committed.", e);
-          case Status.STATUS_ROLLEDBACK, Status.STATUS_ROLLING_BACK -> {
-            RollbackException rollback = new RollbackException("The commit has failed");
-            rollback.initCause(e);
-            throw rollback;
-          }
-          default -> throw e;
+        if (transaction.isRolledBack()) {
+          RollbackException rollback = new RollbackException("The commit has failed");
+          rollback.initCause(e);
+          throw rollback;
         }
+        throw e;
       }
     }
 

@@ -13,6 +13,7 @@ import io.levee.store.StoreException.Category;
 import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
 import io.levee.store.topic.Settlement;
+import io.levee.store.worker.ConsumerLog;
 import io.levee.store.worker.HandlerException;
 import io.levee.store.worker.ResourceUnavailableException;
 import io.levee.store.worker.Transactor;
@@ -102,10 +103,10 @@ final class XaTransactor implements Transactor {
   @Override
   public void transact(Consumer<StoreTransaction> work) {
     Demarcation.Scope scope = begin();
-    Transaction transaction = TransactionImple.getTransaction();
+    NodeTransaction transaction = (NodeTransaction) TransactionImple.getTransaction();
     running.enter(transaction);
     try {
-      commit(run(work, scope, transaction), scope);
+      commit(run(work, scope, transaction), scope, transaction);
     } finally {
       JobOutages.leave();
       running.leave(transaction);
@@ -113,7 +114,7 @@ final class XaTransactor implements Transactor {
   }
 
   private JobBranch run(
-      Consumer<StoreTransaction> work, Demarcation.Scope scope, Transaction transaction) {
+      Consumer<StoreTransaction> work, Demarcation.Scope scope, NodeTransaction transaction) {
     JobBranch job = null;
     try {
       job = enlist();
@@ -123,8 +124,9 @@ final class XaTransactor implements Transactor {
       requireCurrent(transaction);
       return job;
     } catch (Throwable e) {
-      rollBack(scope, transaction, e);
       boolean timedOut = e instanceof HandlerException && e.getCause() instanceof TimeoutException;
+      timedOut |= transaction.isRolledBack();
+      rollBack(scope, transaction, e);
       Optional<RuntimeException> outage =
           job == null || e instanceof Error ? Optional.empty() : excuse(job, e, timedOut);
       if (outage.isPresent()) {
@@ -220,14 +222,23 @@ final class XaTransactor implements Transactor {
     }
   }
 
-  private void commit(JobBranch job, Demarcation.Scope scope) {
+  private void commit(JobBranch job, Demarcation.Scope scope, NodeTransaction transaction) {
+    boolean timedOut = transaction.isRolledBack();
     try {
-      scope.commit();
+      try {
+        scope.commit();
+      } catch (RuntimeException | Error e) {
+        if (!transaction.isCommitted() || e instanceof OutOfMemoryError) {
+          throw e;
+        }
+        ConsumerLog.error(
+            "A callback has failed after the job %s had committed.".formatted(job.position()), e);
+      }
       lostRuns.forget(job.position());
     } catch (RollbackException | HeuristicRollbackException e) {
       throw job.refusal()
           .<RuntimeException>map(this::afterHold)
-          .or(() -> excuse(job, e, false))
+          .or(() -> excuse(job, e, timedOut))
           .orElseGet(() -> rolledBack(e));
     } catch (Exception e) {
       Optional<StoreException> refusal = job.refusal();

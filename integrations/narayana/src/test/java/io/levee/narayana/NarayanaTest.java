@@ -10,11 +10,9 @@ import com.arjuna.ats.jta.common.jtaPropertyManager;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.Bytes;
-import io.levee.store.ConsumerOptions;
 import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.MessageStore;
-import io.levee.store.topic.Settlement;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.Transaction;
@@ -25,7 +23,6 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CyclicBarrier;
@@ -214,40 +211,6 @@ final class NarayanaTest {
     assertThatIllegalStateException()
         .isThrownBy(() -> Narayana.builder(directory.resolve("log/."), "n").start())
         .withMessageContaining("already started");
-  }
-
-  @Test
-  void aJobThatTimesOutAtTheConnectionLimitKeepsItsAttemptAndTheDrain() throws Exception {
-    try (MessageStore jobs =
-            LevelDbMessageStore.open(directory.resolve("jobs"), StoreOptions.DEFAULT);
-        Narayana limited =
-            Narayana.builder(directory.resolve("limited"), "limited")
-                .store("jobs", jobs)
-                .database("rows", DATABASE, 3, Duration.ZERO)
-                .start()) {
-      jobs.declare(QUEUE);
-      limited.transact(
-          () -> limited.transaction(jobs).enqueue(QUEUE, Message.of(Bytes.EMPTY, Bytes.EMPTY)));
-      Connection held = limited.dataSource(DATABASE).getConnection();
-
-      limited
-          .consume(
-              jobs,
-              jobs.workQueue(QUEUE),
-              1,
-              ConsumerOptions.DEFAULT,
-              (job, tx) -> {
-                if (limited.poolStatus(DATABASE).timeouts() == 2) {
-                  held.close();
-                }
-                limited.connection(DATABASE);
-                return job.attempt() == 1 ? Settlement.ACKNOWLEDGE : Settlement.RETRY;
-              })
-          .drain();
-
-      assertThat(limited.poolStatus(DATABASE).timeouts()).isEqualTo(2);
-      assertThat(jobs.find(QUEUE).orElseThrow().messageCount()).isZero();
-    }
   }
 
   private static void writeBoth() throws SQLException {

@@ -14,7 +14,7 @@ public final class ResourceUnavailableException extends IllegalStateException {
     this(message, cause, true);
   }
 
-  /** A failure that is not {@code lasting} is repeated only a few times, also during a drain. */
+  /** A failure that is not {@code lasting} is also repeated during a drain. */
   public ResourceUnavailableException(String message, Throwable cause, boolean lasting) {
     super(message, cause);
     this.lasting = lasting;

@@ -73,6 +73,8 @@ final class SpringJobTest extends XaConsumerCase {
 
     assertCommitted(1);
     assertThat(failures).isEmpty();
+    assertThatThrownBy(() -> narayana.transact(() -> listen("afterCommit")))
+        .hasMessage("failure in afterCommit");
   }
 
   @Test

@@ -41,6 +41,7 @@ final class BorrowLimit {
     private final int depth = holder.get();
     private final long arrival = arrivals++;
     private final Condition turn = lock.newCondition();
+    private boolean overdue;
 
     /** Any thread may call it, also twice. */
     void release() {
@@ -55,6 +56,8 @@ final class BorrowLimit {
       }
     }
   }
+
+  static final ThreadLocal<Long> WAITS = ThreadLocal.withInitial(() -> 0L);
 
   private static final int MAX_RESERVE = 4;
   private static final ThreadLocal<AtomicInteger> HELD =
@@ -119,7 +122,10 @@ final class BorrowLimit {
             false);
       }
       try {
-        nanos = permit.turn.awaitNanos(nanos);
+        WAITS.set(WAITS.get() + 1);
+        long later = permit.overdue ? 0 : maxWaitNanos / 2;
+        nanos = permit.turn.awaitNanos(nanos - later) + later;
+        permit.overdue = nanos <= maxWaitNanos / 2;
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw exceeded("the thread was interrupted while it waited", false);
@@ -127,11 +133,15 @@ final class BorrowLimit {
     }
   }
 
+  /**
+   * After half its wait, nested use takes any free connection. The thread that has the reserved one
+   * may be waiting for this thread's row lock.
+   */
   private boolean fits(Permit permit) {
-    return size() - granted.size() > Math.max(0, reserve - permit.depth);
+    int keep = permit.overdue && permit.depth > 0 ? 0 : Math.max(0, reserve - permit.depth);
+    return size() - granted.size() > keep;
   }
 
-  /** Only nesting that is deeper than the reserve gets here. */
   private boolean isDeadlocked() {
     return granted.size() == size()
         && granted.stream()

@@ -95,6 +95,11 @@ public final class DatabasePool implements AutoCloseable {
     return health;
   }
 
+  /** Returns how often this thread has waited at the limit of any database. */
+  public static long waitsOfThisThread() {
+    return BorrowLimit.WAITS.get();
+  }
+
   public ConnectionPoolStatus status() {
     return limit.status(connections.count());
   }

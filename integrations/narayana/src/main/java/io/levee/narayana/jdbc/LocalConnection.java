@@ -45,6 +45,7 @@ final class LocalConnection {
   private final Consumer<SQLException> failures;
   private final AtomicBoolean returned = new AtomicBoolean();
   private final Connection connection;
+  private volatile SQLException lastFailure;
 
   private LocalConnection(
       String database,
@@ -76,6 +77,20 @@ final class LocalConnection {
                 : call(target, method, arguments));
   }
 
+  private void reportAtClose() {
+    try {
+      if (pooled.getHandler().rawConnection().isClosed()) { // result sets are not guarded
+        failures.accept(new SQLException("the driver has closed it", "08006"));
+      } else if (lastFailure != null && !pooled.isClosed()) {
+        // PostgreSQL does not answer questions about an error until its transaction has ended.
+        ROLLBACK_ON_RETURN.beforeConnectionReturn(pooled);
+        failures.accept(lastFailure);
+      }
+    } catch (SQLException e) {
+      failures.accept(e);
+    }
+  }
+
   private Object call(Object target, Method method, Object[] arguments) throws Throwable {
     String name = method.getName();
     boolean createsStatement = Statement.class.isAssignableFrom(method.getReturnType());
@@ -93,8 +108,8 @@ final class LocalConnection {
       if (returned.getAndSet(true)) {
         return null; // Agroal would return it again, from under its next borrower
       }
-      if (pooled.getHandler().rawConnection().isClosed()) { // result sets are not guarded
-        failures.accept(new SQLException("the driver has closed it", "08006"));
+      if (name.equals("close")) {
+        reportAtClose();
       }
     }
     Object result;
@@ -102,6 +117,7 @@ final class LocalConnection {
       result = method.invoke(target, arguments);
     } catch (InvocationTargetException e) {
       if (e.getCause() instanceof SQLException failure && !returned.get()) {
+        lastFailure = failure;
         failures.accept(failure);
       }
       throw e.getCause();

@@ -9,7 +9,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -66,7 +65,8 @@ final class OpenConnections implements AgroalDataSourceListener {
     }
   }
 
-  private final Map<Connection, Physical> open = new IdentityHashMap<>(); // guarded by this
+  private final IdentityHashMap<Connection, Physical> open =
+      new IdentityHashMap<>(); // guarded by this
   private final Connector connector;
   private final Semaphore room;
 

@@ -80,7 +80,7 @@ final class DatabaseWatch {
     try {
       RecoveryConnection opened = pool.connectForRecovery();
       synchronized (lock) {
-        if (closed || connection != null) {
+        if (closed) {
           opened.close();
         } else {
           connection = opened;
@@ -88,7 +88,7 @@ final class DatabaseWatch {
       }
     } catch (SQLException | RuntimeException e) {
       synchronized (lock) {
-        if (!closed && connection == null) {
+        if (!closed) {
           failed(e);
         }
       }

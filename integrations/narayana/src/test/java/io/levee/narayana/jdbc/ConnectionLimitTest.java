@@ -99,6 +99,28 @@ final class ConnectionLimitTest {
     }
   }
 
+  /** The thread that has the first reserved connection may be waiting for this one's row lock. */
+  @Test
+  void nestedUseTakesADeeperReserveRatherThanTimingOut() throws Exception {
+    try (Database database = new Database(9, Duration.ofMillis(200))) {
+      Connection outer = database.local();
+      threads
+          .submit(
+              () -> {
+                for (int i = 0; i < 6; i++) {
+                  database.local();
+                }
+                return null;
+              })
+          .get();
+
+      database.local().close();
+
+      outer.close();
+      assertThat(database.peak).hasValue(8);
+    }
+  }
+
   @Test
   void nestingDeeperThanTheLimitFailsAtOnce() throws SQLException {
     try (Database database = new Database(3, FOREVER)) {

@@ -1,0 +1,119 @@
+package io.levee.narayana;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.Bytes;
+import io.levee.store.ConsumerOptions;
+import io.levee.store.Destination;
+import io.levee.store.Message;
+import io.levee.store.MessageStore;
+import io.levee.store.WorkQueueOptions;
+import io.levee.store.topic.Settlement;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A job with one attempt finds the only connection borrowed. */
+@Tag("slow")
+@Timeout(60)
+final class JobAtTheLimitTest {
+
+  private static final Destination JOBS = Destination.queue("jobs");
+
+  private final JdbcDataSource database = new JdbcDataSource();
+  private final AtomicInteger runs = new AtomicInteger();
+  @TempDir Path directory;
+  private MessageStore store;
+  private Narayana narayana;
+
+  @AfterEach
+  void close() throws Exception {
+    narayana.close();
+    store.close();
+  }
+
+  @Test
+  void aTimeoutAtTheLimitCostsNoAttemptAndDoesNotEndADrain() throws Exception {
+    Connection held = startAndBorrow(Duration.ZERO);
+
+    assertJobSucceeds(
+        ConsumerOptions.DEFAULT,
+        () -> {
+          if (runs.incrementAndGet() == 3) {
+            held.close();
+          }
+          narayana.connection(database);
+        });
+
+    assertThat(narayana.poolStatus(database).timeouts()).isEqualTo(2);
+  }
+
+  @Test
+  void aWaitThatHasUsedUpRunTimeCostsNoAttempt() throws Exception {
+    Connection held = startAndBorrow(Duration.ofMinutes(1));
+    FutureTask<Void> release =
+        new FutureTask<>(
+            () -> {
+              while (narayana.poolStatus(database).waiting() == 0) {
+                Thread.sleep(5);
+              }
+              Thread.sleep(200);
+              held.close();
+              return null;
+            });
+    new Thread(release).start();
+
+    assertJobSucceeds(
+        ConsumerOptions.DEFAULT.withMaxRunMillis(2_000),
+        () -> {
+          boolean first = runs.incrementAndGet() == 1;
+          narayana.connection(database);
+          Thread.sleep(first ? 60_000 : 0);
+        });
+
+    release.get();
+    assertThat(runs).hasValueGreaterThan(1);
+  }
+
+  private Connection startAndBorrow(Duration maxWait) throws Exception {
+    database.setURL("jdbc:h2:mem:");
+    store = LevelDbMessageStore.open(directory.resolve("store"), StoreOptions.DEFAULT);
+    store.declare(JOBS);
+    narayana =
+        Narayana.builder(directory.resolve("log"), "limited")
+            .store("jobs", store)
+            .database("rows", database, 3, maxWait)
+            .start();
+    narayana.transact(
+        () -> narayana.transaction(store).enqueue(JOBS, Message.of(Bytes.EMPTY, Bytes.EMPTY)));
+    return narayana.dataSource(database).getConnection();
+  }
+
+  private void assertJobSucceeds(ConsumerOptions options, Narayana.Work work) {
+    WorkQueueOptions once = WorkQueueOptions.DEFAULT.deadLetteringTo("failed", 1);
+    narayana
+        .consume(
+            store,
+            store.workQueue(JOBS, once),
+            1,
+            options,
+            (job, tx) -> {
+              work.run();
+              return Settlement.ACKNOWLEDGE;
+            })
+        .drain();
+
+    assertThat(store.find(JOBS).orElseThrow().messageCount()).isZero();
+    assertThat(store.deadLetters().list("failed", 0, 1).items()).isEmpty();
+  }
+}
