@@ -402,7 +402,7 @@ public final class DatabaseBranch extends NamedResource {
       faults.askServer(driverConnection());
     }
     Optional<String> serverFault = faults.serverFault();
-    if (serverFault.isPresent() || committed) {
+    if ((serverFault.isPresent() && session.cannotPrepare().isEmpty()) || committed) {
       health.setWriteFault(serverFault);
     }
     if (!reusable || serverFault.isPresent()) { // a new connection may reach another server

@@ -32,7 +32,10 @@ final class DatabaseWatch {
     connect();
     boolean remaining = pass.getAsBoolean();
     synchronized (lock) {
-      return remaining || connection == null;
+      // A primary that cannot prepare is about to be restarted.
+      return remaining
+          || connection == null
+          || (problem.isPresent() && !connection.session().isReplica());
     }
   }
 
