@@ -35,12 +35,14 @@
     <module>testing/faults</module>
     <module>integrations/monitor</module>
     <module>integrations/spring-boot</module>
+    <module>integrations/spring-boot-store</module>
     <module>levee-activemq</module>
     <module>testing/conformance</module>
     <module>levee-shell</module>
     <module>levee-cli</module>
     <module>examples</module>
     <module>examples/spring-boot</module>
+    <module>examples/spring-service</module>
     <module>perf-tests</module>
     <module>testing/compatibility</module>
   </modules>
@@ -579,6 +581,7 @@
               <include>io/levee/narayana/*.java</include>
               <include>io/levee/activemq/*.java</include>
               <include>io/levee/spring/*.java</include>
+              <include>io/levee/spring/store/*.java</include>
               <include>io/levee/micrometer/*.java</include>
               <include>io/levee/shell/*.java</include>
               <include>io/levee/testkit/*.java</include>

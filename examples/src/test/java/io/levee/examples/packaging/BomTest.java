@@ -19,6 +19,7 @@ final class BomTest {
           "bom",
           "examples",
           "examples/spring-boot",
+          "examples/spring-service",
           "levee-activemq",
           "levee-cli",
           "perf-tests",

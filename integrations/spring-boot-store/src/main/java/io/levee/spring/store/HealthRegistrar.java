@@ -1,0 +1,71 @@
+package io.levee.spring.store;
+
+import io.levee.narayana.Narayana;
+import io.levee.store.MessageStore;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.Map;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotationMetadata;
+
+/**
+ * Registers the health indicator as a proxy, because Spring Boot 3 and 4 have no common type for
+ * it.
+ */
+record HealthRegistrar(BeanFactory beans, Environment environment, ClassLoader loader)
+    implements ImportBeanDefinitionRegistrar {
+
+  private static final String NAME = "leveeHealthIndicator";
+
+  @Override
+  public void registerBeanDefinitions(AnnotationMetadata source, BeanDefinitionRegistry registry) {
+    boolean byDefault =
+        environment.getProperty("management.health.defaults.enabled", Boolean.class, true);
+    if (beans.containsBean(NAME)
+        || !environment.getProperty("management.health.levee.enabled", Boolean.class, byDefault)) {
+      return;
+    }
+    new OptionalTypes((ConfigurableListableBeanFactory) beans)
+        .find(
+            "org.springframework.boot.health.contributor.HealthIndicator",
+            "org.springframework.boot.actuate.health.HealthIndicator")
+        .ifPresent(
+            type -> {
+              RootBeanDefinition bean = new RootBeanDefinition(type);
+              bean.setInstanceSupplier(
+                  () -> Proxy.newProxyInstance(loader, new Class<?>[] {type}, indicator()));
+              registry.registerBeanDefinition(NAME, bean);
+            });
+  }
+
+  private InvocationHandler indicator() {
+    HealthCheck check =
+        new HealthCheck(
+            beans.getBean(MessageStore.class),
+            beans.getBean(Narayana.class),
+            beans.getBeanProvider(ListenerContainer.class));
+    return (proxy, method, arguments) -> {
+      if (method.isDefault()) {
+        return InvocationHandler.invokeDefault(proxy, method, arguments);
+      }
+      return switch (method.getName()) {
+        case "equals" -> proxy == arguments[0];
+        case "hashCode" -> System.identityHashCode(proxy);
+        case "toString" -> NAME;
+        default -> health(method.getReturnType(), check.report());
+      };
+    };
+  }
+
+  private static Object health(Class<?> type, HealthCheck.Report report)
+      throws ReflectiveOperationException {
+    Object builder = type.getMethod("status", String.class).invoke(null, report.status());
+    OptionalTypes.call(builder, "withDetails", Map.class, report.details());
+    return OptionalTypes.call(builder, "build");
+  }
+}

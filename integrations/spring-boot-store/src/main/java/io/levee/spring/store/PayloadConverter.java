@@ -1,0 +1,30 @@
+package io.levee.spring.store;
+
+import java.io.IOException;
+import java.lang.reflect.Type;
+
+/**
+ * Converts between payloads and message bodies. By default a {@code byte[]} is stored as it is, a
+ * {@code String} as UTF-8, and anything else as JSON by the application's Jackson mapper. Declare a
+ * thread-safe bean of this type for another format.
+ */
+public interface PayloadConverter {
+
+  /** Returns the body for {@code payload}. */
+  byte[] write(Object payload) throws IOException;
+
+  /**
+   * Returns the reader for a listener's parameter. It is called at the start, so an exception for
+   * an unsupported type fails the start.
+   */
+  Reader readerFor(Type type);
+
+  /** Reads payloads of one type. */
+  @FunctionalInterface
+  interface Reader {
+    /**
+     * Returns the payload. After any exception, or {@code null}, the job is dead-lettered at once.
+     */
+    Object read(byte[] body) throws IOException;
+  }
+}

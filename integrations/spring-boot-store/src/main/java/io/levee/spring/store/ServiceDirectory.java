@@ -1,0 +1,128 @@
+package io.levee.spring.store;
+
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.engine.directory.BrokerLayout;
+import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.engine.directory.StoreDirectory;
+import io.levee.store.StoreException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.util.StringUtils;
+
+/** The directory with the store, the transaction log and the node identifier. */
+final class ServiceDirectory implements AutoCloseable {
+
+  /** The name of a bean that only the contexts of Spring's test framework have. */
+  static final String TEST_MARKER = "leveeTestContext";
+
+  private static final Logger LOG = LoggerFactory.getLogger(ServiceDirectory.class);
+  private static final int NODE_ID_BYTES = 12;
+
+  private final Path path;
+  private final boolean temporary;
+
+  private ServiceDirectory(Path path, boolean temporary) {
+    this.path = path;
+    this.temporary = temporary;
+  }
+
+  static ServiceDirectory of(String name, BeanFactory beans, ConfigurableEnvironment environment)
+      throws IOException {
+    if (beans.containsBean(TEST_MARKER) && !isSetByTheTest(environment)) {
+      Path path = Files.createTempDirectory("levee-test-");
+      LOG.info(
+          "This test context uses the temporary directory {} instead of levee.directory", path);
+      return new ServiceDirectory(path, true);
+    }
+    if (!StringUtils.hasText(name)) {
+      throw new IllegalStateException(
+          "levee.directory is not set. Name a directory on a persistent disk, such as data/levee.");
+    }
+    Path path = Path.of(name).toAbsolutePath();
+    for (String file :
+        List.of(BrokerLayout.NAME_FILE, BrokerLayout.LOCK_FILE, BrokerLayout.NODE_FILE)) {
+      if (Files.exists(path.resolve(file)) && !StoreDirectory.holdsStore(path)) {
+        throw new IllegalStateException(
+            "levee.directory %s belongs to a broker or a cluster node: it has the file '%s'. Name another directory."
+                .formatted(path, file));
+      }
+    }
+    if (StoreDirectory.holdsStore(path)) {
+      throw new IllegalStateException(
+          ("levee.directory %s is itself a store. Name another directory; to keep the messages,"
+                  + " make this one its subdirectory '%s'.")
+              .formatted(path, BrokerLayout.STORE));
+    }
+    return new ServiceDirectory(path, false);
+  }
+
+  private static boolean isSetByTheTest(ConfigurableEnvironment environment) {
+    return Stream.of("Inlined Test Properties", "Dynamic Test Properties")
+        .map(environment.getPropertySources()::get)
+        .anyMatch(source -> source != null && source.containsProperty("levee.directory"));
+  }
+
+  LevelDbMessageStore openStore(StoreOptions options) {
+    try {
+      return LevelDbMessageStore.open(
+          path.resolve(BrokerLayout.STORE), temporary ? options.withoutArchive() : options);
+    } catch (StoreException e) {
+      if (e.code() != StoreException.Code.DIRECTORY_LOCKED) {
+        throw e;
+      }
+      throw new IllegalStateException(
+          ("levee.directory %s is in use. Stop the other application, or give each instance a"
+                  + " directory of its own.")
+              .formatted(path),
+          e);
+    }
+  }
+
+  Path transactionLog() {
+    return path.resolve("transaction-log");
+  }
+
+  /**
+   * Returns the node identifier, which the first call generates. The store must be open, for its
+   * lock.
+   */
+  String nodeId() throws IOException {
+    Path file = path.resolve("node-id");
+    if (!Files.exists(file) && !Files.exists(transactionLog())) {
+      byte[] random = new byte[NODE_ID_BYTES];
+      new SecureRandom().nextBytes(random);
+      Path draft = Files.createDirectories(path).resolve("node-id.new");
+      Files.writeString(draft, HexFormat.of().formatHex(random) + "\n");
+      DurableFiles.sync(draft);
+      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+      DurableFiles.sync(path);
+    }
+    String id = Files.exists(file) ? Files.readString(file).strip() : "";
+    if (id.isEmpty()) {
+      throw new IllegalStateException(
+          ("%s is missing or empty, so in-doubt XA branches cannot be recovered. Restore it. If no"
+                  + " branch is in doubt, you can instead delete it and %s.")
+              .formatted(file, transactionLog()));
+    }
+    LOG.info("Using {} with the XA node identifier {}", path, id);
+    return id;
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (temporary) {
+      DurableFiles.deleteTree(path);
+    }
+  }
+}

@@ -1,0 +1,77 @@
+package io.levee.spring.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.MessageStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.test.context.support.TestPropertySourceUtils;
+
+final class ServiceDirectoryTest {
+
+  private final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
+  private final StandardEnvironment environment = new StandardEnvironment();
+
+  @TempDir Path path;
+
+  private ServiceDirectory at(Path directory) throws IOException {
+    return ServiceDirectory.of(directory.toString(), beans, environment);
+  }
+
+  @Test
+  void eachDirectoryKeepsItsOwnNodeId() throws IOException {
+    assertThat(at(path).nodeId())
+        .isEqualTo(at(path).nodeId())
+        .isNotEqualTo(at(path.resolve("other")).nodeId());
+  }
+
+  @Test
+  void aLostNodeIdIsNotReplaced() throws IOException {
+    Files.createDirectory(at(path).transactionLog());
+
+    assertThatThrownBy(() -> at(path).nodeId()).hasMessageContaining("Restore it");
+  }
+
+  @Test
+  void aDirectoryInUseAndABareStoreAreRefused() throws IOException {
+    try (MessageStore first = at(path).openStore(StoreOptions.DEFAULT)) {
+      assertThatThrownBy(() -> at(path).openStore(StoreOptions.DEFAULT))
+          .hasMessageContaining(path + " is in use");
+      assertThatThrownBy(() -> at(path.resolve("store"))).hasMessageContaining("is itself a store");
+      assertThat(first.status().failure()).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"broker", "lock", "replica.properties"})
+  void aBrokersDirectoryIsRefused(String file) throws IOException {
+    Files.createFile(path.resolve(file));
+
+    assertThatThrownBy(() -> at(path)).hasMessageContaining("belongs to a broker");
+  }
+
+  @Test
+  void aTestUsesOnlyADirectoryThatItNamesItself() throws IOException {
+    beans.registerSingleton(ServiceDirectory.TEST_MARKER, true);
+    ServiceDirectory temporary = at(path);
+    temporary.openStore(StoreOptions.DEFAULT.withArchive(path.resolve("archive"))).close();
+    temporary.close();
+    assertThat(path).isEmptyDirectory();
+    assertThat(temporary.transactionLog().getParent()).doesNotExist();
+
+    TestPropertySourceUtils.addInlinedPropertiesToEnvironment(environment, "levee.directory=set");
+    try (ServiceDirectory named = at(path)) {
+      named.nodeId();
+    }
+    assertThat(path.resolve("node-id")).exists();
+  }
+}
