@@ -148,10 +148,12 @@ public final class Inspection implements AutoCloseable {
     if (selection.isPresent()) {
       return selection.get().range().isBrokers();
     }
-    return backup().isPresent()
-        ? backup().get().broker().isPresent()
-        : place.path().toRealPath().endsWith(BrokerLayout.STORE)
-            || place.path().endsWith(BrokerLayout.STORE);
+    if (backup().isPresent()) {
+      return backup().get().broker().isPresent();
+    }
+    return !BrokerLayout.isServicesStore(place.path())
+        && (place.path().toRealPath().endsWith(BrokerLayout.STORE)
+            || place.path().endsWith(BrokerLayout.STORE));
   }
 
   @Override

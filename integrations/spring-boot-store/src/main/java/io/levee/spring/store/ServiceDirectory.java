@@ -98,11 +98,11 @@ final class ServiceDirectory implements AutoCloseable {
    * lock.
    */
   String nodeId() throws IOException {
-    Path file = path.resolve("node-id");
+    Path file = path.resolve(BrokerLayout.SERVICE_FILE);
     if (!Files.exists(file) && !Files.exists(transactionLog())) {
       byte[] random = new byte[NODE_ID_BYTES];
       new SecureRandom().nextBytes(random);
-      Path draft = Files.createDirectories(path).resolve("node-id.new");
+      Path draft = Files.createDirectories(path).resolve(BrokerLayout.SERVICE_FILE + ".new");
       Files.writeString(draft, HexFormat.of().formatHex(random) + "\n");
       DurableFiles.sync(draft);
       Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.store.MessageStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,6 +50,15 @@ final class ServiceDirectoryTest {
       assertThatThrownBy(() -> at(path.resolve("store"))).hasMessageContaining("is itself a store");
       assertThat(first.status().failure()).isEmpty();
     }
+  }
+
+  @Test
+  void aBackupIsNotTakenForABrokers() throws IOException {
+    Path service = path.resolve("service");
+    at(service).openStore(StoreOptions.DEFAULT).close();
+    at(service).nodeId();
+
+    assertThat(BrokerLayout.brokerOf(service)).isEmpty();
   }
 
   @ParameterizedTest

@@ -24,6 +24,9 @@ public final class BrokerLayout {
   /** The file that identifies a cluster node. */
   public static final String NODE_FILE = "replica.properties";
 
+  /** The file that identifies a Spring service, which has this layout but no broker. */
+  public static final String SERVICE_FILE = "node-id";
+
   /** The name of an incomplete migration's store while the broker deletes it. */
   public static final String PARTIAL_STORE = STORE + ".partial";
 
@@ -45,13 +48,19 @@ public final class BrokerLayout {
             || Files.exists(store.resolveSibling(LOCK_FILE)));
   }
 
+  /** Whether {@code store} is in the directory of a Spring service. */
+  public static boolean isServicesStore(Path store) {
+    return Files.exists(store.toAbsolutePath().normalize().resolveSibling(SERVICE_FILE))
+        && !isBrokersStore(store);
+  }
+
   /**
    * Returns the broker's name if {@code directory} is a broker's directory or its store. The name
    * is the empty string if the broker has recorded none.
    */
   public static Optional<String> brokerOf(Path directory) throws IOException {
     Path store = storeIn(directory);
-    if (store.equals(directory) && !isBrokersStore(store)) {
+    if (isServicesStore(store) || (store.equals(directory) && !isBrokersStore(store))) {
       return Optional.empty();
     }
     Path file = store.toAbsolutePath().normalize().resolveSibling(NAME_FILE);
