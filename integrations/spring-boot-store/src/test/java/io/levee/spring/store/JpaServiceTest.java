@@ -21,7 +21,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Configuration;
@@ -51,6 +50,7 @@ import org.springframework.transaction.support.TransactionTemplate;
     classes = JpaServiceTest.Application.class,
     properties = {
       "levee.listener.backoff=1ms",
+      "spring.jpa.hibernate.ddl-auto=create",
       "spring.transaction.rollback-on-commit-failure=true"
     })
 final class JpaServiceTest {
@@ -346,9 +346,7 @@ final class JpaServiceTest {
   }
 
   @Test
-  void healthAndMetersAreRegistered() {
-    assertThat(context.getBean("leveeHealthIndicator", HealthIndicator.class).health().getStatus())
-        .hasToString("UP");
+  void metersAreRegistered() {
     assertThat(context.getBean(MeterRegistry.class).getMeters())
         .extracting(meter -> meter.getId().getName())
         .contains("levee.messages", "levee.xa.branches.pending")

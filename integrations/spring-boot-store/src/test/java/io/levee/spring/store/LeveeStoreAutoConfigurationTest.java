@@ -121,6 +121,7 @@ final class LeveeStoreAutoConfigurationTest {
               soon().until(() -> count(store, "numbers") == 0);
               assertThat(context.getBean(Numbers.class).received).containsExactly(7L);
 
+              assertThat(health(context).getStatus()).hasToString("UP");
               store.remove(Destination.queue("numbers"));
               soon()
                   .untilAsserted(
