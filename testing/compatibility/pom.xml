@@ -60,10 +60,22 @@
       <artifactId>levee-narayana</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Only its signatures and property metadata are read. Spring Boot needs other library versions. -->
+    <!-- Only their signatures and property metadata are read. Spring Boot needs other library versions. -->
     <dependency>
       <groupId>io.levee</groupId>
       <artifactId>levee-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-store-spring-boot-starter</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
       <exclusions>

@@ -44,9 +44,9 @@ record JavaExample(MarkdownPage page, int index) {
     return examples;
   }
 
-  /** Whether this is a Spring bean method, which only the starter's tests can run. */
+  /** Whether this is a Spring bean, which only the tests of a Spring application can run. */
   boolean isBean() {
-    return block().text().startsWith("@Bean");
+    return block().text().startsWith("@Bean") || block().text().startsWith("@Service");
   }
 
   CodeBlock block() {

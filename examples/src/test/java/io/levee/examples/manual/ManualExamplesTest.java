@@ -78,10 +78,11 @@ final class ManualExamplesTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("beans")
-  void beanIsPartOfATestOfTheStarter(JavaExample bean) throws IOException {
+  void beanIsPartOfATestedApplication(JavaExample bean) throws IOException {
     Path tests =
         MarkdownPage.ROOT.resolve("integrations/spring-boot/src/test/java/io/levee/spring");
-    try (Stream<Path> sources = Files.list(tests)) {
+    Path service = MarkdownPage.ROOT.resolve("examples/spring-service/src/main/java");
+    try (Stream<Path> sources = Stream.concat(Files.list(tests), Files.walk(service))) {
       assertThat(sources.filter(Files::isRegularFile))
           .anySatisfy(
               source ->

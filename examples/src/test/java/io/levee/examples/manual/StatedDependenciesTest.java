@@ -45,7 +45,9 @@ final class StatedDependenciesTest {
         checked.add(page.name());
       }
     }
-    assertThat(checked).contains("docs/embed/embed.md", "docs/embed/spring-boot.md");
+    assertThat(checked)
+        .contains(
+            "docs/embed/embed.md", "docs/embed/spring-boot.md", "docs/embed/spring-service.md");
   }
 
   @Test

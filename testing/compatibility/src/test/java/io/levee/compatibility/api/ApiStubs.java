@@ -42,6 +42,7 @@ final class ApiStubs {
           "io.levee.narayana",
           "io.levee.shell",
           "io.levee.spring",
+          "io.levee.spring.store",
           "io.levee.store",
           "io.levee.store.cluster",
           "io.levee.store.topic",
