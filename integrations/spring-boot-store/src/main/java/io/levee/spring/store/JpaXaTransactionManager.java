@@ -18,6 +18,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.jta.JtaTransactionObject;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
 /**
  * Gives a transaction its persistence context from the begin until after the last listener. With
@@ -97,10 +98,20 @@ final class JpaXaTransactionManager extends XaTransactionManager {
     if (!TransactionSynchronizationManager.hasResource(factory)) {
       EntityManager entities = factory.createEntityManager(Map.of());
       cleanup.push(() -> EntityManagerFactoryUtils.closeEntityManager(entities));
+      if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+        skipDirtyChecks(entities.getDelegate());
+      }
       bind(factory, new EntityManagerHolder(entities), cleanup);
     }
     bind(new InUse(TransactionSynchronizationManager.getResource(factory)), true, cleanup);
     EntityManagerFactoryUtils.getTransactionalEntityManager(factory);
+  }
+
+  /** Only Hibernate's session has this setting. */
+  private static void skipDirtyChecks(Object session) {
+    if (ClassUtils.hasMethod(session.getClass(), "setDefaultReadOnly", boolean.class)) {
+      OptionalTypes.call(session, "setDefaultReadOnly", boolean.class, true);
+    }
   }
 
   /** Keeps a transaction that a listener begins out of the completed one's persistence context. */

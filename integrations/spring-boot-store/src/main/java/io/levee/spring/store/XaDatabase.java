@@ -9,7 +9,7 @@ import javax.sql.XADataSource;
 record XaDatabase(XADataSource source, String url, String password) {
 
   /** It is written to the transaction log, and must never change. */
-  static final String NAME = "database";
+  static final String NAME = "dataSource";
 
   @Override
   public String toString() {

@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.DataIntegrityViolationException;
+import org.springframework.dao.DuplicateKeyException;
 import org.springframework.transaction.NestedTransactionNotSupportedException;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionSystemException;
@@ -50,14 +51,13 @@ class XaTransactionManager extends JtaTransactionManager {
     narayana.configureConnections(definition.isReadOnly(), definition.getIsolationLevel());
   }
 
-  /** Otherwise a rollback-only transaction runs BEFORE_COMMIT listeners, and blames a timeout. */
-  @Override
-  protected boolean shouldCommitOnGlobalRollbackOnly() {
-    return status(narayana) != Status.STATUS_MARKED_ROLLBACK;
-  }
-
   @Override
   protected void doCommit(DefaultTransactionStatus status) {
+    if (status(narayana) == Status.STATUS_MARKED_ROLLBACK) { // the superclass would blame a timeout
+      doRollback(status);
+      throw new UnexpectedRollbackException(
+          "Transaction rolled back because it has been marked as rollback-only");
+    }
     try {
       super.doCommit(status);
     } catch (UnexpectedRollbackException e) {
@@ -82,6 +82,9 @@ class XaTransactionManager extends JtaTransactionManager {
     Throwable refusal = NestedExceptionUtils.getMostSpecificCause(rollback.getSuppressed()[0]);
     String message = "The transaction was rolled back at its commit: " + refusal;
     String state = refusal instanceof SQLException sql ? String.valueOf(sql.getSQLState()) : "";
+    if (state.equals("23505")) {
+      return new DuplicateKeyException(message, refusal);
+    }
     if (state.startsWith("23")) {
       return new DataIntegrityViolationException(message, refusal);
     }

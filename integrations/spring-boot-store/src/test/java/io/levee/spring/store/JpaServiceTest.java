@@ -197,6 +197,7 @@ final class JpaServiceTest {
         "reports",
         () -> {
           deposit();
+          entities.flush();
           seen.add(jdbc.execute((ConnectionCallback<Integer>) Connection::getTransactionIsolation));
         });
     assertThat(seen).containsExactly(Connection.TRANSACTION_SERIALIZABLE);

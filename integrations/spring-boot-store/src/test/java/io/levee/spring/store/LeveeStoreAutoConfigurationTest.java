@@ -43,6 +43,8 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.SimpleDriverDataSource;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -278,6 +280,23 @@ final class LeveeStoreAutoConfigurationTest {
             .withBean(
                 PlatformTransactionManager.class, () -> new DataSourceTransactionManager(plain)),
         "DataSourceTransactionManager, would not commit together");
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  static class LocalUnit {
+    @Bean
+    LocalContainerEntityManagerFactoryBean entityManagerFactory(DataSource source) {
+      LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
+      factory.setDataSource(source);
+      factory.setPackagesToScan("none");
+      factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+      return factory;
+    }
+  }
+
+  @Test
+  void aResourceLocalPersistenceUnitIsRefused() {
+    assertRefused(runner().withUserConfiguration(LocalUnit.class), "build it with jta(true)");
   }
 
   @Test
