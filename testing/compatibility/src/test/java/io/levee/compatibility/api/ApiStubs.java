@@ -42,7 +42,6 @@ final class ApiStubs {
           "io.levee.narayana",
           "io.levee.shell",
           "io.levee.spring",
-          "io.levee.spring.store",
           "io.levee.store",
           "io.levee.store.cluster",
           "io.levee.store.topic",
