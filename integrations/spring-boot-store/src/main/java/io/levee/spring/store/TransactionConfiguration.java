@@ -64,6 +64,11 @@ final class TransactionConfiguration {
   }
 
   @Bean
+  static LocalJmsTransactions leveeLocalJmsTransactions() {
+    return new LocalJmsTransactions();
+  }
+
+  @Bean
   AtomicityCheck leveeAtomicityCheck(ConfigurableListableBeanFactory beans, Narayana narayana) {
     return new AtomicityCheck(beans, narayana);
   }

@@ -32,6 +32,7 @@ import org.springframework.boot.jdbc.DataSourceBuilder;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceInitializationAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.JdbcConnectionDetails;
+import org.springframework.boot.jms.autoconfigure.JmsAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -43,6 +44,7 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.SimpleDriverDataSource;
+import org.springframework.jms.connection.DelegatingConnectionFactory;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -297,6 +299,22 @@ final class LeveeStoreAutoConfigurationTest {
   @Test
   void aResourceLocalPersistenceUnitIsRefused() {
     assertRefused(runner().withUserConfiguration(LocalUnit.class), "build it with jta(true)");
+  }
+
+  @Test
+  void jmsListenersKeepTheirTransactedSessions() {
+    runner()
+        .withConfiguration(AutoConfigurations.of(JmsAutoConfiguration.class))
+        .withInitializer(
+            context ->
+                context
+                    .getBeanFactory()
+                    .registerSingleton("jms", new DelegatingConnectionFactory()))
+        .run(
+            context ->
+                assertThat(context.getBean("jmsListenerContainerFactory"))
+                    .hasFieldOrPropertyWithValue("sessionTransacted", true)
+                    .hasFieldOrPropertyWithValue("transactionManager", null));
   }
 
   @Test
