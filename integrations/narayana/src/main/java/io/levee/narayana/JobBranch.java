@@ -29,7 +29,8 @@ final class JobBranch extends StoreBranch implements LastResource {
   private static final long XA_CALL_SECONDS = 10;
 
   private final List<DatabaseBranch> nested = new CopyOnWriteArrayList<>();
-  private final long earlierWaits = DatabasePool.waitsOfThisThread();
+  private final long beginNanos = System.nanoTime();
+  private final long earlierWaitNanos = DatabasePool.waitedNanos();
   private volatile StoreException refusal;
   private final AtomicReference<Outage> noted = new AtomicReference<>();
   private volatile boolean rejected;
@@ -78,7 +79,8 @@ final class JobBranch extends StoreBranch implements LastResource {
 
   /** Returns why a database is to blame for the rollback. The handler may have caught the error. */
   Optional<Outage> outage(boolean timedOut) {
-    if (timedOut && DatabasePool.waitsOfThisThread() > earlierWaits) {
+    long waitedNanos = DatabasePool.waitedNanos() - earlierWaitNanos;
+    if (timedOut && waitedNanos > (System.nanoTime() - beginNanos) / 10) {
       note(new Outage("The job has timed out after a wait at the connection limit.", null, false));
     }
     return Stream.concat(

@@ -67,7 +67,7 @@ final class JobAtTheLimitTest {
               while (narayana.poolStatus(database).waiting() == 0) {
                 Thread.sleep(5);
               }
-              Thread.sleep(200);
+              Thread.sleep(1_000);
               held.close();
               return null;
             });

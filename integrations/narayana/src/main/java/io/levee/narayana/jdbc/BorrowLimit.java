@@ -57,7 +57,7 @@ final class BorrowLimit {
     }
   }
 
-  static final ThreadLocal<Long> WAITS = ThreadLocal.withInitial(() -> 0L);
+  static final ThreadLocal<Long> WAITED_NANOS = ThreadLocal.withInitial(() -> 0L);
 
   private static final int MAX_RESERVE = 4;
   private static final ThreadLocal<AtomicInteger> HELD =
@@ -121,14 +121,16 @@ final class BorrowLimit {
             "none became free within %d ms".formatted(TimeUnit.NANOSECONDS.toMillis(maxWaitNanos)),
             false);
       }
+      long begin = System.nanoTime();
       try {
-        WAITS.set(WAITS.get() + 1);
         long later = permit.overdue ? 0 : maxWaitNanos / 2;
         nanos = permit.turn.awaitNanos(nanos - later) + later;
         permit.overdue = nanos <= maxWaitNanos / 2;
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw exceeded("the thread was interrupted while it waited", false);
+      } finally {
+        WAITED_NANOS.set(WAITED_NANOS.get() + System.nanoTime() - begin);
       }
     }
   }

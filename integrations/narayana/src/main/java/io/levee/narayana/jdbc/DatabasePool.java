@@ -95,9 +95,9 @@ public final class DatabasePool implements AutoCloseable {
     return health;
   }
 
-  /** Returns how often this thread has waited at the limit of any database. */
-  public static long waitsOfThisThread() {
-    return BorrowLimit.WAITS.get();
+  /** Returns how long this thread has waited at the limit of any database. */
+  public static long waitedNanos() {
+    return BorrowLimit.WAITED_NANOS.get();
   }
 
   public ConnectionPoolStatus status() {

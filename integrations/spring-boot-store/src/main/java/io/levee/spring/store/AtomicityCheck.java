@@ -13,6 +13,9 @@ import org.springframework.transaction.jta.JtaTransactionManager;
 record AtomicityCheck(ConfigurableListableBeanFactory beans, Narayana narayana)
     implements SmartInitializingSingleton {
 
+  private static final String SECOND =
+      " If it is for a second database, declare it with @Bean(defaultCandidate = false).";
+
   /** Returns the manager of an unqualified {@code @Transactional}, which must run on Narayana. */
   JtaTransactionManager transactionManager() {
     PlatformTransactionManager manager = beans.getBean(PlatformTransactionManager.class);
@@ -22,13 +25,17 @@ record AtomicityCheck(ConfigurableListableBeanFactory beans, Narayana narayana)
     }
     throw new IllegalStateException(
         ("The transaction manager, a %s, would not commit together with the store. Remove that bean,"
-                + " or make it a JtaTransactionManager on Narayana.transactionManager().")
+                + " or make it a JtaTransactionManager on Narayana.transactionManager()."
+                + SECOND)
             .formatted(manager.getClass().getName()));
   }
 
   @Override
   public void afterSingletonsInstantiated() {
-    transactionManager();
+    JtaTransactionManager manager = transactionManager();
+    if (new OptionalTypes(beans).hasJpa() && !(manager instanceof XaTransactionManager)) {
+      JpaXaTransactionManager.joinOpenViews(manager);
+    }
     DataSource primary = beans.getBeanProvider(DataSource.class).getIfUnique();
     List<DataSource> sources =
         primary != null
@@ -38,7 +45,8 @@ record AtomicityCheck(ConfigurableListableBeanFactory beans, Narayana narayana)
       throw new IllegalStateException(
           ("The DataSource, a %s, would not commit together with the store. Remove that bean or"
                   + " @AutoConfigureTestDatabase. Set spring.datasource.url instead, or declare an"
-                  + " XADataSource bean with another name than 'dataSource'.")
+                  + " XADataSource bean with another name than 'dataSource'."
+                  + SECOND)
               .formatted(sources.get(0).getClass().getName()));
     }
     if (new OptionalTypes(beans).hasJpa() && JpaXaTransactionManager.hasLocalUnit(beans)) {

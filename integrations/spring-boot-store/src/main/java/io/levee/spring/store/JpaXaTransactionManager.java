@@ -15,6 +15,9 @@ import org.springframework.orm.jpa.EntityManagerFactoryInfo;
 import org.springframework.orm.jpa.EntityManagerFactoryUtils;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.jta.JtaTransactionObject;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -50,6 +53,24 @@ final class JpaXaTransactionManager extends XaTransactionManager {
     return factory instanceof EntityManagerFactoryInfo && !usesJta(factory);
   }
 
+  /** Makes the application's own manager flush the entities of an open view. */
+  static void joinOpenViews(JtaTransactionManager manager) {
+    manager.addListener(
+        new TransactionExecutionListener() {
+          @Override
+          public void afterBegin(TransactionExecution transaction, Throwable failure) {
+            for (Object key :
+                List.copyOf(TransactionSynchronizationManager.getResourceMap().keySet())) {
+              if (failure == null
+                  && key instanceof EntityManagerFactory factory
+                  && usesJta(factory)) {
+                EntityManagerFactoryUtils.getTransactionalEntityManager(factory);
+              }
+            }
+          }
+        });
+  }
+
   private static boolean usesJta(EntityManagerFactory factory) {
     return factory instanceof EntityManagerFactoryInfo info
         && info.getPersistenceUnitInfo() != null
@@ -79,7 +100,7 @@ final class JpaXaTransactionManager extends XaTransactionManager {
     if (status.isNewTransaction()) {
       JpaTransaction transaction = (JpaTransaction) status.getTransaction();
       try {
-        factories().forEach(factory -> join(factory, transaction.cleanup));
+        factories().forEach(factory -> join(factory, transaction, definition));
       } catch (RuntimeException | Error e) {
         TransactionSynchronizationManager.clear();
         doCleanupAfterCompletion(transaction);
@@ -89,21 +110,29 @@ final class JpaXaTransactionManager extends XaTransactionManager {
     }
   }
 
-  private static void join(EntityManagerFactory factory, Deque<Runnable> cleanup) {
+  private static void join(
+      EntityManagerFactory factory, JpaTransaction transaction, TransactionDefinition definition) {
+    Deque<Runnable> cleanup = transaction.cleanup;
+    Deque<Runnable> closing = cleanup;
     Object bound = TransactionSynchronizationManager.getResource(factory);
-    if (bound != null && TransactionSynchronizationManager.hasResource(new InUse(bound))) {
+    if (bound != null
+        && TransactionSynchronizationManager.getResource(new InUse(bound))
+            instanceof JpaTransaction completed) {
+      if (definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRED) {
+        closing = completed.cleanup; // the listener may load lazily from a repository's result
+      }
       TransactionSynchronizationManager.unbindResource(factory);
       cleanup.push(() -> TransactionSynchronizationManager.bindResource(factory, bound));
     }
     if (!TransactionSynchronizationManager.hasResource(factory)) {
       EntityManager entities = factory.createEntityManager(Map.of());
-      cleanup.push(() -> EntityManagerFactoryUtils.closeEntityManager(entities));
+      closing.push(() -> EntityManagerFactoryUtils.closeEntityManager(entities));
       if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
         skipDirtyChecks(entities.getDelegate());
       }
       bind(factory, new EntityManagerHolder(entities), cleanup);
     }
-    bind(new InUse(TransactionSynchronizationManager.getResource(factory)), true, cleanup);
+    bind(new InUse(TransactionSynchronizationManager.getResource(factory)), transaction, cleanup);
     EntityManagerFactoryUtils.getTransactionalEntityManager(factory);
   }
 

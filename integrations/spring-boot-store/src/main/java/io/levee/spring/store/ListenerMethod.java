@@ -131,6 +131,10 @@ final class ListenerMethod implements QueueHandler {
     require(
         attribute.getRollbackRules().stream().noneMatch(NoRollbackRuleAttribute.class::isInstance),
         "Every exception rolls a job back. Remove noRollbackFor, and catch the exception in the method.");
+    require(
+        manager instanceof XaTransactionManager
+            || attribute.getIsolationLevel() == TransactionDefinition.ISOLATION_DEFAULT,
+        "The application's JtaTransactionManager cannot set its isolation. Replace that bean with a TransactionManagerCustomizer.");
     String qualifier = attribute.getQualifier();
     require(
         !StringUtils.hasText(qualifier)

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Enqueues jobs in the current Spring transaction. Without a transaction, or after its completion,
- * each call commits by itself. A missing queue is declared. Thread-safe.
+ * Enqueues jobs in the current Spring transaction. Without a transaction, or in an {@code
+ * AFTER_COMMIT} listener, each call commits by itself. A missing queue is declared. Thread-safe.
  *
  * <p>The methods throw {@link org.springframework.transaction.IllegalTransactionStateException} in
- * a read-only transaction or one of another transaction manager, and {@link
+ * a read-only transaction or if only another transaction manager has one, and {@link
  * IllegalArgumentException} if the {@linkplain PayloadConverter payload} cannot be written.
  */
 public interface QueueTemplate {

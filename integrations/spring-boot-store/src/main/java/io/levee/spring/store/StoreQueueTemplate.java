@@ -103,7 +103,7 @@ final class StoreQueueTemplate implements QueueTemplate {
       throw refusal(
           queue,
           "belongs to another transaction manager, so the job would not commit with it."
-              + " Use Levee's manager, or enqueue after the transaction.");
+              + " Use Levee's manager, or enqueue in a @TransactionalEventListener.");
     } else {
       StoreTransaction own = store.begin();
       operation.accept(own);

@@ -274,6 +274,22 @@ final class JpaServiceTest {
   }
 
   @Test
+  void theApplicationsOwnManagerFlushesAnOpenView() {
+    JtaTransactionManager own = new JtaTransactionManager(manager.getTransactionManager());
+    JpaXaTransactionManager.joinOpenViews(own);
+    try (EntityManager view = factory.createEntityManager()) {
+      TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(view));
+      Account loaded = account();
+
+      new TransactionTemplate(own).executeWithoutResult(status -> loaded.balance++);
+
+      assertThat(balance()).isEqualTo(1);
+    } finally {
+      TransactionSynchronizationManager.unbindResource(factory);
+    }
+  }
+
+  @Test
   void anAfterCommitListenerLoadsLazilyAndBeginsTransactions() {
     runJob(
         "jobs",
@@ -286,10 +302,12 @@ final class JpaServiceTest {
                     transact(Propagation.REQUIRES_NEW, () -> seen.add(entities.contains(loaded)));
                     transact(Propagation.REQUIRES_NEW, this::deposit);
                     seen.add(balance());
+                    seen.add(
+                        new TransactionTemplate(manager).execute(status -> account()).notes.size());
                   }));
         });
 
-    soon().untilAsserted(() -> assertThat(seen).containsExactly(0, false, 1));
+    soon().untilAsserted(() -> assertThat(seen).containsExactly(0, false, 1, 0));
   }
 
   @Test

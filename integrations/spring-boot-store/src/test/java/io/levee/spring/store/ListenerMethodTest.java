@@ -11,6 +11,7 @@ import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.jta.JtaTransactionManager;
@@ -56,6 +57,10 @@ final class ListenerMethodTest {
     @QueueListener("q")
     @Transactional("other")
     void otherManager(String job) {}
+
+    @QueueListener("q")
+    @Transactional(isolation = Isolation.SERIALIZABLE)
+    void isolated(String job) {}
   }
 
   @ParameterizedTest
@@ -69,6 +74,7 @@ final class ListenerMethodTest {
     "never, Use REQUIRED",
     "notSupported, Use REQUIRED",
     "noRollback, Remove noRollbackFor",
+    "isolated, cannot set its isolation",
     "otherManager, Remove the qualifier"
   })
   void isRefused(String name, String remedy) {
