@@ -867,6 +867,13 @@
         <module>testing/clients</module>
       </modules>
     </profile>
+    <!-- Only scripts/spring-service builds it. -->
+    <profile>
+      <id>spring-service</id>
+      <modules>
+        <module>testing/spring-service</module>
+      </modules>
+    </profile>
     <!-- The tests of every tier, without the linters. -->
     <profile>
       <id>all-tests</id>

@@ -27,6 +27,7 @@ final class BomTest {
           "testing/compatibility",
           "testing/conformance",
           "testing/faults",
+          "testing/spring-service",
           "testing/system");
 
   @Test
