@@ -867,7 +867,7 @@
         <module>testing/clients</module>
       </modules>
     </profile>
-    <!-- Only scripts/spring-service builds it. -->
+    <!-- For scripts/spring-service. -->
     <profile>
       <id>spring-service</id>
       <modules>
@@ -894,6 +894,7 @@
       <modules>
         <module>testing/system</module>
         <module>testing/clients</module>
+        <module>testing/spring-service</module>
       </modules>
       <properties>
         <!-- .ci/full runs these. -->
