@@ -5,7 +5,7 @@ package io.levee.store;
  *
  * @param limit the maximum number of connections, including the one for recovery
  * @param open the pooled connections, borrowed or idle
- * @param active the borrowed connections
+ * @param active the connections that are borrowed, or reserved by a transaction
  * @param waiting the threads that wait for a connection
  * @param timeouts how many threads have got no connection because of the limit, since the start
  */

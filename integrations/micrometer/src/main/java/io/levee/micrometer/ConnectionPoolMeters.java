@@ -33,7 +33,7 @@ public final class ConnectionPoolMeters implements MeterBinder {
         .gauge("xa.connections.limit", ConnectionPoolStatus::limit)
         .about("Pooled connections, borrowed or idle")
         .gauge("xa.connections.open", ConnectionPoolStatus::open)
-        .about("Borrowed connections")
+        .about("Connections that are borrowed, or reserved by a transaction")
         .gauge("xa.connections.active", ConnectionPoolStatus::active)
         .about("Threads that wait for a connection")
         .gauge("xa.connections.waiting", ConnectionPoolStatus::waiting)

@@ -92,7 +92,7 @@ final class Enlistments {
     Optional<JobBranch> job = own.or(JobOutages::job);
     DatabaseBranch branch;
     try {
-      branch = pool.borrow();
+      branch = pool.borrow(manager.reservation());
       if (own.isPresent()) {
         own.get().adopt(branch);
       }
@@ -171,7 +171,7 @@ final class Enlistments {
         "Cannot enlist " + resource + ": " + cause.getMessage(), cause);
   }
 
-  private record AfterCompletion(Runnable action) implements Synchronization {
+  record AfterCompletion(Runnable action) implements Synchronization {
     @Override
     public void beforeCompletion() {}
 

@@ -212,6 +212,9 @@ public final class Narayana implements AutoCloseable {
       throw e;
     }
     manager = new NodeManager(runtime);
+    if (Narayana.class.getClassLoader().getResource("org/hibernate/Session.class") != null) {
+      reserveConnectionsAtBegin();
+    }
     demarcation = Demarcation.of(manager);
     enlistments = new Enlistments(manager);
     pools.forEach(
@@ -437,6 +440,14 @@ public final class Narayana implements AutoCloseable {
   @Internal
   public void configureConnections(boolean readOnly, int isolation) {
     enlistments.configure(readOnly, isolation);
+  }
+
+  /** Not API: with one database, makes transactions wait at its limit when they begin. */
+  @Internal
+  public void reserveConnectionsAtBegin() {
+    if (pools.size() == 1) {
+      pools.values().forEach(manager::reserveAtBegin);
+    }
   }
 
   /**

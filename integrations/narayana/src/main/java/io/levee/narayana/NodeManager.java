@@ -3,6 +3,8 @@ package io.levee.narayana;
 import com.arjuna.ats.arjuna.coordinator.TxControl;
 import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionImple;
 import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionManagerImple;
+import io.levee.narayana.jdbc.DatabasePool;
+import io.levee.narayana.jdbc.Outage;
 import jakarta.transaction.HeuristicMixedException;
 import jakarta.transaction.HeuristicRollbackException;
 import jakarta.transaction.InvalidTransactionException;
@@ -10,6 +12,7 @@ import jakarta.transaction.NotSupportedException;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
+import java.sql.SQLException;
 import java.util.Arrays;
 import javax.transaction.xa.XAException;
 
@@ -17,6 +20,7 @@ import javax.transaction.xa.XAException;
 final class NodeManager extends TransactionManagerImple {
 
   private final NarayanaRuntime runtime;
+  private volatile DatabasePool reserving; // may be null
 
   NodeManager(NarayanaRuntime runtime) {
     this.runtime = runtime;
@@ -27,10 +31,56 @@ final class NodeManager extends TransactionManagerImple {
   public void begin() throws NotSupportedException, SystemException {
     if (getTransaction() != null || !runtime.isRunning()) {
       super.begin();
-    } else {
-      int seconds = getTimeout();
-      NodeTransaction.begin(runtime, seconds > 0 ? seconds : TxControl.getDefaultTimeout());
+      return;
     }
+    int seconds = getTimeout() > 0 ? getTimeout() : TxControl.getDefaultTimeout();
+    if (reserving == null) {
+      NodeTransaction.begin(runtime, seconds);
+      return;
+    }
+    DatabasePool.Reservation reservation = reserve();
+    try {
+      NodeTransaction transaction = NodeTransaction.begin(runtime, seconds);
+      transaction.reservation = reservation;
+      transaction.registerSynchronization(new Enlistments.AfterCompletion(reservation::cancel));
+    } catch (RollbackException | SystemException | RuntimeException e) {
+      reservation.cancel();
+      if (getTransaction() != null) {
+        rollback();
+      }
+      throw cannotBegin(e);
+    }
+  }
+
+  /**
+   * Makes transactions wait at the limit when they begin, as under Spring's local managers. A
+   * thread that waits at its first statement may hold a lock, such as that of Hibernate's id
+   * generator, which the threads with connections need.
+   */
+  void reserveAtBegin(DatabasePool onlyDatabase) {
+    reserving = onlyDatabase;
+  }
+
+  /** Returns that of this thread's transaction, or null. */
+  DatabasePool.Reservation reservation() {
+    return TransactionImple.getTransaction() instanceof NodeTransaction own
+        ? own.reservation
+        : null;
+  }
+
+  private DatabasePool.Reservation reserve() throws SystemException {
+    try {
+      return reserving.reserve();
+    } catch (SQLException e) {
+      JobOutages.report(Outage.ofBorrow(reserving.name(), e));
+      throw cannotBegin(e);
+    }
+  }
+
+  private static SystemException cannotBegin(Exception cause) {
+    SystemException failure = new SystemException(cause.getMessage());
+    failure.initCause(cause);
+    return failure;
   }
 
   /** Throws unless this instance's log will take the decision of this thread's transaction. */

@@ -8,6 +8,7 @@ import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionImple;
 import com.arjuna.ats.internal.jta.xa.XID;
 import com.arjuna.ats.jta.xa.XAModifier;
 import com.arjuna.ats.jta.xa.XidImple;
+import io.levee.narayana.jdbc.DatabasePool;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +21,9 @@ final class NodeTransaction extends TransactionImple {
 
   private final BasicAction action = BasicAction.Current();
   final NarayanaRuntime runtime;
+
+  /** Null unless the manager reserves connections. */
+  volatile DatabasePool.Reservation reservation;
 
   /** What the commit has thrown, before a framework translated it; otherwise null. */
   volatile Exception commitFailure;
@@ -34,8 +38,10 @@ final class NodeTransaction extends TransactionImple {
     this.runtime = runtime;
   }
 
-  static void begin(NarayanaRuntime runtime, int timeoutSeconds) {
-    putTransaction(new NodeTransaction(runtime, timeoutSeconds));
+  static NodeTransaction begin(NarayanaRuntime runtime, int timeoutSeconds) {
+    NodeTransaction transaction = new NodeTransaction(runtime, timeoutSeconds);
+    putTransaction(transaction);
+    return transaction;
   }
 
   boolean isRolledBack() {

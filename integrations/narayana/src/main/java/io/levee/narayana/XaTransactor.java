@@ -184,7 +184,11 @@ final class XaTransactor implements Transactor {
         manager.setTransactionTimeout(0); // the handler's own transactions get the default
       }
     } catch (NotSupportedException | SystemException | RuntimeException e) {
-      throw new ResourceUnavailableException("Cannot begin an XA transaction: " + e, e);
+      throw JobOutages.causing(e)
+          .findAny()
+          .map(limit -> new ResourceUnavailableException(limit.message(), e, false))
+          .orElseGet(
+              () -> new ResourceUnavailableException("Cannot begin an XA transaction: " + e, e));
     }
   }
 

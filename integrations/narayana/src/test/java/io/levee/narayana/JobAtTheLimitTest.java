@@ -59,6 +59,34 @@ final class JobAtTheLimitTest {
   }
 
   @Test
+  void aJobWithAReservationWaitsBeforeItsHandlerRuns() throws Exception {
+    Connection held = startAndBorrow(Duration.ZERO);
+    narayana.reserveConnectionsAtBegin();
+    FutureTask<Void> release =
+        new FutureTask<>(
+            () -> {
+              while (narayana.poolStatus(database).timeouts() == 0) {
+                Thread.sleep(5);
+              }
+              held.close();
+              return null;
+            });
+    new Thread(release).start();
+
+    assertJobSucceeds(
+        ConsumerOptions.DEFAULT,
+        () -> {
+          runs.incrementAndGet();
+          narayana.connection(database);
+        });
+
+    release.get();
+    assertThat(runs).hasValue(1);
+    narayana.transact(() -> assertThat(narayana.poolStatus(database).active()).isOne());
+    assertThat(narayana.poolStatus(database).active()).isZero();
+  }
+
+  @Test
   void aWaitThatHasUsedUpRunTimeCostsNoAttempt() throws Exception {
     Connection held = startAndBorrow(Duration.ofMinutes(1));
     FutureTask<Void> release =

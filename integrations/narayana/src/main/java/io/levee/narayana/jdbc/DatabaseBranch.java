@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.transaction.xa.XAException;
@@ -22,6 +23,10 @@ public final class DatabaseBranch extends NamedResource {
   private static final System.Logger log = System.getLogger(DatabaseBranch.class.getName());
   private static final String TRANSACTION_ROLLBACK_CLASS = "40"; // of SQL states
   private static final String CONNECTION_FAILURE = "08006";
+
+  /** The SQL states and classes with which the transaction's own work fails. */
+  private static final Set<String> REFUSALS =
+      Set.of("0A", "21", "22", "40001", "40P01", "42", "55P03", "P0");
 
   /** Lets a transaction's timeout cancel a statement before the socket's timeout does. */
   private static final int CANCEL_MARGIN_SECONDS = 5;
@@ -288,7 +293,7 @@ public final class DatabaseBranch extends NamedResource {
       return vote;
     } catch (XAException e) {
       faults.notePrepare(e);
-      refused = e.errorCode >= XAException.XA_RBBASE && e.errorCode <= XAException.XA_RBEND;
+      noteRefusal(e);
       throw withErrorCode(e);
     }
   }
@@ -302,6 +307,7 @@ public final class DatabaseBranch extends NamedResource {
     } catch (XAException e) {
       faults.note(e);
       if (onePhase) {
+        noteRefusal(e);
         throw withErrorCode(e);
       }
       XAException failure = failedCommit(xid, e);
@@ -312,6 +318,22 @@ public final class DatabaseBranch extends NamedResource {
       awaitsRecovery = !onePhase;
       throw e;
     }
+  }
+
+  /**
+   * PostgreSQL has rolled back after a serialization failure or a deferred trigger's error, but its
+   * driver reports that like a lost connection. In one phase, Narayana would log an unknown
+   * outcome.
+   */
+  private void noteRefusal(XAException failure) {
+    if (session.dialect() == Dialect.POSTGRESQL
+        && failure.errorCode == XAException.XAER_RMFAIL
+        && failure.getCause() instanceof SQLException error
+        && REFUSALS.stream().anyMatch(String.valueOf(error.getSQLState())::startsWith)) {
+      failure.errorCode = XAException.XA_RBROLLBACK;
+    }
+    refused =
+        failure.errorCode >= XAException.XA_RBBASE && failure.errorCode <= XAException.XA_RBEND;
   }
 
   private void complete(Xid xid, SecondPhase.Call call) throws XAException {

@@ -15,8 +15,10 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import javax.sql.XADataSource;
@@ -104,15 +106,39 @@ public final class DatabasePool implements AutoCloseable {
     return limit.status(connections.count());
   }
 
+  /** A place under the limit, for a connection that may be borrowed later. */
+  public static final class Reservation {
+    private final AtomicReference<BorrowLimit.Permit> permit;
+
+    private Reservation(BorrowLimit.Permit permit) {
+      this.permit = new AtomicReference<>(permit);
+    }
+
+    /** Has no effect once a connection was borrowed with it. */
+    public void cancel() {
+      Optional.ofNullable(permit.getAndSet(null)).ifPresent(BorrowLimit.Permit::release);
+    }
+  }
+
+  public Reservation reserve() throws SQLException {
+    return new Reservation(limit.acquire());
+  }
+
   /** Borrows a connection for one branch. The caller enlists the branch and releases it. */
   public DatabaseBranch borrow() throws SQLException {
+    return borrow(null);
+  }
+
+  /** Like {@link #borrow()}, but uses {@code reservation} unless it is null or used up. */
+  public DatabaseBranch borrow(Reservation reservation) throws SQLException {
     long begin = System.nanoTime();
-    ConnectionWrapper pooled = take(pool);
+    BorrowLimit.Permit reserved = reservation == null ? null : reservation.permit.getAndSet(null);
+    ConnectionWrapper pooled = take(pool, reserved != null ? reserved : limit.acquire());
     return new DatabaseBranch(name, pooled, inspect(pooled), secondPhase, health, begin);
   }
 
-  private ConnectionWrapper take(AgroalDataSource source) throws SQLException {
-    BorrowLimit.Permit permit = limit.acquire();
+  private ConnectionWrapper take(AgroalDataSource source, BorrowLimit.Permit permit)
+      throws SQLException {
     try {
       ConnectionWrapper pooled = (ConnectionWrapper) source.getConnection();
       connections.lend(pooled.getHandler(), permit);
@@ -156,7 +182,7 @@ public final class DatabasePool implements AutoCloseable {
   public Connection borrowLocal(BooleanSupplier inTransaction, Consumer<Outage> outages)
       throws SQLException {
     long begin = System.nanoTime();
-    ConnectionWrapper pooled = take(localPool());
+    ConnectionWrapper pooled = take(localPool(), limit.acquire());
     Session session = inspect(pooled).session();
     Consumer<SQLException> failures =
         failure -> {

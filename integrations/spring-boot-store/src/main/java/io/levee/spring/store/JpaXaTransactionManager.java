@@ -3,6 +3,7 @@ package io.levee.spring.store;
 import io.levee.narayana.Narayana;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.PersistenceException;
 import jakarta.transaction.UserTransaction;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -110,7 +111,7 @@ final class JpaXaTransactionManager extends XaTransactionManager {
     }
   }
 
-  private static void join(
+  private void join(
       EntityManagerFactory factory, JpaTransaction transaction, TransactionDefinition definition) {
     Deque<Runnable> cleanup = transaction.cleanup;
     Deque<Runnable> closing = cleanup;
@@ -133,7 +134,17 @@ final class JpaXaTransactionManager extends XaTransactionManager {
       bind(factory, new EntityManagerHolder(entities), cleanup);
     }
     bind(new InUse(TransactionSynchronizationManager.getResource(factory)), transaction, cleanup);
-    EntityManagerFactoryUtils.getTransactionalEntityManager(factory);
+    EntityManager joined = EntityManagerFactoryUtils.getTransactionalEntityManager(factory);
+    cleanup.push(() -> clearTimeout(joined));
+  }
+
+  /** Hibernate reports a timeout at its next call, which may belong to the next transaction. */
+  private void clearTimeout(EntityManager entities) {
+    try {
+      entities.isOpen();
+    } catch (PersistenceException e) {
+      logger.debug("The persistence context has noticed the rollback of its transaction", e);
+    }
   }
 
   /** Only Hibernate's session has this setting. */

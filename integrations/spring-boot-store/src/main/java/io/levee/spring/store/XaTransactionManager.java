@@ -10,6 +10,7 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.dao.DuplicateKeyException;
+import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.NestedTransactionNotSupportedException;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionSystemException;
@@ -27,6 +28,7 @@ class XaTransactionManager extends JtaTransactionManager {
   XaTransactionManager(Narayana narayana) {
     super(narayana.transactionManager());
     this.narayana = narayana;
+    narayana.reserveConnectionsAtBegin();
     setAllowCustomIsolationLevels(true);
     setAutodetectTransactionSynchronizationRegistry(false);
   }
@@ -47,7 +49,12 @@ class XaTransactionManager extends JtaTransactionManager {
       throw new NestedTransactionNotSupportedException(
           "Propagation NESTED needs a savepoint, which an XA transaction does not have. Use REQUIRED or REQUIRES_NEW.");
     }
-    super.doJtaBegin(transaction, definition);
+    try {
+      super.doJtaBegin(transaction, definition);
+    } catch (SystemException e) {
+      doCleanupAfterCompletion(transaction); // resets the thread's timeout
+      throw new CannotCreateTransactionException(e.getMessage(), e);
+    }
     narayana.configureConnections(definition.isReadOnly(), definition.getIsolationLevel());
   }
 

@@ -11,12 +11,17 @@ import io.levee.store.MessageStore;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import jakarta.transaction.Status;
 import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -287,6 +292,67 @@ final class JpaServiceTest {
     } finally {
       TransactionSynchronizationManager.unbindResource(factory);
     }
+  }
+
+  @Test
+  void anOpenViewWorksAfterATimeout() {
+    TransactionTemplate brief = new TransactionTemplate(manager);
+    brief.setTimeout(1);
+    try (EntityManager view = factory.createEntityManager()) {
+      TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(view));
+      assertThatThrownBy(
+              () ->
+                  brief.executeWithoutResult(
+                      status ->
+                          soon()
+                              .pollInSameThread()
+                              .until(
+                                  () ->
+                                      manager.getTransactionManager().getStatus()
+                                          == Status.STATUS_ROLLEDBACK)))
+          .isInstanceOf(UnexpectedRollbackException.class);
+
+      transact(this::deposit);
+
+      assertThat(balance()).isEqualTo(1);
+    } finally {
+      TransactionSynchronizationManager.unbindResource(factory);
+    }
+  }
+
+  /** Hibernate reads a sequence under a lock, which may be a transaction's first statement. */
+  @Test
+  void aFirstStatementUnderALockDoesNotWaitForThoseThatNeedTheLock() throws Exception {
+    Object generator = new Object();
+    ExecutorService threads = Executors.newCachedThreadPool();
+    List<Future<?>> others = new ArrayList<>();
+    Runnable other =
+        () -> {
+          balance();
+          synchronized (generator) {
+            seen.add("done");
+          }
+        };
+    var waiting = context.getBean(MeterRegistry.class).get("levee.xa.connections.waiting").gauge();
+    try {
+      transact(
+          () -> {
+            synchronized (generator) {
+              for (int i = 0; i < 26; i++) {
+                others.add(threads.submit(() -> transact(other)));
+              }
+              soon().until(() -> waiting.value() > 0);
+              deposit();
+            }
+          });
+      for (Future<?> each : others) {
+        each.get();
+      }
+    } finally {
+      threads.shutdownNow();
+    }
+
+    assertThat(seen).hasSize(26);
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.levee.store.Bytes;
 import io.levee.store.Message;
 import io.levee.store.topic.Settlement;
 import io.levee.testkit.process.database.PostgresServer;
+import jakarta.transaction.RollbackException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -153,6 +154,40 @@ final class PostgresqlTest extends DatabaseEventsContract<PostgresServer> {
       assertThat(store.find(JOBS).orElseThrow().messageCount()).isEqualTo(count);
       assertThat(admin("select count(*) from bookings group by job")).containsExactly("" + count);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"40001, false", "40001, true", "P0001, false"})
+  void anErrorAtTheCommitIsAPlainRollback(String state, boolean twoPhases) throws SQLException {
+    admin(
+        """
+        create function refuse() returns trigger language plpgsql
+          as $$ begin raise 'refused at the commit' using errcode = '%s'; end $$;
+        create constraint trigger late after insert on bookings initially deferred
+          for each row execute function refuse()
+        """
+            .formatted(state));
+    try {
+      assertThatThrownBy(
+              () ->
+                  narayana.transact(
+                      () -> {
+                        execute("insert into bookings values (1)");
+                        if (twoPhases) {
+                          narayana
+                              .transaction(store)
+                              .enqueue(JOBS, Message.of(Bytes.EMPTY, Bytes.EMPTY));
+                        }
+                      }))
+          .isInstanceOf(RollbackException.class)
+          .hasStackTraceContaining("refused at the commit");
+    } finally {
+      admin("drop function refuse cascade");
+    }
+
+    send(1);
+    consume(this::book);
+    assertBooked(1);
   }
 
   @Test
