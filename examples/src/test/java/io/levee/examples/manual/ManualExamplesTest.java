@@ -82,8 +82,9 @@ final class ManualExamplesTest {
     Path tests =
         MarkdownPage.ROOT.resolve("integrations/spring-boot/src/test/java/io/levee/spring");
     Path service = MarkdownPage.ROOT.resolve("examples/spring-service/src/main/java");
-    try (Stream<Path> sources = Stream.concat(Files.list(tests), Files.walk(service))) {
-      assertThat(sources.filter(Files::isRegularFile))
+    try (Stream<Path> starter = Files.list(tests);
+        Stream<Path> example = Files.walk(service)) {
+      assertThat(Stream.concat(starter, example).filter(Files::isRegularFile))
           .anySatisfy(
               source ->
                   assertThat(source)
