@@ -113,6 +113,7 @@ final class XaConsumerOutageTest extends XaConsumerCase {
 
     await().untilAsserted(() -> assertThat(stub.outcomes).containsExactly("commit"));
     assertThat(attempts).containsExactly(1);
+    await().until(() -> store.dtx().list(0, 1).items().isEmpty()); // the store commits last
     assertCommitted(1);
   }
 }
