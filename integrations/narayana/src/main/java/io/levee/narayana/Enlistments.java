@@ -92,7 +92,7 @@ final class Enlistments {
     Optional<JobBranch> job = own.or(JobOutages::job);
     DatabaseBranch branch;
     try {
-      branch = pool.borrow(manager.reservation());
+      branch = pool.borrow(manager.reservation(pool));
       if (own.isPresent()) {
         own.get().adopt(branch);
       }

@@ -442,12 +442,10 @@ public final class Narayana implements AutoCloseable {
     enlistments.configure(readOnly, isolation);
   }
 
-  /** Not API: with one database, makes transactions wait at its limit when they begin. */
+  /** Not API: makes transactions wait at the connection limits when they begin. */
   @Internal
   public void reserveConnectionsAtBegin() {
-    if (pools.size() == 1) {
-      pools.values().forEach(manager::reserveAtBegin);
-    }
+    manager.reserveAtBegin(List.copyOf(pools.values()));
   }
 
   /**

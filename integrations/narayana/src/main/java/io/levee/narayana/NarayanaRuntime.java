@@ -14,6 +14,7 @@ import com.arjuna.ats.internal.jta.recovery.arjunacore.JTANodeNameXAResourceOrph
 import com.arjuna.ats.internal.jta.recovery.arjunacore.JTATransactionLogXAResourceOrphanFilter;
 import com.arjuna.ats.internal.jta.recovery.arjunacore.RecoveryXids;
 import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionImple;
+import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionManagerImple;
 import com.arjuna.ats.jta.common.JTAEnvironmentBean;
 import com.arjuna.ats.jta.common.jtaPropertyManager;
 import com.arjuna.ats.jta.recovery.XAResourceRecoveryHelper;
@@ -99,7 +100,11 @@ final class NarayanaRuntime {
     }
     core.setProcessImplementationClassName(UuidProcessId.class.getName()); // needs no port
     configureCoordinator(BeanPopulator.getDefaultInstance(CoordinatorEnvironmentBean.class));
-    configureOrphans(BeanPopulator.getDefaultInstance(JTAEnvironmentBean.class));
+    JTAEnvironmentBean jta = BeanPopulator.getDefaultInstance(JTAEnvironmentBean.class);
+    configureOrphans(jta);
+    if (TransactionManagerImple.class.getName().equals(jta.getTransactionManagerClassName())) {
+      jta.setTransactionManager(new SuspendingManager());
+    }
   }
 
   /** A node's orphans may be rolled back only while its log is open. The lock excludes a scan. */

@@ -2,25 +2,25 @@ package io.levee.narayana;
 
 import com.arjuna.ats.arjuna.coordinator.TxControl;
 import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionImple;
-import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionManagerImple;
 import io.levee.narayana.jdbc.DatabasePool;
 import io.levee.narayana.jdbc.Outage;
 import jakarta.transaction.HeuristicMixedException;
 import jakarta.transaction.HeuristicRollbackException;
-import jakarta.transaction.InvalidTransactionException;
 import jakarta.transaction.NotSupportedException;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.SystemException;
-import jakarta.transaction.Transaction;
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import javax.transaction.xa.XAException;
 
 /** The JTA transaction manager of one {@link Narayana} instance. */
-final class NodeManager extends TransactionManagerImple {
+final class NodeManager extends SuspendingManager {
 
   private final NarayanaRuntime runtime;
-  private volatile DatabasePool reserving; // may be null
+  private volatile List<DatabasePool> reserving = List.of();
 
   NodeManager(NarayanaRuntime runtime) {
     this.runtime = runtime;
@@ -34,21 +34,27 @@ final class NodeManager extends TransactionManagerImple {
       return;
     }
     int seconds = getTimeout() > 0 ? getTimeout() : TxControl.getDefaultTimeout();
-    if (reserving == null) {
+    if (reserving.isEmpty()) {
       NodeTransaction.begin(runtime, seconds);
       return;
     }
-    DatabasePool.Reservation reservation = reserve();
+    Map<DatabasePool, DatabasePool.Reservation> reservations = new HashMap<>();
+    Runnable cancel = () -> reservations.values().forEach(DatabasePool.Reservation::cancel);
     try {
+      for (DatabasePool pool : reserving) {
+        reservations.put(pool, reserve(pool, reservations.size() == reserving.size() - 1));
+      }
       NodeTransaction transaction = NodeTransaction.begin(runtime, seconds);
-      transaction.reservation = reservation;
-      transaction.registerSynchronization(new Enlistments.AfterCompletion(reservation::cancel));
-    } catch (RollbackException | SystemException | RuntimeException e) {
-      reservation.cancel();
+      transaction.reservations = reservations;
+      transaction.registerSynchronization(new Enlistments.AfterCompletion(cancel));
+    } catch (SQLException | RollbackException | SystemException | RuntimeException e) {
+      cancel.run();
       if (getTransaction() != null) {
         rollback();
       }
-      throw cannotBegin(e);
+      SystemException failure = new SystemException(e.getMessage());
+      failure.initCause(e);
+      throw failure;
     }
   }
 
@@ -57,30 +63,25 @@ final class NodeManager extends TransactionManagerImple {
    * thread that waits at its first statement may hold a lock, such as that of Hibernate's id
    * generator, which the threads with connections need.
    */
-  void reserveAtBegin(DatabasePool onlyDatabase) {
-    reserving = onlyDatabase;
+  void reserveAtBegin(List<DatabasePool> pools) {
+    reserving = pools;
   }
 
   /** Returns that of this thread's transaction, or null. */
-  DatabasePool.Reservation reservation() {
+  DatabasePool.Reservation reservation(DatabasePool pool) {
     return TransactionImple.getTransaction() instanceof NodeTransaction own
-        ? own.reservation
+        ? own.reservations.get(pool)
         : null;
   }
 
-  private DatabasePool.Reservation reserve() throws SystemException {
+  private static DatabasePool.Reservation reserve(DatabasePool pool, boolean last)
+      throws SQLException {
     try {
-      return reserving.reserve();
+      return pool.reserve(last);
     } catch (SQLException e) {
-      JobOutages.report(Outage.ofBorrow(reserving.name(), e));
-      throw cannotBegin(e);
+      JobOutages.report(Outage.ofBorrow(pool.name(), e));
+      throw e;
     }
-  }
-
-  private static SystemException cannotBegin(Exception cause) {
-    SystemException failure = new SystemException(cause.getMessage());
-    failure.initCause(cause);
-    return failure;
   }
 
   /** Throws unless this instance's log will take the decision of this thread's transaction. */
@@ -143,21 +144,5 @@ final class NodeManager extends TransactionManagerImple {
         && (error.errorCode == XAException.XA_HEURCOM
             || error.errorCode == XAException.XA_HEURMIX
             || error.errorCode == XAException.XA_HEURHAZ);
-  }
-
-  @Override
-  public Transaction suspend() throws SystemException {
-    if (getTransaction() instanceof NodeTransaction own) {
-      own.onResume = own.onSuspend.get();
-    }
-    return super.suspend();
-  }
-
-  @Override
-  public void resume(Transaction transaction) throws InvalidTransactionException, SystemException {
-    super.resume(transaction);
-    if (transaction instanceof NodeTransaction own) {
-      own.onResume.run();
-    }
   }
 }

@@ -12,6 +12,7 @@ import io.levee.narayana.jdbc.DatabasePool;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.function.Supplier;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -22,8 +23,8 @@ final class NodeTransaction extends TransactionImple {
   private final BasicAction action = BasicAction.Current();
   final NarayanaRuntime runtime;
 
-  /** Null unless the manager reserves connections. */
-  volatile DatabasePool.Reservation reservation;
+  /** Empty unless the manager reserves connections. */
+  volatile Map<DatabasePool, DatabasePool.Reservation> reservations = Map.of();
 
   /** What the commit has thrown, before a framework translated it; otherwise null. */
   volatile Exception commitFailure;

@@ -55,8 +55,28 @@ public final class SpringTransactions {
       SpringScope scope =
           new SpringScope(manager, spring, TransactionDefinition.withDefaults(), seconds);
       scope.transaction.onSuspend = scope::suspend;
+      TransactionSynchronizationManager.registerSynchronization(new JmsBeforeJob(scope.status));
       return scope;
     };
+  }
+
+  /**
+   * Spring commits a locally transacted JMS session last, so a failure would lose the sends of an
+   * acknowledged job. This commits it first; an XA session ignores that.
+   */
+  private record JmsBeforeJob(TransactionStatus status) implements TransactionSynchronization {
+    @Override
+    public void beforeCommit(boolean readOnly) {
+      for (TransactionSynchronization each :
+          TransactionSynchronizationManager.getSynchronizations()) {
+        if (each.getClass().getName().startsWith("org.springframework.jms.")
+            && JobOutages.job().isPresent()
+            && !status.isRollbackOnly()) {
+          status.flush(); // a constraint violation must prevent the send
+          each.afterCommit();
+        }
+      }
+    }
   }
 
   private static final class SpringScope implements Demarcation.Scope {

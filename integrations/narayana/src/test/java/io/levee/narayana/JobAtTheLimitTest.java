@@ -1,6 +1,7 @@
 package io.levee.narayana;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
@@ -14,6 +15,7 @@ import io.levee.store.topic.Settlement;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.h2.jdbcx.JdbcDataSource;
@@ -31,6 +33,7 @@ final class JobAtTheLimitTest {
   private static final Destination JOBS = Destination.queue("jobs");
 
   private final JdbcDataSource database = new JdbcDataSource();
+  private final JdbcDataSource other = new JdbcDataSource();
   private final AtomicInteger runs = new AtomicInteger();
   @TempDir Path directory;
   private MessageStore store;
@@ -87,6 +90,37 @@ final class JobAtTheLimitTest {
   }
 
   @Test
+  void aTransactionReservesInEveryDatabaseOrInNone() throws Exception {
+    startAndBorrow(Duration.ZERO).close();
+    narayana.reserveConnectionsAtBegin();
+    for (JdbcDataSource full : List.of(database, other)) {
+      FutureTask<Connection> held = new FutureTask<>(narayana.dataSource(full)::getConnection);
+      new Thread(held).start();
+      held.get();
+
+      assertThatThrownBy(() -> narayana.transact(() -> {})).hasMessageContaining("limit is 3");
+
+      held.get().close();
+      assertActive(0);
+    }
+
+    narayana.transact(
+        () -> {
+          assertActive(1);
+          narayana.connection(other);
+          narayana.connection(database);
+          assertActive(1);
+        });
+    assertActive(0);
+  }
+
+  private void assertActive(int each) {
+    assertThat(List.of(database, other))
+        .map(source -> narayana.poolStatus(source).active())
+        .containsOnly(each);
+  }
+
+  @Test
   void aWaitThatHasUsedUpRunTimeCostsNoAttempt() throws Exception {
     Connection held = startAndBorrow(Duration.ofMinutes(1));
     FutureTask<Void> release =
@@ -115,12 +149,14 @@ final class JobAtTheLimitTest {
 
   private Connection startAndBorrow(Duration maxWait) throws Exception {
     database.setURL("jdbc:h2:mem:");
+    other.setURL("jdbc:h2:mem:");
     store = LevelDbMessageStore.open(directory.resolve("store"), StoreOptions.DEFAULT);
     store.declare(JOBS);
     narayana =
         Narayana.builder(directory.resolve("log"), "limited")
             .store("jobs", store)
             .database("rows", database, 3, maxWait)
+            .database("other", other, 3, maxWait)
             .start();
     narayana.transact(
         () -> narayana.transaction(store).enqueue(JOBS, Message.of(Bytes.EMPTY, Bytes.EMPTY)));

@@ -4,15 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.store.topic.Settlement;
+import jakarta.jms.JMSException;
 import jakarta.transaction.NotSupportedException;
 import jakarta.transaction.Transaction;
+import jakarta.transaction.TransactionManager;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.broker.BrokerPlugin;
+import org.apache.activemq.broker.BrokerPluginSupport;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.TransactionId;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jms.core.JmsTemplate;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -78,15 +90,60 @@ final class SpringJobTest extends XaConsumerCase {
   }
 
   @Test
-  void jdbcTemplateFollowsASuspensionThroughJta() throws SQLException {
+  void aJobIsRepeatedIfItsLocalJmsTransactionFails() throws Exception {
+    BrokerService broker = new BrokerService();
+    broker.setBrokerName("spring-job");
+    broker.setPersistent(false);
+    broker.setUseJmx(false);
+    broker.setPlugins(
+        new BrokerPlugin[] {
+          new BrokerPluginSupport() {
+            @Override
+            public void commitTransaction(
+                ConnectionContext context, TransactionId id, boolean onePhase) throws Exception {
+              if (attempts.size() == 1) {
+                throw new JMSException("the first commit fails");
+              }
+              super.commitTransaction(context, id, onePhase);
+            }
+          }
+        });
+    broker.start();
+    try {
+      JmsTemplate jms = new JmsTemplate(new ActiveMQConnectionFactory(broker.getVmConnectorURI()));
+      jms.setSessionTransacted(true);
+
+      start(
+              THREE_ATTEMPTS,
+              (job, tx) -> {
+                jms.convertAndSend("mails", "booked");
+                return writeBoth(tx);
+              })
+          .drain();
+
+      assertThat(broker.getDestination(new ActiveMQQueue("mails")).browse()).hasSize(1);
+      assertThat(attempts).containsExactly(1, 2);
+      assertCommitted(1);
+    } finally {
+      broker.stop();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void jdbcTemplateFollowsASuspensionThroughJta(boolean staticManager) throws SQLException {
+    TransactionManager manager =
+        staticManager
+            ? com.arjuna.ats.jta.TransactionManager.transactionManager()
+            : narayana.transactionManager();
     start(
             ONE_ATTEMPT,
             (job, tx) -> {
               jdbc.update(INSERT);
-              Transaction outer = narayana.transactionManager().suspend();
+              Transaction outer = manager.suspend();
               jdbc.update(INSERT);
               narayana.transact(() -> jdbc.update(INSERT));
-              narayana.transactionManager().resume(outer);
+              manager.resume(outer);
               jdbc.update(INSERT);
               return Settlement.REJECT;
             })

@@ -41,6 +41,7 @@ final class BorrowLimit {
     private final int depth = holder.get();
     private final long arrival = arrivals++;
     private final Condition turn = lock.newCondition();
+    private int levels;
     private boolean overdue;
 
     /** Any thread may call it, also twice. */
@@ -48,7 +49,7 @@ final class BorrowLimit {
       lock.lock();
       try {
         if (granted.remove(this)) {
-          holder.decrementAndGet();
+          holder.addAndGet(-levels);
           signalNext();
         }
       } finally {
@@ -88,7 +89,8 @@ final class BorrowLimit {
     return maxConnections - 1;
   }
 
-  Permit acquire() throws SQLException {
+  /** The permit adds {@code levels} to its thread's depth of nesting. */
+  Permit acquire(int levels) throws SQLException {
     lock.lock();
     try {
       Permit permit = new Permit();
@@ -96,7 +98,8 @@ final class BorrowLimit {
       try {
         awaitTurn(permit);
         granted.add(permit);
-        permit.holder.incrementAndGet();
+        permit.levels = levels;
+        permit.holder.addAndGet(levels);
         return permit;
       } finally {
         waiting.remove(permit);

@@ -120,8 +120,11 @@ public final class DatabasePool implements AutoCloseable {
     }
   }
 
-  public Reservation reserve() throws SQLException {
-    return new Reservation(limit.acquire());
+  /**
+   * Reservations in several pools need a fixed order. Only the last counts as a level of nesting.
+   */
+  public Reservation reserve(boolean last) throws SQLException {
+    return new Reservation(limit.acquire(last ? 1 : 0));
   }
 
   /** Borrows a connection for one branch. The caller enlists the branch and releases it. */
@@ -133,7 +136,7 @@ public final class DatabasePool implements AutoCloseable {
   public DatabaseBranch borrow(Reservation reservation) throws SQLException {
     long begin = System.nanoTime();
     BorrowLimit.Permit reserved = reservation == null ? null : reservation.permit.getAndSet(null);
-    ConnectionWrapper pooled = take(pool, reserved != null ? reserved : limit.acquire());
+    ConnectionWrapper pooled = take(pool, reserved != null ? reserved : limit.acquire(1));
     return new DatabaseBranch(name, pooled, inspect(pooled), secondPhase, health, begin);
   }
 
@@ -182,7 +185,7 @@ public final class DatabasePool implements AutoCloseable {
   public Connection borrowLocal(BooleanSupplier inTransaction, Consumer<Outage> outages)
       throws SQLException {
     long begin = System.nanoTime();
-    ConnectionWrapper pooled = take(localPool(), limit.acquire());
+    ConnectionWrapper pooled = take(localPool(), limit.acquire(1));
     Session session = inspect(pooled).session();
     Consumer<SQLException> failures =
         failure -> {
