@@ -9,6 +9,7 @@ import com.arjuna.ats.internal.jta.xa.XID;
 import com.arjuna.ats.jta.xa.XAModifier;
 import com.arjuna.ats.jta.xa.XidImple;
 import io.levee.narayana.jdbc.DatabasePool;
+import jakarta.transaction.SystemException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -34,6 +35,12 @@ final class NodeTransaction extends TransactionImple {
 
   volatile Runnable onResume = () -> {};
 
+  /** Runs as the last step of a handler that rejects its job, so it can fail the attempt. */
+  volatile Runnable onReject = () -> {};
+
+  /** Runs when the transaction is first marked for rollback. */
+  volatile Runnable onRollbackOnly = () -> {};
+
   private NodeTransaction(NarayanaRuntime runtime, int timeoutSeconds) {
     super(timeoutSeconds);
     this.runtime = runtime;
@@ -43,6 +50,17 @@ final class NodeTransaction extends TransactionImple {
     NodeTransaction transaction = new NodeTransaction(runtime, timeoutSeconds);
     putTransaction(transaction);
     return transaction;
+  }
+
+  @Override
+  public void setRollbackOnly() throws SystemException {
+    Runnable first = onRollbackOnly;
+    onRollbackOnly = () -> {};
+    try {
+      super.setRollbackOnly();
+    } finally {
+      first.run();
+    }
   }
 
   boolean isRolledBack() {

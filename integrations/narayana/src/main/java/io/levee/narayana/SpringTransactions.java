@@ -22,7 +22,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /**
  * Not API: begins transactions through Spring. In a JTA transaction that Spring has not begun, each
  * {@code @Transactional} call gets its own persistence context, and they overwrite each other's
- * updates. This is the only class that needs Spring.
+ * updates. Only this class and {@link LocalJmsCommit} need Spring.
  */
 @Internal
 public final class SpringTransactions {
@@ -55,28 +55,9 @@ public final class SpringTransactions {
       SpringScope scope =
           new SpringScope(manager, spring, TransactionDefinition.withDefaults(), seconds);
       scope.transaction.onSuspend = scope::suspend;
-      TransactionSynchronizationManager.registerSynchronization(new JmsBeforeJob(scope.status));
+      LocalJmsCommit.register(scope.transaction);
       return scope;
     };
-  }
-
-  /**
-   * Spring commits a locally transacted JMS session last, so a failure would lose the sends of an
-   * acknowledged job. This commits it first; an XA session ignores that.
-   */
-  private record JmsBeforeJob(TransactionStatus status) implements TransactionSynchronization {
-    @Override
-    public void beforeCommit(boolean readOnly) {
-      for (TransactionSynchronization each :
-          TransactionSynchronizationManager.getSynchronizations()) {
-        if (each.getClass().getName().startsWith("org.springframework.jms.")
-            && JobOutages.job().isPresent()
-            && !status.isRollbackOnly()) {
-          status.flush(); // a constraint violation must prevent the send
-          each.afterCommit();
-        }
-      }
-    }
   }
 
   private static final class SpringScope implements Demarcation.Scope {
