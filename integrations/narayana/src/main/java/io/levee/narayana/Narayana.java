@@ -79,6 +79,7 @@ public final class Narayana implements AutoCloseable {
     private final IdentityHashMap<MessageStore, String> stores = new IdentityHashMap<>();
     private final IdentityHashMap<XADataSource, String> databases = new IdentityHashMap<>();
     private final IdentityHashMap<XADataSource, Limit> limits = new IdentityHashMap<>();
+    private final IdentityHashMap<XADataSource, Boolean> reserving = new IdentityHashMap<>();
     private final List<XAResourceRecoveryHelper> others = new ArrayList<>();
 
     private Builder(Path log, String node) {
@@ -125,6 +126,23 @@ public final class Narayana implements AutoCloseable {
       refusePooled(name, Objects.requireNonNull(database, "database"));
       register(databases, name, database);
       limits.put(database, new Limit(maxConnections, maxWait));
+      return this;
+    }
+
+    /**
+     * Sets whether every transaction counts against the limit of {@code database} from its begin,
+     * or only from its first use of it. By default this is on once Hibernate has connected to the
+     * database, because its id generator can otherwise block all transactions at the limit until
+     * one times out.
+     *
+     * @throws IllegalArgumentException if the database is not registered
+     */
+    public Builder reserveAtBegin(XADataSource database, boolean reserve) {
+      if (!databases.containsKey(database)) {
+        throw new IllegalArgumentException(
+            "This database is not registered. Pass it to Builder.database first.");
+      }
+      reserving.put(database, reserve);
       return this;
     }
 
@@ -211,10 +229,8 @@ public final class Narayana implements AutoCloseable {
       pools.values().forEach(DatabasePool::close);
       throw e;
     }
-    manager = new NodeManager(runtime);
-    if (Narayana.class.getClassLoader().getResource("org/hibernate/Session.class") != null) {
-      reserveConnectionsAtBegin();
-    }
+    builder.reserving.forEach((source, reserve) -> pools.get(source).policy().configure(reserve));
+    manager = new NodeManager(runtime, List.copyOf(pools.values()));
     demarcation = Demarcation.of(manager);
     enlistments = new Enlistments(manager);
     pools.forEach(
@@ -442,10 +458,10 @@ public final class Narayana implements AutoCloseable {
     enlistments.configure(readOnly, isolation);
   }
 
-  /** Not API: makes transactions wait at the connection limits when they begin. */
+  /** Not API: turns {@link Builder#reserveAtBegin} on for each database that has no setting. */
   @Internal
   public void reserveConnectionsAtBegin() {
-    manager.reserveAtBegin(List.copyOf(pools.values()));
+    pools.values().forEach(pool -> pool.policy().configure(true));
   }
 
   /**

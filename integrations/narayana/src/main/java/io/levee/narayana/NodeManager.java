@@ -19,11 +19,29 @@ import javax.transaction.xa.XAException;
 /** The JTA transaction manager of one {@link Narayana} instance. */
 final class NodeManager extends SuspendingManager {
 
-  private final NarayanaRuntime runtime;
-  private volatile List<DatabasePool> reserving = List.of();
+  private static final StackWalker STACK =
+      StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+  private static final ThreadLocal<Boolean> TIMEOUT_FROM_SPRING =
+      ThreadLocal.withInitial(() -> false);
 
-  NodeManager(NarayanaRuntime runtime) {
+  private final NarayanaRuntime runtime;
+  private final List<DatabasePool> pools;
+
+  NodeManager(NarayanaRuntime runtime, List<DatabasePool> pools) {
     this.runtime = runtime;
+    this.pools = pools;
+  }
+
+  /**
+   * Spring sets a timeout for one transaction, but does not reset it if the begin fails. Any other
+   * caller's timeout must stay on the thread, as JTA specifies.
+   */
+  @Override
+  public void setTransactionTimeout(int seconds) throws SystemException {
+    super.setTransactionTimeout(seconds);
+    TIMEOUT_FROM_SPRING.set(
+        seconds > 0
+            && STACK.getCallerClass().getName().startsWith("org.springframework.transaction."));
   }
 
   /** After a close it acts like Narayana's static manager, and so serves a restarted instance. */
@@ -34,6 +52,8 @@ final class NodeManager extends SuspendingManager {
       return;
     }
     int seconds = getTimeout() > 0 ? getTimeout() : TxControl.getDefaultTimeout();
+    List<DatabasePool> reserving =
+        pools.stream().filter(pool -> pool.policy().reservesAtBegin()).toList();
     if (reserving.isEmpty()) {
       NodeTransaction.begin(runtime, seconds);
       return;
@@ -49,6 +69,9 @@ final class NodeManager extends SuspendingManager {
       transaction.registerSynchronization(new Enlistments.AfterCompletion(cancel));
     } catch (SQLException | RollbackException | SystemException | RuntimeException e) {
       cancel.run();
+      if (TIMEOUT_FROM_SPRING.get()) {
+        setTransactionTimeout(0);
+      }
       if (getTransaction() != null) {
         rollback();
       }
@@ -56,15 +79,6 @@ final class NodeManager extends SuspendingManager {
       failure.initCause(e);
       throw failure;
     }
-  }
-
-  /**
-   * Makes transactions wait at the limit when they begin, as under Spring's local managers. A
-   * thread that waits at its first statement may hold a lock, such as that of Hibernate's id
-   * generator, which the threads with connections need.
-   */
-  void reserveAtBegin(List<DatabasePool> pools) {
-    reserving = pools;
   }
 
   /** Returns that of this thread's transaction, or null. */

@@ -12,8 +12,10 @@ import io.levee.store.Message;
 import io.levee.store.MessageStore;
 import io.levee.store.WorkQueueOptions;
 import io.levee.store.topic.Settlement;
+import jakarta.transaction.Transaction;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -112,6 +114,29 @@ final class JobAtTheLimitTest {
           assertActive(1);
         });
     assertActive(0);
+  }
+
+  @Test
+  void aFailedBorrowKeepsTheReservationAndTheNestedReserve() throws Exception {
+    startAndBorrow(Duration.ZERO).close();
+    narayana.reserveConnectionsAtBegin();
+    for (JdbcDataSource down : List.of(database, other)) {
+      down.setURL("jdbc:h2:mem:absent;IFEXISTS=TRUE");
+      narayana.transact(
+          () -> {
+            assertThatThrownBy(() -> narayana.connection(down)).isInstanceOf(SQLException.class);
+            Transaction outer = narayana.transactionManager().suspend();
+            try {
+              narayana.transact(() -> assertActive(2));
+            } finally {
+              narayana.transactionManager().resume(outer);
+            }
+            down.setURL("jdbc:h2:mem:");
+            narayana.connection(down);
+            assertActive(1);
+          });
+      assertActive(0);
+    }
   }
 
   private void assertActive(int each) {

@@ -64,6 +64,8 @@ final class BorrowLimit {
   private static final ThreadLocal<AtomicInteger> HELD =
       ThreadLocal.withInitial(AtomicInteger::new);
 
+  final ReservationPolicy policy = new ReservationPolicy();
+
   private final ReentrantLock lock = new ReentrantLock();
   private final Set<Permit> granted = new HashSet<>();
   private final TreeSet<Permit> waiting =
@@ -164,8 +166,15 @@ final class BorrowLimit {
     return new ExceededException(
         ("Cannot get a connection to %s: %s. In use: %d. Waiting threads: %d. The limit is %d, with"
                 + " 1 reserved for recovery and %d for nested transactions. Close connections"
-                + " sooner, or raise maxConnections (levee.datasource.max-connections).")
-            .formatted(database, reason, granted.size(), waiting.size(), maxConnections, reserve),
+                + " sooner, or raise maxConnections (levee.datasource.max-connections).%s")
+            .formatted(
+                database,
+                reason,
+                granted.size(),
+                waiting.size(),
+                maxConnections,
+                reserve,
+                policy.advice()),
         deadlock);
   }
 

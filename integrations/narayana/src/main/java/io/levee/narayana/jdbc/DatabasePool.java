@@ -15,10 +15,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
-import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import javax.sql.XADataSource;
@@ -106,17 +104,48 @@ public final class DatabasePool implements AutoCloseable {
     return limit.status(connections.count());
   }
 
-  /** A place under the limit, for a connection that may be borrowed later. */
+  public ReservationPolicy policy() {
+    return limit.policy;
+  }
+
+  /**
+   * A transaction's place under the limit. It outlasts a failed borrow, because it also carries the
+   * thread's depth of nesting.
+   */
   public static final class Reservation {
-    private final AtomicReference<BorrowLimit.Permit> permit;
+    private final BorrowLimit.Permit permit;
+    private Object loan; // null unless a connection has the place; guarded by this
+    private boolean cancelled; // guarded by this
 
     private Reservation(BorrowLimit.Permit permit) {
-      this.permit = new AtomicReference<>(permit);
+      this.permit = permit;
     }
 
-    /** Has no effect once a connection was borrowed with it. */
-    public void cancel() {
-      Optional.ofNullable(permit.getAndSet(null)).ifPresent(BorrowLimit.Permit::release);
+    /** Frees the place as soon as no connection has it. */
+    public synchronized void cancel() {
+      cancelled = true;
+      if (loan == null) {
+        permit.release();
+      }
+    }
+
+    /** Returns what gives the place back, or null if it is not available. */
+    private synchronized Runnable lend() {
+      if (cancelled || loan != null) {
+        return null;
+      }
+      Object next = new Object();
+      loan = next;
+      return () -> giveBack(next);
+    }
+
+    private synchronized void giveBack(Object ended) {
+      if (ended.equals(loan)) {
+        loan = null;
+        if (cancelled) {
+          permit.release();
+        }
+      }
     }
   }
 
@@ -132,22 +161,28 @@ public final class DatabasePool implements AutoCloseable {
     return borrow(null);
   }
 
-  /** Like {@link #borrow()}, but uses {@code reservation} unless it is null or used up. */
+  /**
+   * Like {@link #borrow()}, but uses {@code reservation} unless it is null, in use or cancelled.
+   */
   public DatabaseBranch borrow(Reservation reservation) throws SQLException {
     long begin = System.nanoTime();
-    BorrowLimit.Permit reserved = reservation == null ? null : reservation.permit.getAndSet(null);
-    ConnectionWrapper pooled = take(pool, reserved != null ? reserved : limit.acquire(1));
+    Runnable reserved = reservation == null ? null : reservation.lend();
+    ConnectionWrapper pooled = take(pool, reserved != null ? reserved : acquire());
     return new DatabaseBranch(name, pooled, inspect(pooled), secondPhase, health, begin);
   }
 
-  private ConnectionWrapper take(AgroalDataSource source, BorrowLimit.Permit permit)
-      throws SQLException {
+  private Runnable acquire() throws SQLException {
+    limit.policy.noteBorrower();
+    return limit.acquire(1)::release;
+  }
+
+  private ConnectionWrapper take(AgroalDataSource source, Runnable release) throws SQLException {
     try {
       ConnectionWrapper pooled = (ConnectionWrapper) source.getConnection();
-      connections.lend(pooled.getHandler(), permit);
+      connections.lend(pooled.getHandler(), release);
       return pooled;
     } catch (SQLException | RuntimeException | Error e) {
-      permit.release();
+      release.run();
       health.report();
       throw e;
     }
@@ -185,7 +220,7 @@ public final class DatabasePool implements AutoCloseable {
   public Connection borrowLocal(BooleanSupplier inTransaction, Consumer<Outage> outages)
       throws SQLException {
     long begin = System.nanoTime();
-    ConnectionWrapper pooled = take(localPool(), limit.acquire(1));
+    ConnectionWrapper pooled = take(localPool(), acquire());
     Session session = inspect(pooled).session();
     Consumer<SQLException> failures =
         failure -> {

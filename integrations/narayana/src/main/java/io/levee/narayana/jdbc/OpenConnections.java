@@ -35,7 +35,7 @@ final class OpenConnections implements AgroalDataSourceListener {
     final AtomicBoolean closing = new AtomicBoolean();
 
     /** The next borrower may have the connection before Agroal reports its return. */
-    final Queue<BorrowLimit.Permit> permits = new ConcurrentLinkedQueue<>();
+    final Queue<Runnable> releases = new ConcurrentLinkedQueue<>();
 
     volatile ConnectionHandler handler; // null before the first borrow
     volatile boolean discarded;
@@ -46,7 +46,7 @@ final class OpenConnections implements AgroalDataSourceListener {
 
     void discard() {
       discarded = true;
-      permits.forEach(BorrowLimit.Permit::release);
+      releases.forEach(Runnable::run);
     }
 
     void close() {
@@ -141,14 +141,17 @@ final class OpenConnections implements AgroalDataSourceListener {
     return false;
   }
 
-  /** Releases {@code permit} when the connection returns to its pool, by whichever call. */
-  synchronized void lend(ConnectionHandler handler, BorrowLimit.Permit permit) {
+  /**
+   * Runs {@code release}, at least once, when the connection returns to its pool, by whichever
+   * call.
+   */
+  synchronized void lend(ConnectionHandler handler, Runnable release) {
     Physical physical = open.get(handler.rawConnection());
     if (physical == null) {
-      permit.release(); // the pool has just been closed
+      release.run(); // the pool has just been closed
     } else {
       physical.handler = handler;
-      physical.permits.add(permit);
+      physical.releases.add(release);
     }
   }
 
@@ -184,7 +187,7 @@ final class OpenConnections implements AgroalDataSourceListener {
 
   @Override
   public void onConnectionReturn(Connection connection) {
-    find(connection).map(each -> each.permits.poll()).ifPresent(BorrowLimit.Permit::release);
+    find(connection).map(each -> each.releases.poll()).ifPresent(Runnable::run);
   }
 
   @Override
