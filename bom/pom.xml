@@ -74,6 +74,12 @@
       </dependency>
       <dependency>
         <groupId>io.levee</groupId>
+        <artifactId>levee-jms-adapter</artifactId>
+        <version>${project.version}</version>
+        <classifier>activemq5</classifier>
+      </dependency>
+      <dependency>
+        <groupId>io.levee</groupId>
         <artifactId>levee-monitor</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -162,85 +162,43 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
+      <!-- The same classes for ActiveMQ 5.19. String constants that start with the package's name are rewritten too. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>activemq5</id>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <shadedArtifactAttached>true</shadedArtifactAttached>
+              <shadedClassifierName>activemq5</shadedClassifierName>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <artifactSet>
+                <includes>
+                  <include>io.levee:levee-jms-adapter</include>
+                </includes>
+              </artifactSet>
+              <relocations>
+                <relocation>
+                  <pattern>jakarta.jms</pattern>
+                  <shadedPattern>javax.jms</shadedPattern>
+                </relocation>
+              </relocations>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
+                  <!-- For the SBOM, because the jar's name in the zip has no classifier. -->
+                  <manifestEntries>
+                    <Levee-Classifier>activemq5</Levee-Classifier>
+                  </manifestEntries>
+                </transformer>
+              </transformers>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
-
-  <!-- The same classes and tests on an older ActiveMQ; see docs/internals/testing.md. -->
-  <profiles>
-    <profile>
-      <id>activemq-6.1</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <!-- They need a newer version. -->
-              <excludes>
-                <exclude>**/RangeRecoveryTest.java</exclude>
-                <exclude>**/OldestActiveMqTest.java</exclude>
-              </excludes>
-              <classpathDependencyExcludes>
-                <exclude>org.apache.activemq:*</exclude>
-              </classpathDependencyExcludes>
-              <additionalClasspathDependencies>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-kahadb-store</artifactId>
-                  <version>${activemq.oldest.version}</version>
-                </dependency>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-jdbc-store</artifactId>
-                  <version>${activemq.oldest.version}</version>
-                </dependency>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-spring</artifactId>
-                  <version>${activemq.oldest.version}</version>
-                </dependency>
-              </additionalClasspathDependencies>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <id>activemq-6.2</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <!-- It needs the newest version. -->
-              <excludes>
-                <exclude>**/OldestActiveMqTest.java</exclude>
-              </excludes>
-              <classpathDependencyExcludes>
-                <exclude>org.apache.activemq:*</exclude>
-              </classpathDependencyExcludes>
-              <additionalClasspathDependencies>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-kahadb-store</artifactId>
-                  <version>${activemq.6.2.version}</version>
-                </dependency>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-jdbc-store</artifactId>
-                  <version>${activemq.6.2.version}</version>
-                </dependency>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-spring</artifactId>
-                  <version>${activemq.6.2.version}</version>
-                </dependency>
-              </additionalClasspathDependencies>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

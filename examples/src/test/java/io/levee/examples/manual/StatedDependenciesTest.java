@@ -61,6 +61,16 @@ final class StatedDependenciesTest {
             "slf4j-api");
   }
 
+  /** Beside the adapter for ActiveMQ 5.19, it would be a second copy of each class. */
+  @Test
+  void noOptionalLibraryBringsInTheAdapter() throws IOException {
+    for (String library : List.of("levee-monitor", "levee-store-ratis", "levee-store-rocksdb")) {
+      assertThat(poms.resolve(STORE_ALONE.replace("levee-store-leveldb", library)))
+          .contains(library)
+          .doesNotContain("levee-jms-adapter");
+    }
+  }
+
   @Test
   @Tag("smoke")
   void theReadmeExampleUsesRocksDbWhereLevelDbDoesNotLoad() throws IOException {

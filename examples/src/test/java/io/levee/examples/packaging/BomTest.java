@@ -38,6 +38,9 @@ final class BomTest {
         expected.add(elements(module, "artifactId").get(1)); // the first is the parent's
       }
     }
+    expected.add("levee-jms-adapter"); // again, with its classifier
+    assertThat(elements("bom", "classifier"))
+        .isEqualTo(elements("jms-adapter", "shadedClassifierName"));
     assertThat(elements("bom", "artifactId")).containsExactlyInAnyOrderElementsOf(expected);
   }
 
