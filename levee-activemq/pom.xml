@@ -39,13 +39,13 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Only in the replication variant. -->
+    <!-- Only in the replication and activemq5 variants. -->
     <dependency>
       <groupId>io.levee</groupId>
       <artifactId>levee-store-ratis</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- In the RocksDB and replication variants. -->
+    <!-- In all variants but the small one. -->
     <dependency>
       <groupId>io.levee</groupId>
       <artifactId>levee-store-rocksdb</artifactId>
@@ -248,6 +248,19 @@
             </configuration>
           </execution>
           <execution>
+            <id>zip-for-activemq5</id>
+            <phase>package</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/activemq5</outputDirectory>
+              <descriptors>
+                <descriptor>src/main/assembly/activemq5.xml</descriptor>
+              </descriptors>
+            </configuration>
+          </execution>
+          <execution>
             <id>installation-to-test-with</id>
             <phase>pre-integration-test</phase>
             <goals>
@@ -288,6 +301,7 @@
                   <arg file="${project.build.directory}/${project.artifactId}-${project.version}.zip" />
                   <arg file="${project.build.directory}/rocksdb/${project.artifactId}-${project.version}-rocksdb.zip" />
                   <arg file="${project.build.directory}/replication/${project.artifactId}-${project.version}-replication.zip" />
+                  <arg file="${project.build.directory}/activemq5/${project.artifactId}-${project.version}-activemq5.zip" />
                 </exec>
               </target>
             </configuration>

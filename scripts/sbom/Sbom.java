@@ -12,12 +12,16 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.jar.JarInputStream;
+import java.util.jar.Manifest;
 import java.util.stream.Stream;
 
 /**
@@ -47,6 +51,9 @@ final class Sbom {
   private final Path table;
   private final List<List<String>> rows;
 
+  /** The zips share most jars, and reading the large ones is slow. */
+  private final Map<String, String> described = new HashMap<>();
+
   private Sbom(Path table) throws IOException {
     this.table = table;
     this.rows =
@@ -67,7 +74,11 @@ final class Sbom {
     List<String> components = new ArrayList<>();
     try (FileSystem files = FileSystems.newFileSystem(zip)) {
       for (Path jar : find(files.getPath(""), ".jar")) {
-        components.add(jar(jar));
+        String key = jar + " " + Files.size(jar) + " " + Files.getAttribute(jar, "zip:crc");
+        if (!described.containsKey(key)) {
+          described.put(key, jar(jar));
+        }
+        components.add(described.get(key));
       }
     }
     String name = zip.getFileName().toString().replaceFirst("\\.zip$", "");
@@ -107,18 +118,28 @@ final class Sbom {
     libraries.remove(self);
 
     List<String> bundled = new ArrayList<>();
-    libraries.forEach(library -> bundled.add(object(fields(library))));
+    libraries.forEach(library -> bundled.add(object(fields(library, ""))));
     for (List<String> row : rows("native", file)) {
       bundled.add(
           object(field("type", "library"), field("name", row.get(2)), licences(row.get(3))));
     }
-    List<String> fields = fields(self);
+    List<String> fields = fields(self, qualifiers(path));
     fields.add(hashes(sha256(path)));
     fields.add("\"evidence\": {\"occurrences\": [{" + field("location", path.toString()) + "}]}");
     if (!bundled.isEmpty()) {
       fields.add(array("components", bundled));
     }
     return object(fields);
+  }
+
+  /** Returns the end of the package URL of a jar that was built with a classifier, or "". */
+  private static String qualifiers(Path jar) throws IOException {
+    try (JarInputStream in = new JarInputStream(Files.newInputStream(jar))) {
+      Manifest manifest = in.getManifest();
+      String classifier =
+          manifest == null ? null : manifest.getMainAttributes().getValue("Levee-Classifier");
+      return classifier == null ? "" : "?classifier=" + classifier;
+    }
   }
 
   /** Reads Maven's pom.properties, and the file that Micrometer's build writes instead. */
@@ -174,7 +195,7 @@ final class Sbom {
     return file.replaceFirst("-\\d.*", "");
   }
 
-  private List<String> fields(Library library) {
+  private List<String> fields(Library library, String qualifiers) {
     String licence =
         rows.stream()
             .filter(row -> row.get(0).equals("licence"))
@@ -188,7 +209,7 @@ final class Sbom {
             field("group", library.group()),
             field("name", library.name()),
             field("version", library.version()),
-            field("purl", library.purl()),
+            field("purl", library.purl() + qualifiers),
             licences(licence)));
   }
 

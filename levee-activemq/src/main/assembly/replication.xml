@@ -11,27 +11,6 @@
   <componentDescriptors>
     <componentDescriptor>contents.xml</componentDescriptor>
     <componentDescriptor>rocksdb-contents.xml</componentDescriptor>
+    <componentDescriptor>replication-contents.xml</componentDescriptor>
   </componentDescriptors>
-  <fileSets>
-    <fileSet>
-      <directory>src/main/zip-replication</directory>
-      <outputDirectory />
-      <fileMode>0644</fileMode>
-      <directoryMode>0755</directoryMode>
-    </fileSet>
-  </fileSets>
-  <dependencySets>
-    <dependencySet>
-      <outputDirectory>lib/extra</outputDirectory>
-      <outputFileNameMapping>${artifact.artifactId}-${artifact.baseVersion}.${artifact.extension}</outputFileNameMapping>
-      <useProjectArtifact>false</useProjectArtifact>
-      <scope>runtime</scope>
-      <fileMode>0644</fileMode>
-      <directoryMode>0755</directoryMode>
-      <includes>
-        <include>io.levee:levee-store-ratis</include>
-        <include>org.apache.ratis:*</include>
-      </includes>
-    </dependencySet>
-  </dependencySets>
 </assembly>

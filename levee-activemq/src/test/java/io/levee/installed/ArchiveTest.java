@@ -121,7 +121,9 @@ final class ArchiveTest {
   }
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "BROKER_REPLICATION")
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"BROKER_REPLICATION", "BROKER_ACTIVEMQ5"})
   void noOtherZipHoldsRatis(Zip zip) throws IOException {
     assertThat(jars(zip)).isNotEmpty().noneMatch(name -> name.contains("ratis"));
   }

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -92,6 +93,16 @@ final class SbomTest {
           .as("libraries in %s", jar)
           .containsAll(bundledIn(archive.filesOf(jar)));
     }
+  }
+
+  @Test
+  void theRewrittenAdapterHasItsClassifier() throws IOException {
+    assertThat(sbom(Zip.BROKER_ACTIVEMQ5).get("components"))
+        .filteredOn(component -> component.get("purl").asText().endsWith("?classifier=activemq5"))
+        .map(component -> component.at("/evidence/occurrences/0/location").asText())
+        .singleElement()
+        .asString()
+        .startsWith("lib/extra/levee-jms-adapter-");
   }
 
   /** Judges by the classes, whereas the build reads the jar's metadata. */

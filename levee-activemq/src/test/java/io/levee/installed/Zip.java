@@ -15,6 +15,7 @@ enum Zip {
   BROKER("levee.zip", ""),
   BROKER_ROCKSDB("levee.zip", "rocksdb"),
   BROKER_REPLICATION("levee.zip", "replication"),
+  BROKER_ACTIVEMQ5("levee.zip", "activemq5"),
   CLI("levee.cli.zip", ""),
   CLI_ROCKSDB("levee.cli.zip", "rocksdb");
 
