@@ -1,5 +1,6 @@
 package io.levee.installed;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
 import static java.nio.file.attribute.PosixFilePermission.OWNER_READ;
 import static java.nio.file.attribute.PosixFilePermission.OWNER_WRITE;
@@ -68,6 +69,25 @@ final class ImageTest {
     Terminal.Result old = terminal.run(prepare);
     assertThat(old.status()).isOne();
     assertThat(old.err()).contains("needs ActiveMQ 6");
+  }
+
+  @Test
+  void theWrongZipIsRefusedUntilTheRightOneIsUnpackedOverIt() throws Exception {
+    Path broker = Files.createFile(home.resolve("lib/activemq-broker-5.19.7.jar"));
+    assertRefused("Unpack the -activemq5 zip");
+    Zip.BROKER_ACTIVEMQ5.unpackInto(home, REPLACE_EXISTING);
+    terminal.output(PREPARE);
+
+    Files.move(broker, home.resolve("lib/activemq-broker-6.4.1.jar"));
+    assertRefused("Unpack the -rocksdb or -replication zip");
+    Zip.BROKER.unpackInto(home, REPLACE_EXISTING);
+    terminal.output(PREPARE);
+  }
+
+  private void assertRefused(String remedy) throws Exception {
+    Terminal.Result result = terminal.run(PREPARE);
+    assertThat(result.status()).isOne();
+    assertThat(result.err()).hasLineCount(1).contains(remedy);
   }
 
   @Test

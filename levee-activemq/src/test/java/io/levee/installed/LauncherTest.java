@@ -45,6 +45,22 @@ final class LauncherTest {
   }
 
   @Test
+  void onlyActiveMq5TakesItsJavaFromBinEnv() throws Exception {
+    terminal.output("cd 'the broker'; mkdir data; touch bin/activemq.jar");
+    for (String name : new String[] {"env", "setenv"}) {
+      java(name, "17");
+      Files.writeString(home.resolve("bin").resolve(name), "JAVA_HOME=" + name);
+    }
+    String runBroker = "'the broker/levee/deploy/run-broker'";
+
+    assertThat(terminal.output("levee")).startsWith("setenv\n");
+    assertThat(terminal.output(runBroker)).startsWith("setenv\n");
+    Files.createFile(home.resolve("lib/activemq-broker-5.19.7.jar"));
+    assertThat(terminal.output("levee")).startsWith("env\n");
+    assertThat(terminal.output(runBroker)).startsWith("env\n");
+  }
+
+  @Test
   void argumentsPassUnchangedThroughAChainOfLinks() throws Exception {
     java("jdk", "17");
     String links =
