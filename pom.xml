@@ -79,6 +79,8 @@
     <activemq.testing.version>6.3.1</activemq.testing.version>
     <activemq.oldest.version>6.1.8</activemq.oldest.version>
     <activemq.6.2.version>6.2.10</activemq.6.2.version>
+    <activemq.5.version>5.19.7</activemq.5.version>
+    <activemq.newest.version>6.4.1</activemq.newest.version>
     <antlr.version>4.13.2</antlr.version>
     <archunit.version>1.5.1</archunit.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -898,7 +900,7 @@
       </modules>
       <properties>
         <!-- .ci/full runs these. -->
-        <levee.test.excludedTags>engines,harnesses,upgrades</levee.test.excludedTags>
+        <levee.test.excludedTags>engines,harnesses,upgrades,versions</levee.test.excludedTags>
         <levee.test.skipSlow>false</levee.test.skipSlow>
         <levee.fixtures.phase>package</levee.fixtures.phase>
         <maven.javadoc.skip>false</maven.javadoc.skip>

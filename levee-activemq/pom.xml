@@ -15,6 +15,11 @@
   <name>Levee for ActiveMQ</name>
   <description>The zip to unpack into an ActiveMQ installation, and its tests.</description>
 
+  <properties>
+    <!-- The Spring of ActiveMQ 5.19. -->
+    <spring.5.version>5.3.39</spring.5.version>
+  </properties>
+
   <dependencies>
     <!-- What the archive holds: the adapter with its dependencies, and the command. -->
     <dependency>
@@ -68,6 +73,11 @@
     <dependency>
       <groupId>org.apache.activemq</groupId>
       <artifactId>activemq-kahadb-store</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.activemq</groupId>
+      <artifactId>activemq-jaas</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -173,6 +183,9 @@
                 <fileset>
                   <directory>${project.build.directory}/activemq</directory>
                 </fileset>
+                <fileset>
+                  <directory>${project.build.directory}/other-activemq</directory>
+                </fileset>
               </filesets>
             </configuration>
           </execution>
@@ -196,6 +209,120 @@
               <includeArtifactIds>levee-cli</includeArtifactIds>
               <outputDirectory>${project.build.directory}/cli</outputDirectory>
               <markersDirectory>${project.build.directory}/cli</markersDirectory>
+            </configuration>
+          </execution>
+          <!-- These replace their namesakes in the test installation. Some are older than the broker, because not every
+               mirror has each module of each release. -->
+          <execution>
+            <id>activemq-5</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <skip>${levee.test.skipSlow}</skip>
+              <outputDirectory>${project.build.directory}/other-activemq/5</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.activemq</groupId>
+                  <artifactId>activemq-broker</artifactId>
+                  <version>${activemq.5.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.activemq</groupId>
+                  <artifactId>activemq-client</artifactId>
+                  <version>${activemq.5.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.activemq</groupId>
+                  <artifactId>activemq-openwire-legacy</artifactId>
+                  <version>${activemq.5.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.activemq</groupId>
+                  <artifactId>activemq-console</artifactId>
+                  <version>5.18.4</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.activemq</groupId>
+                  <artifactId>activemq-jaas</artifactId>
+                  <version>5.19.2</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.activemq</groupId>
+                  <artifactId>activemq-kahadb-store</artifactId>
+                  <version>5.19.2</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.activemq</groupId>
+                  <artifactId>activemq-spring</artifactId>
+                  <version>5.19.1</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.activemq.protobuf</groupId>
+                  <artifactId>activemq-protobuf</artifactId>
+                  <version>1.1</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>jakarta.jms</groupId>
+                  <artifactId>jakarta.jms-api</artifactId>
+                  <version>2.0.3</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.springframework</groupId>
+                  <artifactId>spring-aop</artifactId>
+                  <version>${spring.5.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.springframework</groupId>
+                  <artifactId>spring-beans</artifactId>
+                  <version>${spring.5.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.springframework</groupId>
+                  <artifactId>spring-context</artifactId>
+                  <version>${spring.5.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.springframework</groupId>
+                  <artifactId>spring-core</artifactId>
+                  <version>${spring.5.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.springframework</groupId>
+                  <artifactId>spring-expression</artifactId>
+                  <version>${spring.5.version}</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <!-- The same for the newest release. -->
+          <execution>
+            <id>activemq-newest</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <skip>${levee.test.skipSlow}</skip>
+              <outputDirectory>${project.build.directory}/other-activemq/newest</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.activemq</groupId>
+                  <artifactId>activemq-broker</artifactId>
+                  <version>${activemq.newest.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.activemq</groupId>
+                  <artifactId>activemq-client</artifactId>
+                  <version>${activemq.newest.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.activemq</groupId>
+                  <artifactId>activemq-openwire-legacy</artifactId>
+                  <version>${activemq.newest.version}</version>
+                </artifactItem>
+              </artifactItems>
             </configuration>
           </execution>
         </executions>
@@ -355,6 +482,7 @@
         <activemq.testing.version>${activemq.oldest.version}</activemq.testing.version>
         <spring.version>6.1.21</spring.version>
         <levee.test.excludedTags />
+        <levee.test.skipSlow>false</levee.test.skipSlow>
       </properties>
     </profile>
     <!-- The same in ActiveMQ 6.2: mvn verify -pl levee-activemq -am -Pactivemq-6.2 -->
@@ -365,6 +493,7 @@
         <activemq.testing.version>6.2.8</activemq.testing.version>
         <spring.version>6.2.19</spring.version>
         <levee.test.excludedTags />
+        <levee.test.skipSlow>false</levee.test.skipSlow>
       </properties>
     </profile>
   </profiles>

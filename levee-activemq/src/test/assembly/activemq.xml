@@ -21,6 +21,7 @@
         <include>org.apache.activemq:activemq-broker</include>
         <include>org.apache.activemq:activemq-client</include>
         <include>org.apache.activemq:activemq-console</include>
+        <include>org.apache.activemq:activemq-jaas</include>
         <include>org.apache.activemq:activemq-kahadb-store</include>
         <include>org.apache.activemq:activemq-openwire-legacy</include>
         <include>org.apache.activemq:activemq-spring</include>

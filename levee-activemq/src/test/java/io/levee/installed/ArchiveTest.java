@@ -23,7 +23,7 @@ final class ArchiveTest {
 
   private static Set<String> exportsOfTheInstallation() throws IOException {
     Set<String> names = new TreeSet<>();
-    for (Path jar : Installation.published()) {
+    for (Path jar : ActiveMq.BUILT.jars().values()) {
       names.addAll(exports(Archive.read(jar).files()));
     }
     return names;

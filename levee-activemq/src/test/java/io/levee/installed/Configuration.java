@@ -68,6 +68,27 @@ record Configuration(String text) {
     return new Configuration(SWITCHED_OFF.matcher(text).replaceAll("$1"));
   }
 
+  Configuration withOnlyOpenWire() {
+    return new Configuration(CONNECTOR_OFF.matcher(text).replaceAll(""));
+  }
+
+  Configuration withScheduler() {
+    return new Configuration(
+        text.replace(" brokerName=", " schedulerSupport=\"true\" brokerName="));
+  }
+
+  /** Only this user can connect. */
+  Configuration withLogin(String user, String password) {
+    String plugins =
+        """
+        <plugins><simpleAuthenticationPlugin><users>
+          <authenticationUser username="%s" password="%s" groups="users"/>
+        </users></simpleAuthenticationPlugin></plugins>
+        """
+            .formatted(user, password);
+    return new Configuration(text.replace("</broker>", plugins + "</broker>"));
+  }
+
   Configuration withMonitorPort(int port) {
     return new Configuration(
         text.replace("LEVEE_MONITOR_ADDRESS:", "LEVEE_MONITOR_ADDRESS:" + port));

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalLookupService;
-import java.util.List;
+import java.util.Map;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
@@ -30,43 +30,43 @@ record Installation(Path home, Path data, boolean runsAsNobody) {
 
   private static final String LAUNCHER = "org/apache/activemq/console/Main";
 
-  private static Path libraries() {
-    return Path.of(System.getProperty("levee.installation"));
-  }
-
-  /** The jars of every installation. */
-  static List<Path> published() throws IOException {
-    try (Stream<Path> files = Files.walk(libraries())) {
-      List<Path> jars = files.filter(file -> file.toString().endsWith(".jar")).toList();
-      if (jars.isEmpty()) {
-        throw new IOException("no jars in " + libraries());
-      }
-      return jars;
-    }
-  }
-
   /** Makes an installation, with a data directory beside it, in {@code directory}. */
   static Installation make(Path directory) throws IOException {
-    return create(directory, Platform.isRoot());
+    return make(directory, ActiveMq.BUILT);
+  }
+
+  static Installation make(Path directory, ActiveMq version) throws IOException {
+    return create(directory, version, Platform.isRoot());
   }
 
   /** The same without a change of user, which needs setpriv and a JDK that others can read. */
   static Installation makeForThisUser(Path directory) throws IOException {
-    return create(directory, false);
+    return create(directory, ActiveMq.BUILT, false);
   }
 
-  private static Installation create(Path directory, boolean runsAsNobody) throws IOException {
+  private static Installation create(Path directory, ActiveMq version, boolean runsAsNobody)
+      throws IOException {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-    Path home = directory.resolve("the broker");
     Path data = Files.createDirectory(directory.resolve("its data"));
     if (runsAsNobody) {
       UserPrincipalLookupService users = data.getFileSystem().getUserPrincipalLookupService();
       Files.setOwner(data, users.lookupPrincipalByName(NOBODY));
     }
+    return new Installation(install(version, directory.resolve("the broker")), data, runsAsNobody);
+  }
+
+  /** Installs another version beside this one, without Levee, on the same data directory. */
+  Installation upgradeTo(ActiveMq version) throws IOException {
+    return new Installation(
+        install(version, home.resolveSibling(version.name())), data, runsAsNobody);
+  }
+
+  private static Path install(ActiveMq version, Path home) throws IOException {
     Files.createDirectories(home.resolve("bin"));
     Files.createDirectories(home.resolve("conf"));
-    for (Path jar : published()) {
-      Path target = home.resolve(libraries().relativize(jar).toString());
+    for (Map.Entry<String, Path> library : version.jars().entrySet()) {
+      Path jar = library.getValue();
+      Path target = home.resolve(library.getKey());
       Files.createDirectories(target.getParent());
       Files.copy(jar, target);
       if (jar.getFileName().toString().startsWith("activemq-console")) {
@@ -75,7 +75,7 @@ record Installation(Path home, Path data, boolean runsAsNobody) {
     }
     Path logging = Path.of("conf", "log4j2.properties");
     Files.copy(Path.of("src/test/installation").resolve(logging), home.resolve(logging));
-    return new Installation(home, data, runsAsNobody);
+    return home;
   }
 
   /** The launcher is the console's main class in a jar of its own, as ActiveMQ builds it. */

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.tools.attach.VirtualMachine;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -169,6 +170,14 @@ final class InstalledBroker implements AutoCloseable {
       return JMXConnectorFactory.connect(new JMXServiceURL(machine.startLocalManagementAgent()));
     } finally {
       machine.detach();
+    }
+  }
+
+  /** Returns the Prometheus metrics of the broker whose monitor has {@code port}. */
+  static String metrics(int port) throws IOException {
+    try (InputStream in =
+        URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
+      return new String(in.readAllBytes(), UTF_8);
     }
   }
 

@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.testkit.process.Ports;
-import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -72,15 +69,8 @@ final class InstalledBrokerTest {
           .atMost(Duration.ofMinutes(1))
           .untilAsserted(
               () ->
-                  assertThat(metrics(monitorPort))
+                  assertThat(InstalledBroker.metrics(monitorPort))
                       .contains("levee_active 1.0", "levee_failed 0.0", "{destination=\""));
-    }
-  }
-
-  private static String metrics(int port) throws IOException {
-    try (InputStream in =
-        URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 

@@ -29,14 +29,14 @@ final class InstalledCluster implements AutoCloseable {
   private final Path directory;
   private final List<String> ids;
   private final Map<String, InstalledBroker> brokers = new TreeMap<>();
-  private final Map<String, Path> dataOf = new TreeMap<>();
-  private final Map<String, Path> homeOf = new TreeMap<>();
+  private final Map<String, Installation> installations = new TreeMap<>();
   private final List<String> sent = new ArrayList<>();
   private final Instant began = Instant.now();
   private final Archive zip;
   private final String peers;
   private final List<Integer> clientPorts;
   private Terminal terminal;
+  private int received;
 
   InstalledCluster(Path directory, List<String> ids) throws IOException {
     this.directory = directory;
@@ -51,28 +51,39 @@ final class InstalledCluster implements AutoCloseable {
   }
 
   void start() throws Exception {
+    start(ActiveMq.BUILT);
+  }
+
+  void start(ActiveMq version) throws Exception {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
     createCertificates();
     for (String id : ids) {
-      Installation installation = Installation.make(Files.createDirectory(directory.resolve(id)));
-      installation.addLevee(Zip.BROKER_REPLICATION);
-      installation.configure(
-          Configuration.replicated(zip).asNode(id, peers, clientPorts.get(ids.indexOf(id))));
-      Path conf = installation.home().resolve("conf");
-      Files.copy(directory.resolve("localhost.p12"), conf.resolve("levee-node.p12"));
-      Files.copy(directory.resolve("levee-trust.p12"), conf.resolve("levee-trust.p12"));
-      Files.writeString(
-          conf.resolve("credentials.properties"),
-          "levee.keyStorePassword=" + PASSWORD + "\nlevee.trustStorePassword=" + PASSWORD);
-      Files.writeString(
-          conf.resolve("log4j2.properties"),
-          zip.text("conf/log4j2-replication.properties"),
-          APPEND);
-      brokers.put(id, InstalledBroker.launch(installation, "activemq.xml"));
-      homeOf.put(id, installation.home());
-      dataOf.put(id, installation.data());
-      terminal = new Terminal(directory, installation.home().resolve("bin/levee"));
+      launch(id, Installation.make(Files.createDirectory(directory.resolve(id)), version), version);
     }
+  }
+
+  /** Stops a node once the others can spare it, and starts it on another ActiveMQ. */
+  void upgrade(String id, ActiveMq version) throws Exception {
+    levee("prepare-stop " + id + " --wait");
+    brokers.get(id).terminate();
+    launch(id, installations.get(id).upgradeTo(version), version);
+  }
+
+  private void launch(String id, Installation installation, ActiveMq version) throws IOException {
+    installation.addLevee(version.fullZip());
+    installation.configure(
+        Configuration.replicated(zip).asNode(id, peers, clientPorts.get(ids.indexOf(id))));
+    Path conf = installation.home().resolve("conf");
+    Files.copy(directory.resolve("localhost.p12"), conf.resolve("levee-node.p12"));
+    Files.copy(directory.resolve("levee-trust.p12"), conf.resolve("levee-trust.p12"));
+    Files.writeString(
+        conf.resolve("credentials.properties"),
+        "levee.keyStorePassword=" + PASSWORD + "\nlevee.trustStorePassword=" + PASSWORD);
+    Files.writeString(
+        conf.resolve("log4j2.properties"), zip.text("conf/log4j2-replication.properties"), APPEND);
+    brokers.put(id, InstalledBroker.launch(installation, "activemq.xml"));
+    installations.put(id, installation);
+    terminal = new Terminal(directory, installation.home().resolve("bin/levee"));
   }
 
   private void createCertificates() throws Exception {
@@ -93,10 +104,10 @@ final class InstalledCluster implements AutoCloseable {
     return JmsClient.overFailover(clientPorts);
   }
 
-  /** Receives what {@link #send} has sent, in order, and nothing else. */
+  /** Receives what {@link #send} has sent since the last call, in order, and nothing else. */
   void assertReceivesAll(JmsClient client) throws Exception {
-    for (String text : sent) {
-      assertThat(client.awaitMessage()).isEqualTo(text);
+    for (; received < sent.size(); received++) {
+      assertThat(client.awaitMessage()).isEqualTo(sent.get(received));
     }
     assertThat(client.take()).isNull();
   }
@@ -123,15 +134,16 @@ final class InstalledCluster implements AutoCloseable {
 
   /** Runs the stop command of the systemd unit, with no setting but the data directory. */
   Terminal.Result prepareStop(String id) throws Exception {
-    Path data = dataOf.get(id);
+    Installation node = installations.get(id);
     return terminal.run(
-        "ACTIVEMQ_DATA='%s' sh '%s/levee/deploy/prepare-stop'".formatted(data, homeOf.get(id)));
+        "ACTIVEMQ_DATA='%s' sh '%s/levee/deploy/prepare-stop'".formatted(node.data(), node.home()));
   }
 
   /** Kills a node and detaches its directory with {@code bin/levee}. Returns the output. */
   String killAndDetach(String id) throws Exception {
     brokers.get(id).kill();
-    return terminal.output("levee cluster detach '" + dataOf.get(id).resolve("levee") + "'");
+    return terminal.output(
+        "levee cluster detach '" + installations.get(id).data().resolve("levee") + "'");
   }
 
   void transfer(String id) throws Exception {
