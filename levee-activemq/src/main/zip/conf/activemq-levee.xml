@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
   A complete broker configuration that stores messages in Levee. levee/docs/install.md explains how to switch to it,
-  and levee/docs/configure.md describes the settings. Apart from the store, it sets what ActiveMQ 6.3's activemq.xml sets.
+  and levee/docs/configure.md describes the settings. Apart from the store, it sets what the activemq.xml of
+  ActiveMQ 6.3 and 5.19.9 sets.
 
   Commented-out adapter properties show their defaults. Uncomment one to change it.
 -->
@@ -38,7 +39,7 @@
         <!-- <property name="retireCopyFrom" value="false"/> -->
 
         <!-- The index of a new store. Unless you set it, it is leveldb where that library loads and rocksdb
-             elsewhere. RocksDB is in the -rocksdb and -replication zips: see levee/docs/platforms.md. -->
+             elsewhere. RocksDB is in the -rocksdb, -replication and -activemq5 zips: see levee/docs/platforms.md. -->
         <!-- <property name="index" value="leveldb"/> -->
 
         <!-- Free disk space below which sends are refused; consuming continues. Below half of it, all writes
