@@ -16,8 +16,12 @@ import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
 
-/** Reads the active broker's queues and prepared branches, while no fault is injected. */
-public record BrokerInspector(BrokerCluster brokers) {
+/**
+ * Reads the active broker's queues and prepared branches, while no fault is injected.
+ *
+ * @param login the URL options from {@link Logins}, or an empty string
+ */
+public record BrokerInspector(BrokerCluster brokers, String login) {
 
   /** The client's duplicate filter and redelivery limit would hide messages. */
   private static final String UNFILTERED =
@@ -25,10 +29,17 @@ public record BrokerInspector(BrokerCluster brokers) {
 
   private static final int MESSAGES_PER_COMMIT = 500;
 
-  /** Returns the branches that are in doubt. */
+  public BrokerInspector(BrokerCluster brokers) {
+    this(brokers, "");
+  }
+
+  private String url() throws InterruptedException {
+    return brokers.awaitActive().url() + UNFILTERED + login;
+  }
+
+  /** Returns the branches that are in doubt. ActiveMQ 6.4 hides those of other users. */
   public List<Xid> prepared() throws JMSException, XAException, InterruptedException {
-    try (XAConnection connection =
-        new ActiveMQXAConnectionFactory(brokers.awaitActive().url()).createXAConnection()) {
+    try (XAConnection connection = new ActiveMQXAConnectionFactory(url()).createXAConnection()) {
       XAResource resource = connection.createXASession().getXAResource();
       return List.of(resource.recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN));
     }
@@ -43,8 +54,7 @@ public record BrokerInspector(BrokerCluster brokers) {
    * Also consumes the scheduled messages that are due within {@code millis}: they fire in order.
    */
   public List<Message> drain(String queue, long millis) throws JMSException, InterruptedException {
-    String url = brokers.awaitActive().url() + UNFILTERED;
-    try (Connection connection = new ActiveMQConnectionFactory(url).createConnection()) {
+    try (Connection connection = new ActiveMQConnectionFactory(url()).createConnection()) {
       connection.start();
       Session session = connection.createSession(Session.SESSION_TRANSACTED);
       Message end = session.createTextMessage("end");

@@ -31,6 +31,7 @@ final class BrokerMain {
 
   static final String CUSTOMIZER_PROPERTY = "levee.faults.customizer";
   static final String ADAPTER_PROPERTY = "levee.faults.adapter";
+  static final String USERS_PROPERTY = "levee.faults.users";
   static final String DROP_CONNECTIONS = "drop-connections";
   static final String DROPPED = "connections dropped: ";
   static final String ACTIVE = "broker-state: active";
@@ -102,6 +103,10 @@ final class BrokerMain {
     String customizer = System.getProperty(CUSTOMIZER_PROPERTY);
     if (customizer != null) {
       instantiate(customizer, BrokerCustomizer.class).customize(broker);
+    }
+    String users = System.getProperty(USERS_PROPERTY, "");
+    if (!users.isEmpty()) {
+      Logins.require(broker, List.of(users.split(",")));
     }
     latest = broker;
     return broker;

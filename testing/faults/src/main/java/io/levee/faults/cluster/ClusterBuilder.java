@@ -117,6 +117,11 @@ public final class ClusterBuilder {
     return jvmOptions("-D" + BrokerMain.CUSTOMIZER_PROPERTY + "=" + type.getName());
   }
 
+  /** Admits only these users, with their {@link Logins}. An empty list admits every client. */
+  public ClusterBuilder users(List<String> names) {
+    return jvmOptions("-D" + BrokerMain.USERS_PROPERTY + "=" + String.join(",", names));
+  }
+
   /** Sets each node's address, by node id. */
   public ClusterBuilder hosts(Function<String, String> byId) {
     hosts = byId;

@@ -36,15 +36,27 @@ final class Audit {
   private final JournalReader journal;
   private final Path directory;
   private final BrokerInspector broker;
+  private final List<BrokerInspector> branchOwners;
   private final List<String> violations = new ArrayList<>();
   private final List<Finding> early = new ArrayList<>();
 
-  Audit(Deployment deployment, Bookings bookings, JournalReader journal, Path directory) {
+  Audit(
+      Settings settings,
+      Deployment deployment,
+      Bookings bookings,
+      JournalReader journal,
+      Path directory) {
     this.deployment = deployment;
     this.bookings = bookings;
     this.journal = journal;
     this.directory = directory;
-    broker = new BrokerInspector(deployment.brokers());
+    broker = new BrokerInspector(deployment.brokers(), settings.login(Settings.CLERK));
+    branchOwners =
+        deployment.workers().keySet().stream()
+            .map(manager -> settings.login(manager.name()))
+            .distinct()
+            .map(login -> new BrokerInspector(deployment.brokers(), login))
+            .toList();
   }
 
   /** Stops the clients and empties the queues. */
@@ -159,8 +171,10 @@ final class Audit {
 
   private Set<String> inDoubt() throws Exception {
     Set<String> found = new TreeSet<>();
-    for (Xid branch : broker.prepared()) {
-      found.add("in the broker: " + Decisions.fileOf(branch));
+    for (BrokerInspector owner : branchOwners) {
+      for (Xid branch : owner.prepared()) {
+        found.add("in the broker: " + Decisions.fileOf(branch));
+      }
     }
     bookings.inDoubt().forEach(name -> found.add("in the database: " + name));
     for (Manager manager : Manager.values()) {

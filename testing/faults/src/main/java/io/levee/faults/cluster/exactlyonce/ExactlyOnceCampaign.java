@@ -1,6 +1,9 @@
 package io.levee.faults.cluster.exactlyonce;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.levee.faults.cluster.BrokerCluster;
+import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.exactlyonce.database.Bookings;
 import io.levee.faults.cluster.exactlyonce.database.DatabaseServer;
 import io.levee.faults.cluster.exactlyonce.journal.Histories;
@@ -17,6 +20,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** One run on one topology. */
 final class ExactlyOnceCampaign {
@@ -29,6 +33,7 @@ final class ExactlyOnceCampaign {
       "&jms.redeliveryPolicy.initialRedeliveryDelay=50&jms.redeliveryPolicy.redeliveryDelay=50";
 
   private static final int MAX_HISTORIES = 200;
+  private static final Pattern STARTED = Pattern.compile("Apache ActiveMQ .* started");
 
   private final Settings settings;
   private final Path directory;
@@ -49,17 +54,34 @@ final class ExactlyOnceCampaign {
         Bookings bookings = new Bookings(database);
         BrokerCluster brokers = brokers();
         InvoiceForwarder forwarder =
-            new InvoiceForwarder(brokers.failoverUrl() + REDELIVERY_DELAYS);
-        OrderProducer producer = new OrderProducer(brokers.failoverUrl(), reader)) {
+            new InvoiceForwarder(url(brokers, Settings.CLERK) + REDELIVERY_DELAYS);
+        OrderProducer producer = new OrderProducer(url(brokers, Settings.CLERK), reader)) {
       Deployment deployment =
           new Deployment(brokers, workers(brokers, database, reader), producer, forwarder);
       try {
         Rounds rounds = new Rounds(settings, deployment, journal, reader);
         rounds.run(out);
-        return judge(rounds, new Audit(deployment, bookings, reader, directory), reader, brokers);
+        printStarts(brokers, out);
+        return judge(
+            rounds, new Audit(settings, deployment, bookings, reader, directory), reader, brokers);
       } finally {
         deployment.workers().values().forEach(WorkerProcess::kill);
       }
+    }
+  }
+
+  private String url(BrokerCluster brokers, String user) {
+    return brokers.failoverUrl() + settings.login(user);
+  }
+
+  /** Prints each broker's first start line, which names its version. */
+  private static void printStarts(BrokerCluster brokers, PrintStream out) throws IOException {
+    for (BrokerProcess node : brokers.nodes()) {
+      STARTED
+          .matcher(Files.readString(node.log(), ISO_8859_1))
+          .results()
+          .findFirst()
+          .ifPresent(start -> out.println(node.id() + ": " + start.group()));
     }
   }
 
@@ -68,21 +90,22 @@ final class ExactlyOnceCampaign {
         .topology()
         .configure(BrokerCluster.in(directory))
         .classPath(settings.brokerClassPath())
+        .users(settings.users())
         .customizer(settings.delayed() ? WithScheduler.class : DuplicatesToDeadLetters.class)
         .build();
   }
 
   private Map<Manager, WorkerProcess> workers(
       BrokerCluster brokers, DatabaseServer database, JournalReader reader) {
-    WorkerProcess.Environment environment =
-        new WorkerProcess.Environment(
-            directory,
-            journalFile,
-            settings.workerJvmOptions(),
-            brokers.failoverUrl() + REDELIVERY_DELAYS,
-            database.url());
     Map<Manager, WorkerProcess> workers = new EnumMap<>(Manager.class);
     for (Manager manager : Manager.values()) {
+      WorkerProcess.Environment environment =
+          new WorkerProcess.Environment(
+              directory,
+              journalFile,
+              settings.workerJvmOptions(),
+              url(brokers, manager.name()) + REDELIVERY_DELAYS,
+              database.url());
       workers.put(manager, new WorkerProcess(manager, environment, reader));
     }
     return workers;

@@ -34,7 +34,7 @@ public final class ExactlyOnceCommand implements CampaignCommand {
 
   @Override
   public void parse(List<String> words) throws IOException {
-    CommandLine line = new CommandLine(words, Set.of("--keep", "--delayed"));
+    CommandLine line = new CommandLine(words, Set.of("--keep", "--delayed", "--logins"));
     DatabaseType database =
         constant(
             "--database", DatabaseType.values(), line.value("--database").orElse("postgresql"));
@@ -106,6 +106,7 @@ public final class ExactlyOnceCommand implements CampaignCommand {
     int managerKills = line.number("--manager-kills", 0).orElse(30);
     int timeouts = line.number("--timeouts", 0).orElse(200);
     boolean delayed = line.flag("--delayed");
+    boolean logins = line.flag("--logins");
     OtherCheckout checkout =
         line.value("--checkout").map(Path::of).map(OtherCheckout::new).orElse(null);
     String brokers =
@@ -128,7 +129,16 @@ public final class ExactlyOnceCommand implements CampaignCommand {
       Topology topology = constant("--topology", Topology.values(), name);
       runs.add(
           new Settings(
-              topology, database, kills, managerKills, timeouts, delayed, seed, brokers, workers));
+              topology,
+              database,
+              kills,
+              managerKills,
+              timeouts,
+              delayed,
+              logins,
+              seed,
+              brokers,
+              workers));
     }
   }
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The short form of {@code scripts/exactly-once}. */
 @Tag("slow")
@@ -18,14 +18,24 @@ class ExactlyOnceCampaignTest {
 
   /** With three kills and one manager kill, some connections fail over three times. */
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
+  @CsvSource({"false, false", "true, true"})
   void eachOrderIsBookedOnceThroughKillsAndTimeouts(
-      boolean delayed, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
+      boolean delayed, boolean logins, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
+      throws Exception {
     long seed = Long.getLong("levee.faults.seed", 1);
     String classPath = System.getProperty("java.class.path");
     Settings settings =
         new Settings(
-            Topology.STANDBY, DatabaseType.H2, 3, 1, 4, delayed, seed, classPath, List.of());
+            Topology.STANDBY,
+            DatabaseType.H2,
+            3,
+            1,
+            4,
+            delayed,
+            logins,
+            seed,
+            classPath,
+            List.of());
 
     Result result = new ExactlyOnceCampaign(settings, directory).run(System.out);
 
