@@ -24,7 +24,6 @@
     <levee.activemq.tests.phase>test</levee.activemq.tests.phase>
     <!-- Half a minute to four minutes each; the profile slow-tests runs them too. -->
     <levee.slow.tests>**/*CursorOnLeveeTest.java,**/FailoverXaTransactionOnLeveeTest.java,**/*SchedulerOnLeveeTest.java,**/JobManagementOnLeveeTest.java,**/JmsXaConsumerOnLeveeTest.java,**/VmConcurrentDispatchOnLeveeTest.java,**/*TopicTransactionOnLeveeTest.java,**/DurableSubscriptionOnLeveeTest.java,**/MessagePriorityOnLeveeTest.java</levee.slow.tests>
-    <levee.newer.tests>none</levee.newer.tests>
     <!-- How many of ActiveMQ's classes run at a time. -->
     <levee.test.forks>4</levee.test.forks>
   </properties>
@@ -384,7 +383,6 @@
           </additionalClasspathElements>
           <excludes>
             <exclude>${levee.slow.tests}</exclude>
-            <exclude>${levee.newer.tests}</exclude>
             <exclude>**/*$*</exclude>
           </excludes>
           <systemPropertyVariables>
@@ -444,152 +442,6 @@
         <!-- The cursor tests listen on the same fixed port. -->
         <levee.test.forks>1</levee.test.forks>
       </properties>
-    </profile>
-    <!-- The same classes and tests on the oldest ActiveMQ. Use these profiles with all-tests. -->
-    <profile>
-      <id>activemq-6.1</id>
-      <properties>
-        <levee.test.forks>2</levee.test.forks>
-        <!-- It needs a newer version. -->
-        <levee.newer.tests>**/LoggedTopicRefusalTest.java</levee.newer.tests>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <classpathDependencyExcludes combine.children="append">
-                <exclude>org.apache.activemq:*</exclude>
-              </classpathDependencyExcludes>
-              <additionalClasspathDependencies>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-unit-tests</artifactId>
-                  <version>${activemq.oldest.version}</version>
-                  <type>test-jar</type>
-                </dependency>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-broker</artifactId>
-                  <version>${activemq.oldest.version}</version>
-                  <type>test-jar</type>
-                </dependency>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-amqp</artifactId>
-                  <version>${activemq.oldest.version}</version>
-                </dependency>
-              </additionalClasspathDependencies>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- The same on ActiveMQ 6.2. -->
-    <profile>
-      <id>activemq-6.2</id>
-      <properties>
-        <activemq.6.2.testing.version>6.2.8</activemq.6.2.testing.version>
-        <levee.test.forks>2</levee.test.forks>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <classpathDependencyExcludes combine.children="append">
-                <exclude>org.apache.activemq:*</exclude>
-              </classpathDependencyExcludes>
-              <additionalClasspathDependencies>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-broker</artifactId>
-                  <version>${activemq.6.2.version}</version>
-                  <type>test-jar</type>
-                </dependency>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-amqp</artifactId>
-                  <version>${activemq.6.2.version}</version>
-                </dependency>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-mqtt</artifactId>
-                  <version>${activemq.6.2.version}</version>
-                </dependency>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-stomp</artifactId>
-                  <version>${activemq.6.2.version}</version>
-                </dependency>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-spring</artifactId>
-                  <version>${activemq.6.2.version}</version>
-                </dependency>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-kahadb-store</artifactId>
-                  <version>${activemq.6.2.version}</version>
-                </dependency>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-jdbc-store</artifactId>
-                  <version>${activemq.6.2.version}</version>
-                </dependency>
-                <!-- Older releases, without the broker that they depend on. -->
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-console</artifactId>
-                  <version>${activemq.6.2.testing.version}</version>
-                  <exclusions>
-                    <exclusion>
-                      <groupId>*</groupId>
-                      <artifactId>*</artifactId>
-                    </exclusion>
-                  </exclusions>
-                </dependency>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-jaas</artifactId>
-                  <version>${activemq.6.2.testing.version}</version>
-                  <exclusions>
-                    <exclusion>
-                      <groupId>*</groupId>
-                      <artifactId>*</artifactId>
-                    </exclusion>
-                  </exclusions>
-                </dependency>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-runtime-config</artifactId>
-                  <version>${activemq.6.2.testing.version}</version>
-                  <exclusions>
-                    <exclusion>
-                      <groupId>*</groupId>
-                      <artifactId>*</artifactId>
-                    </exclusion>
-                  </exclusions>
-                </dependency>
-                <dependency>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-unit-tests</artifactId>
-                  <version>${activemq.oldest.version}</version>
-                  <type>test-jar</type>
-                  <exclusions>
-                    <exclusion>
-                      <groupId>*</groupId>
-                      <artifactId>*</artifactId>
-                    </exclusion>
-                  </exclusions>
-                </dependency>
-              </additionalClasspathDependencies>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

@@ -158,7 +158,7 @@ public final class TestBroker implements AutoCloseable {
 
   /** Returns a broker without directories, adapter and connector. */
   public static BrokerService bareService() {
-    BrokerService broker = new BrokerService();
+    BrokerService broker = new LoginBrokerService();
     broker.setUseJmx(false);
     return broker;
   }

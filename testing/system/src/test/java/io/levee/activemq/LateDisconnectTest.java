@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.system.LoginBrokerService;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageProducer;
@@ -24,7 +25,6 @@ import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
-import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.TransportConnection;
 import org.apache.activemq.transport.DefaultTransportListener;
 import org.apache.activemq.util.DefaultIOExceptionHandler;
@@ -46,7 +46,7 @@ final class LateDisconnectTest extends ReopeningCase {
 
   LateDisconnectTest() {
     broker =
-        new BrokerService() {
+        new LoginBrokerService() {
           @Override
           public void stopAllConnectors(ServiceStopper stopper) {
             try {

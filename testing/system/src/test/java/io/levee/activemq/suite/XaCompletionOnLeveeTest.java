@@ -1,6 +1,7 @@
 package io.levee.activemq.suite;
 
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.system.LoginBrokerService;
 import java.util.List;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
@@ -24,7 +25,7 @@ public class XaCompletionOnLeveeTest extends XACompletionTest {
     everywhere.setExpireMessagesPeriod(0);
     PolicyMap policies = new PolicyMap();
     policies.setDefaultEntry(everywhere);
-    BrokerService started = new BrokerService();
+    BrokerService started = new LoginBrokerService();
     started.setAdvisorySupport(false);
     started.setDestinationPolicy(policies);
     started.setDeleteAllMessagesOnStartup(delete);
