@@ -41,6 +41,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <!-- Some of the adapter's tests read its sources. -->
+          <basedir>${maven.multiModuleProjectDirectory}/jms-adapter</basedir>
           <testClassesDirectory>${levee.work}/lib/classes</testClassesDirectory>
           <reportsDirectory>${levee.work}/reports</reportsDirectory>
           <workingDirectory>${levee.work}/fork-${surefire.forkNumber}</workingDirectory>
