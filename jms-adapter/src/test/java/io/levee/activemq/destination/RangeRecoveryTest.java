@@ -105,9 +105,10 @@ final class RangeRecoveryTest {
   }
 
   @Test
+  @SuppressWarnings("removal") // ActiveMQ 5.19.7 has only the old name
   void onlyARangeWithoutACursorOfItsOwnMovesThePages() throws Exception {
     range(wanted -> wanted.maxMessageCountReturned(2));
-    assertThat(range(wanted -> wanted.useIsolatedCursor(false).maxMessageCountReturned(2)))
+    assertThat(range(wanted -> wanted.useDedicatedCursor(false).maxMessageCountReturned(2)))
         .containsExactly(1L, 2L);
 
     RecordingRecoveryListener page = new RecordingRecoveryListener();
