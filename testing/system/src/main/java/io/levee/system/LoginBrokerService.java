@@ -1,7 +1,10 @@
 package io.levee.system;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
@@ -18,6 +21,9 @@ public class LoginBrokerService extends BrokerService {
 
   public static final String USER = "tester";
 
+  /** For clients that cannot connect without a name, such as ActiveMQ's STOMP client. */
+  public static final String PASSWORD = "secret";
+
   /** The plug-in is listed only during this call, because tests replace and inspect the list. */
   @Override
   protected Broker addInterceptors(Broker broker) throws Exception {
@@ -25,7 +31,9 @@ public class LoginBrokerService extends BrokerService {
     if (!ENABLED || plugins.stream().anyMatch(SimpleAuthenticationPlugin.class::isInstance)) {
       return super.addInterceptors(broker);
     }
-    SimpleAuthenticationPlugin logins = new SimpleAuthenticationPlugin(List.of());
+    SimpleAuthenticationPlugin logins = new SimpleAuthenticationPlugin();
+    logins.setUserPasswords(Collections.singletonMap(USER, PASSWORD));
+    logins.setUserGroups(Map.of(USER, Set.of()));
     logins.setAnonymousAccessAllowed(true);
     logins.setAnonymousUser(USER);
     // Levee's filters are the first and the last, and an operator's plug-ins are between them.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.FaultCase;
+import io.levee.system.LoginBrokerService;
 import jakarta.jms.Connection;
 import jakarta.jms.Destination;
 import jakarta.jms.Message;
@@ -162,7 +163,7 @@ final class ProtocolTransactionsTest extends FaultCase {
         new Socket(InetAddress.getLoopbackAddress(), stomp.getConnectUri().getPort())) {
       StompConnection client = new StompConnection();
       client.open(socket);
-      client.connect("", "");
+      client.connect(LoginBrokerService.USER, LoginBrokerService.PASSWORD);
       client.begin("tx");
       client.send("/queue/orders", "accepted", "tx", headers(receipts));
       client.send("/queue/full", textForFullQueue, "tx", headers(receipts));
@@ -195,7 +196,7 @@ final class ProtocolTransactionsTest extends FaultCase {
         new Socket(InetAddress.getLoopbackAddress(), connector.getConnectUri().getPort())) {
       StompConnection client = new StompConnection();
       client.open(socket);
-      client.connect("", "");
+      client.connect(LoginBrokerService.USER, LoginBrokerService.PASSWORD);
       client.begin("tx");
       client.begin("other");
       client.send("/queue/orders", "rolled back", "tx", headers(false));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.FaultCase;
 import io.levee.activemq.TransactedClient;
+import io.levee.system.LoginBrokerService;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -190,7 +191,7 @@ abstract class FanOutCase extends FaultCase {
     StompConnection client = new StompConnection();
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port("stomp"))) {
       client.open(socket);
-      client.connect("user", "password");
+      client.connect(LoginBrokerService.USER, LoginBrokerService.PASSWORD);
       client.send(
           "/topic/" + VIRTUAL.getTopicName(),
           "m",

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.ReplayCase;
 import io.levee.store.topic.TopicInfo;
+import io.levee.system.LoginBrokerService;
 import jakarta.jms.Connection;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
@@ -173,7 +174,7 @@ final class LoggedTopicProtocolsTest extends ReplayCase {
     StompConnection client = new StompConnection();
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port("stomp"))) {
       client.open(socket);
-      client.connect("user", "unchecked");
+      client.connect(LoginBrokerService.USER, LoginBrokerService.PASSWORD);
       for (String topic : BOTH) {
         client.subscribe("/topic/" + topic);
         client.begin("a");

@@ -22,6 +22,7 @@ import io.levee.activemq.schema.JobEntry;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.MessageStore;
+import io.levee.system.LoginBrokerService;
 import io.levee.system.TestBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -154,7 +155,7 @@ final class ScheduledTransactionTest extends PowerCutCase {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       StompConnection client = new StompConnection();
       client.open(socket);
-      client.connect("", "");
+      client.connect(LoginBrokerService.USER, LoginBrokerService.PASSWORD);
       long before = syncs();
       for (String end : List.of("ABORT", "COMMIT")) {
         client.begin(end);
