@@ -11,6 +11,7 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
+import java.lang.module.ModuleDescriptor.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -20,6 +21,7 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.XATransactionId;
@@ -175,7 +177,12 @@ final class XaBrokerTest extends XaBrokerCase {
     connection.close();
     connect();
     sendIn(xid(1), "second");
-    assertThat(codeOf(() -> resource.prepare(xid(1)))).isEqualTo(XAException.XAER_NOTA);
+    // From 6.4 on, the connection forgets a refused begin, and fails the prepare without an XA
+    // code.
+    boolean untracked =
+        Version.parse(BrokerService.BROKER_VERSION).compareTo(Version.parse("6.4")) >= 0;
+    assertThat(codeOf(() -> resource.prepare(xid(1))))
+        .isEqualTo(untracked ? XAException.XAER_RMFAIL : XAException.XAER_NOTA);
     resource.forget(xid(1));
     assertThat(drain()).isEmpty();
   }
