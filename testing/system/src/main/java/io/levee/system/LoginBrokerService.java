@@ -37,7 +37,7 @@ public class LoginBrokerService extends BrokerService {
     logins.setAnonymousAccessAllowed(true);
     logins.setAnonymousUser(USER);
     // Levee's filters are the first and the last, and an operator's plug-ins are between them.
-    plugins.add(Math.max(0, plugins.size() - 1), logins);
+    plugins.add(Math.min(1, plugins.size()), logins);
     setPlugins(plugins.toArray(BrokerPlugin[]::new));
     try {
       return super.addInterceptors(broker);

@@ -4,6 +4,8 @@ import static io.levee.cli.archive.Archiving.archivingTo;
 import static io.levee.cli.archive.Archiving.awaitArchived;
 import static io.levee.cli.archive.Archiving.drain;
 import static io.levee.cli.archive.Archiving.drainTexts;
+import static io.levee.system.LoginBrokerService.PASSWORD;
+import static io.levee.system.LoginBrokerService.USER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -113,7 +115,7 @@ final class ResendTest {
   }
 
   private Levee.Result resend(Object file, Object... options) {
-    String url = broker.url() + "?jms.userName=anna&jms.password=secret";
+    String url = broker.url() + "?jms.userName=" + USER + "&jms.password=" + PASSWORD;
     return Levee.run(
         ArchivedStoreCase.line(Stream.of("resend", file, "--url", url, "--queue", "q"), options));
   }
@@ -406,7 +408,7 @@ final class ResendTest {
     Levee.Result refused = resend(file, "--json");
     assertThat(refused.status()).isEqualTo(Exit.BAD);
     assertThat(String.join("\n", refused.err()))
-        .contains("after 100 confirmed sends", "not for anna", "--from-line 101.");
+        .contains("after 100 confirmed sends", "not for " + USER, "--from-line 101.");
     assertThat(new ObjectMapper().readTree(refused.text()).get("nextLine").asInt()).isEqualTo(101);
     refusedCorrelationId = "";
     assertThat(resend(file, "--from-line", 101).status()).isZero();
