@@ -20,11 +20,9 @@
   </properties>
 
   <dependencies>
-    <!-- The application chooses the adapter: for ActiveMQ 5.19, it has a classifier. -->
     <dependency>
       <groupId>io.levee</groupId>
       <artifactId>levee-jms-adapter</artifactId>
-      <scope>provided</scope>
     </dependency>
 
     <!-- The optional libraries are inside the jar under other package names. ActiveMQ's lib/ has parts of

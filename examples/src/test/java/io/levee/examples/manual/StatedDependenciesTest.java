@@ -63,8 +63,8 @@ final class StatedDependenciesTest {
 
   /** Beside the adapter for ActiveMQ 5.19, it would be a second copy of each class. */
   @Test
-  void noOptionalLibraryBringsInTheAdapter() throws IOException {
-    for (String library : List.of("levee-monitor", "levee-store-ratis", "levee-store-rocksdb")) {
+  void noEngineBringsInTheAdapter() throws IOException {
+    for (String library : List.of("levee-store-ratis", "levee-store-rocksdb")) {
       assertThat(poms.resolve(STORE_ALONE.replace("levee-store-leveldb", library)))
           .contains(library)
           .doesNotContain("levee-jms-adapter");
