@@ -53,7 +53,7 @@ final class NativeDirectory {
     boolean unnameable = movable && !canName(directory);
     if (foreign.isEmpty() && !unnameable) {
       if (!(movable && loadedOffNetwork(provider, directory, temporary))) {
-        loadFrom(provider, directory);
+        loadShared(provider, directory);
       }
       return;
     }
@@ -74,6 +74,21 @@ final class NativeDirectory {
           "%s, which failed (%s); set -D%s to a directory that only this user can write"
               .formatted(reason, e, PROPERTY),
           e);
+    }
+  }
+
+  /**
+   * The JVM binds a library's file to one class loader, so a redeployed application needs a copy.
+   * leveldbjni makes that by itself.
+   */
+  private static void loadShared(DatabaseProvider provider, Path directory) throws IOException {
+    try {
+      loadFrom(provider, directory);
+    } catch (EngineException e) {
+      if (provider.type() == IndexType.LEVELDB || !e.detail().contains("in another classloader")) {
+        throw e;
+      }
+      loadPrivately(provider, directory);
     }
   }
 
