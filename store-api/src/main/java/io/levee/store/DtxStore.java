@@ -59,6 +59,24 @@ public interface DtxStore {
   Vote prepare(BranchId branch, StoreTransaction work);
 
   /**
+   * Like {@link #prepare(BranchId, StoreTransaction)}, and records who owns the branch in the same
+   * write. The store does not restrict who completes it.
+   *
+   * @throws UnsupportedOperationException if this implementation cannot store an owner
+   */
+  default Vote prepare(BranchId branch, StoreTransaction work, String owner) {
+    throw new UnsupportedOperationException(getClass().getName() + " stores no branch owners");
+  }
+
+  /**
+   * Returns the owner of an in-doubt or heuristically completed branch, or empty if the branch has
+   * none or is unknown. Does not access the disk.
+   */
+  default Optional<String> owner(BranchId branch) {
+    return Optional.empty();
+  }
+
+  /**
    * Commits a prepared branch. Sequences are assigned now, in commit order.
    *
    * <p>If a message with the same identity has reached the destination since the prepare, the

@@ -227,9 +227,13 @@ public sealed interface Intent {
   }
 
   /** Prepare these intents as an XA branch. */
-  record Prepare(BranchId branch, List<Intent> work) implements Intent {
+  record Prepare(BranchId branch, List<Intent> work, Optional<String> owner) implements Intent {
     public Prepare {
       work = List.copyOf(work);
+    }
+
+    public Prepare(BranchId branch, List<Intent> work) {
+      this(branch, work, Optional.empty());
     }
 
     /** False if it only locks messages: consuming must work on a full disk, in branches too. */
@@ -240,7 +244,7 @@ public sealed interface Intent {
 
     @Override
     public long weightBytes() {
-      return 512 + Intent.weightBytes(work);
+      return 512 + Intent.weightBytes(work) + 3L * owner.orElse("").length();
     }
   }
 

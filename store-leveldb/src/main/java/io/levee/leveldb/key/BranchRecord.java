@@ -5,6 +5,7 @@ import io.levee.store.BranchInfo.State;
 import io.levee.store.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * An XA branch that is in doubt, or has a heuristic outcome that is not yet forgotten.
@@ -13,6 +14,7 @@ import java.util.List;
  *   version u8 (1), state u8, format u32, global id, qualifier,
  *   prepared-at u64, ended-at u64, operations u32, bytes u64,
  *   destination count u32, destination u32 each     cannot be removed while it is in doubt
+ *   owner text                                      only if it has one; releases before 1.2 ignore it
  * </pre>
  *
  * @param id its XID
@@ -22,6 +24,7 @@ import java.util.List;
  * @param operations how many operations its transaction has
  * @param bytes about how many bytes its commit writes
  * @param destinations the destinations that it holds messages of, or will store messages in
+ * @param owner who owns it, as the caller of the prepare named them
  */
 public record BranchRecord(
     BranchId id,
@@ -30,7 +33,8 @@ public record BranchRecord(
     long endedAtMillis,
     int operations,
     long bytes,
-    List<Integer> destinations) {
+    List<Integer> destinations,
+    Optional<String> owner) {
 
   private static final int VERSION = 1;
 
@@ -40,7 +44,8 @@ public record BranchRecord(
 
   /** Returns the record after a heuristic outcome. The branch then holds nothing. */
   public BranchRecord forced(State outcome, long nowMillis) {
-    return new BranchRecord(id, outcome, preparedAtMillis, nowMillis, operations, 0, List.of());
+    return new BranchRecord(
+        id, outcome, preparedAtMillis, nowMillis, operations, 0, List.of(), owner);
   }
 
   /** The stored form under {@code key}. */
@@ -50,6 +55,7 @@ public record BranchRecord(
     out.u64(preparedAtMillis).u64(endedAtMillis).u32(operations).u64(bytes);
     out.u32(destinations.size());
     destinations.forEach(out::u32);
+    owner.ifPresent(out::text);
     return out.sealed(key);
   }
 
@@ -72,7 +78,8 @@ public record BranchRecord(
     for (int left = in.u32(); left > 0; left--) {
       destinations.add(in.u32());
     }
+    Optional<String> owner = in.remaining() > 0 ? Optional.of(in.text()) : Optional.empty();
     return new BranchRecord(
-        id, state, preparedAtMillis, endedAtMillis, operations, bytes, destinations);
+        id, state, preparedAtMillis, endedAtMillis, operations, bytes, destinations, owner);
   }
 }

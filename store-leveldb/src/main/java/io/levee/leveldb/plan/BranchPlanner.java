@@ -93,7 +93,8 @@ final class BranchPlanner {
             0,
             intent.work().size(),
             commitBytes,
-            List.copyOf(destinations));
+            List.copyOf(destinations),
+            intent.owner());
     Map<Integer, Promised> promised = new TreeMap<>();
     promises.forEach((ordinal, promise) -> promised.put(ordinal, Promised.of(promise)));
     BranchImage branch =

@@ -54,13 +54,22 @@ public final class Branches implements DtxStore {
 
   @Override
   public Vote prepare(BranchId branch, StoreTransaction work) {
+    return prepare(branch, work, Optional.empty());
+  }
+
+  @Override
+  public Vote prepare(BranchId branch, StoreTransaction work, String owner) {
+    return prepare(branch, work, Optional.of(owner));
+  }
+
+  private Vote prepare(BranchId branch, StoreTransaction work, Optional<String> owner) {
     Objects.requireNonNull(branch, "branch");
     if (!(work instanceof BufferedTransaction transaction)) {
       throw new IllegalArgumentException("The transaction does not belong to this store: " + work);
     }
     gateway.requireMayWait();
     Receipt receipt =
-        gateway.execute(new Intent.Prepare(branch, transaction.endForPrepare(gateway)));
+        gateway.execute(new Intent.Prepare(branch, transaction.endForPrepare(gateway), owner));
     return receipt.appliedCount() == 0 ? Vote.READ_ONLY : Vote.PREPARED;
   }
 
@@ -114,6 +123,12 @@ public final class Branches implements DtxStore {
   @Override
   public Optional<BranchInfo> find(BranchId branch) {
     return gateway.reading(() -> visible.branch(nonNull(branch)).map(Branches::info));
+  }
+
+  @Override
+  public Optional<String> owner(BranchId branch) {
+    return gateway.reading(
+        () -> visible.branch(nonNull(branch)).flatMap(image -> image.record().owner()));
   }
 
   @Override

@@ -39,7 +39,14 @@ final class RecordSamples {
               BranchRecord.class,
               BranchRecord::fromBytes,
               new BranchRecord(
-                      new BranchId(2, TEXT, TEXT), State.FORCED_ROLLBACK, 5, 6, 7, 8, List.of(9))
+                      new BranchId(2, TEXT, TEXT),
+                      State.FORCED_ROLLBACK,
+                      5,
+                      6,
+                      7,
+                      8,
+                      List.of(9),
+                      Optional.of("owner"))
                   .toBytes(KEY)),
           of(ChunkRecord.class, ChunkRecord::fromBytes, new ChunkRecord(TEXT).toBytes(KEY)),
           of(

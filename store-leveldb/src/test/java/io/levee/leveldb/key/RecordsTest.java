@@ -104,7 +104,8 @@ class RecordsTest {
                 6,
                 7,
                 8,
-                List.of(9, 10)),
+                List.of(9, 10),
+                Optional.of("owner")),
             r -> r.toBytes(KEY),
             BranchRecord::fromBytes),
         of(

@@ -269,7 +269,8 @@ final class BranchRebuilder {
           0,
           Math.max(operations, was.operations()),
           was.bytes(),
-          List.copyOf(needed));
+          List.copyOf(needed),
+          was.owner());
     }
 
     private BranchRecord replacement() {
@@ -283,7 +284,8 @@ final class BranchRebuilder {
       losses.note(
           "Its XID is lost, so no transaction manager will complete it. Use 'levee xa' to do that.");
       BranchId id = xid.apply(LostAndFound.name(number, taken));
-      return new BranchRecord(id, State.PREPARED, rebuild.nowMillis(), 0, 0, bytes, List.of());
+      return new BranchRecord(
+          id, State.PREPARED, rebuild.nowMillis(), 0, 0, bytes, List.of(), Optional.empty());
     }
   }
 }

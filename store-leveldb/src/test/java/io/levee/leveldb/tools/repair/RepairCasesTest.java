@@ -301,7 +301,7 @@ class RepairCasesTest {
           StoreTransaction work = store.begin();
           work.enqueue(ORDERS, message(10));
           work.acknowledge(new Position(1, 0, 1));
-          store.dtx().prepare(XID, work);
+          store.dtx().prepare(XID, work, "orders");
         });
   }
 
@@ -311,6 +311,7 @@ class RepairCasesTest {
 
     try (MessageStore store = repair(damage -> damage.corrupt(Keys.entry(1, 0, 2)))) {
       assertThat(sequences(store, ORDERS)).isEmpty();
+      assertThat(store.dtx().owner(XID)).contains("orders");
       store.dtx().commit(XID);
       assertThat(sequences(store, ORDERS)).containsExactly(3L);
     }
