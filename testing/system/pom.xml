@@ -339,7 +339,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- TestBrokerTest starts a broker on them. -->
+            <!-- TestBrokerTest and OtherActiveMqTest start brokers on them. -->
             <id>oldest-activemq</id>
             <phase>generate-test-resources</phase>
             <goals>
@@ -361,6 +361,36 @@
                   <groupId>org.apache.activemq</groupId>
                   <artifactId>activemq-kahadb-store</artifactId>
                   <version>${activemq.oldest.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.activemq</groupId>
+                  <artifactId>activemq-broker</artifactId>
+                  <version>${activemq.newest.version}</version>
+                  <outputDirectory>${project.build.directory}/activemq-newest</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.activemq</groupId>
+                  <artifactId>activemq-client</artifactId>
+                  <version>${activemq.newest.version}</version>
+                  <outputDirectory>${project.build.directory}/activemq-newest</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.activemq</groupId>
+                  <artifactId>activemq-broker</artifactId>
+                  <version>${activemq.5.version}</version>
+                  <outputDirectory>${project.build.directory}/activemq-5</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.activemq</groupId>
+                  <artifactId>activemq-client</artifactId>
+                  <version>${activemq.5.version}</version>
+                  <outputDirectory>${project.build.directory}/activemq-5</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>jakarta.jms</groupId>
+                  <artifactId>jakarta.jms-api</artifactId>
+                  <version>2.0.3</version>
+                  <outputDirectory>${project.build.directory}/activemq-5</outputDirectory>
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/oldest-activemq</outputDirectory>

@@ -1,6 +1,7 @@
 package io.levee.activemq;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.reflect.ActiveMqVersion;
 import java.io.IOException;
 import java.util.Locale;
 import org.apache.activemq.broker.LockableServiceSupport;
@@ -35,6 +36,10 @@ abstract class KahaDbAttributes extends LockableServiceSupport {
       "Levee stores a topic message before dispatch. Use concurrentStoreAndDispatchQueues for queues.";
   private static final String AUDIT =
       "Levee detects a duplicate of any stored message. Use maxFailoverProducersToTrack for the number of producers.";
+
+  KahaDbAttributes() {
+    ActiveMqVersion.check(); // before the fields of the subclasses load JMS classes
+  }
 
   /** Sets what happens to prepared XA branches at the start: keep, commit or rollback. */
   public abstract void setInDoubtAtStart(String outcome);

@@ -118,7 +118,11 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   private volatile BooleanSupplier unwanted = () -> false;
   private volatile Optional<UsageWatch> usageWatch = Optional.empty();
 
-  /** Creates an adapter with the default settings. */
+  /**
+   * Creates an adapter with the default settings.
+   *
+   * @throws IllegalStateException if this build of Levee does not support the broker's version
+   */
   public LeveePersistenceAdapter() {
     setLockKeepAlivePeriod(LOCK_KEEP_ALIVE_MILLIS);
   }
@@ -173,9 +177,9 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   }
 
   /**
-   * Refuses an unsupported ActiveMQ version, an unwritable directory or one of KahaDB, and starts
-   * the Raft node if replication is on. Runs before the lock is taken. The locker is configured
-   * again, because it may have been set before the directory.
+   * Refuses an ActiveMQ that lacks a needed member, an unwritable directory or one of KahaDB, and
+   * starts the Raft node if replication is on. Runs before the lock is taken. The locker is
+   * configured again, because it may have been set before the directory.
    */
   @Override
   public void init() throws IOException {

@@ -1,6 +1,7 @@
 package io.levee.activemq;
 
 import io.levee.activemq.atomicity.CompleteTransactions;
+import io.levee.activemq.atomicity.RefusedJoins;
 import io.levee.activemq.failover.AcknowledgedRanges;
 import io.levee.activemq.failover.Client;
 import io.levee.activemq.failover.Clients;
@@ -79,7 +80,9 @@ final class TransactionFilter extends BrokerFilter {
   private Void begin(ConnectionContext context, TransactionId id) throws Exception {
     outcomes.requireUnused(id);
     next.beginTransaction(context, id);
-    replays.begun(context, id);
+    if (!outcomes.isForeign(context, id)) {
+      replays.begun(context, id);
+    }
     return null;
   }
 
@@ -89,6 +92,10 @@ final class TransactionFilter extends BrokerFilter {
     try {
       applySend(client, producer, message);
     } catch (XAException e) {
+      if (outcomes.isForeign(producer.getConnectionContext(), message.getTransactionId())) {
+        throw RefusedJoins.refuse(
+            producer.getConnectionContext(), message, message.getTransactionId());
+      }
       if (!ReplayedTransactions.isReplayOfCompleted(client, message, e)) {
         throw e;
       }
@@ -114,7 +121,7 @@ final class TransactionFilter extends BrokerFilter {
       quotas.send(producer, message, () -> operations.send(producer, message));
     } finally {
       // A send can block, so it must not hold up a rollback as an acknowledgement does.
-      outcomes.discardIfRolledBack(producer.getConnectionContext(), message.getTransactionId());
+      outcomes.discardIfRolledBack(message.getTransactionId());
     }
   }
 
@@ -129,6 +136,9 @@ final class TransactionFilter extends BrokerFilter {
   /** If another connection rolled the branch back meanwhile, the message would stay locked. */
   @Override
   public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
+    if (outcomes.isForeign(consumer.getConnectionContext(), ack.getTransactionId())) {
+      throw RefusedJoins.refuse(consumer.getConnectionContext(), ack, ack.getTransactionId());
+    }
     if (ack.isInTransaction()) {
       outcomes.inTurn(ack.getTransactionId(), () -> applyAcknowledgement(consumer, ack));
     } else {
@@ -157,6 +167,7 @@ final class TransactionFilter extends BrokerFilter {
 
   @Override
   public int prepareTransaction(ConnectionContext context, TransactionId id) throws Exception {
+    outcomes.requireOwn(context, id);
     return outcomes.inTurn(
         id,
         () -> {
@@ -205,6 +216,7 @@ final class TransactionFilter extends BrokerFilter {
   @Override
   public void commitTransaction(ConnectionContext context, TransactionId id, boolean onePhase)
       throws Exception {
+    outcomes.requireOwn(context, id);
     ReplayedOutcomes replay = ReplayedOutcomes.take(clients.of(context), id);
     try {
       complete(id, () -> commit(context, id, onePhase));
@@ -235,6 +247,7 @@ final class TransactionFilter extends BrokerFilter {
 
   @Override
   public void rollbackTransaction(ConnectionContext context, TransactionId id) throws Exception {
+    outcomes.requireOwn(context, id);
     ReplayedOutcomes replay = ReplayedOutcomes.take(clients.of(context), id);
     try {
       complete(
@@ -303,12 +316,13 @@ final class TransactionFilter extends BrokerFilter {
 
   @Override
   public void forgetTransaction(ConnectionContext context, TransactionId id) throws Exception {
+    outcomes.requireOwn(context, id);
     outcomes.forget(context, id);
   }
 
   @Override
   public TransactionId[] getPreparedTransactions(ConnectionContext context) throws Exception {
-    return outcomes.withHeuristic(next.getPreparedTransactions(context));
+    return outcomes.withHeuristic(context, next.getPreparedTransactions(context));
   }
 
   @Override

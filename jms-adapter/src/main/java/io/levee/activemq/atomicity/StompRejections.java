@@ -1,7 +1,6 @@
 package io.levee.activemq.atomicity;
 
 import io.levee.activemq.reflect.StompFrames;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,30 +78,5 @@ final class StompRejections {
     }
     TransactionId id = openByName.get(transactionName);
     return id == null ? List.of() : List.of(id);
-  }
-
-  /** Passes commands to {@code commands}, and all other events to {@code next}. */
-  private record Tap(TransportListener next, Consumer<Object> commands)
-      implements TransportListener {
-
-    @Override
-    public void onCommand(Object command) {
-      commands.accept(command);
-    }
-
-    @Override
-    public void onException(IOException error) {
-      next.onException(error);
-    }
-
-    @Override
-    public void transportInterupted() {
-      next.transportInterupted();
-    }
-
-    @Override
-    public void transportResumed() {
-      next.transportResumed();
-    }
   }
 }

@@ -283,11 +283,12 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   /**
    * Recovers a range of messages without moving any cursor if the context asks for an isolated
    * cursor, and otherwise the next page. There is no {@code @Override} because ActiveMQ 6.1 neither
-   * declares nor calls this method.
+   * declares nor calls this method. ActiveMQ 5.19.7 has only the deprecated name of the cursor
+   * option.
    */
-  @SuppressWarnings("MissingOverride")
+  @SuppressWarnings({"MissingOverride", "removal"})
   public final void recoverMessages(MessageRecoveryContext wanted) throws Exception {
-    if (wanted.isUseIsolatedCursor()) {
+    if (wanted.isUseDedicatedCursor()) {
       new RangeRecovery(this, wanted).handOut(declared.options().lanes());
     } else {
       recoverNextMessages(wanted.getMaxMessageCountReturned(), wanted);

@@ -27,6 +27,7 @@ import org.apache.activemq.command.ProducerInfo;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.security.SecurityContext;
 import org.apache.activemq.state.ProducerState;
+import org.apache.activemq.util.IntrospectionSupport;
 
 /**
  * A local transaction of the broker itself. Unlike a move through JMX, it commits the copy and the
@@ -52,6 +53,8 @@ final class EditTransaction implements AutoCloseable {
     context.setTransactions(new ConcurrentHashMap<>());
     context.setProducerFlowControl(false);
     context.getStopping().set(true); // so that a full store fails a send instead of blocking it
+    // Exempts it from maxOpenTransactions. Older brokers have neither property.
+    IntrospectionSupport.setProperty(context, "internalTransaction", true);
     producer.setConnectionContext(context);
     producer.setProducerState(new ProducerState(new ProducerInfo()));
     producer.setMutable(true);

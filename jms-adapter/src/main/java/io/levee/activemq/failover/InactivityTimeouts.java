@@ -84,12 +84,6 @@ public final class InactivityTimeouts extends BrokerFilter {
     }
   }
 
-  @Override
-  public void brokerServiceStarted() {
-    getBrokerService().getTransportConnectors().forEach(AcceptHook::restoreServer);
-    next.brokerServiceStarted();
-  }
-
   private static Set<String> options(TcpTransportServer server) throws URISyntaxException {
     return URISupport.parseParameters(server.getBindLocation()).keySet();
   }

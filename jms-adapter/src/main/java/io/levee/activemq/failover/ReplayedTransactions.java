@@ -122,10 +122,13 @@ public final class ReplayedTransactions {
     }
   }
 
-  /** A virtual topic with {@code transactedSend} runs its own transaction in a client's context. */
+  /**
+   * A virtual topic with {@code transactedSend} runs its own transaction in a client's context.
+   * From ActiveMQ 6.4.1 on, that has the client's connection id and a negative number.
+   */
   private static boolean isInternal(ConnectionContext context, TransactionId id) {
     return id instanceof LocalTransactionId local
-        && !context.getConnectionId().equals(local.getConnectionId());
+        && (local.getValue() < 0 || !context.getConnectionId().equals(local.getConnectionId()));
   }
 
   /** After a restart, one connection could replay and prepare before the other is back. */

@@ -26,14 +26,20 @@ final class QueueCopies {
   }
 
   /**
-   * Also abandons the send. Otherwise the queue would count it as pending forever, and never turn
-   * its cursor cache back on.
+   * Also abandons the send, or the queue would count it as pending forever and never turn its
+   * cursor cache back on. This replaces the queue's own step, so that a broker which corrects the
+   * count there does not lower it twice.
    */
   static void afterRollback(Synchronization copy) throws Exception {
-    copy.afterRollback();
-    Optional<Message> message = PrivateMembers.sentMessage(copy);
-    if (message.isPresent() && message.get().getRegionDestination() instanceof Queue queue) {
-      PrivateMembers.abandonSend(queue, message.get());
+    Message message = PrivateMembers.sentMessage(copy).orElse(null);
+    if (message != null && message.getRegionDestination() instanceof Queue queue) {
+      if (message.isPersistent()) {
+        queue.rollbackPendingCursorAdditions(message.getMessageId());
+      }
+      message.decrementReferenceCount();
+      PrivateMembers.abandonSend(queue, message);
+    } else {
+      copy.afterRollback();
     }
   }
 }

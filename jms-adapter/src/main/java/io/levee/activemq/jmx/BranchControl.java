@@ -1,5 +1,6 @@
 package io.levee.activemq.jmx;
 
+import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.schema.BranchParts;
 import io.levee.activemq.schema.PartIndex;
@@ -15,9 +16,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import javax.management.openmbean.TabularData;
-import javax.transaction.xa.XAException;
 import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.broker.TransactionBroker;
 import org.apache.activemq.command.XATransactionId;
 import org.apache.activemq.transaction.Transaction;
 import org.slf4j.Logger;
@@ -121,16 +120,12 @@ public final class BranchControl {
   }
 
   private Transaction transaction(XATransactionId xid) throws Exception {
-    TransactionBroker transactions =
-        (TransactionBroker) broker.getBroker().getAdaptor(TransactionBroker.class);
-    try {
-      return transactions.getTransaction(null, xid, true);
-    } catch (XAException e) {
-      throw new IllegalStateException(
-          "The broker has not recovered XA branch %s yet. Retry when it has started."
-              .formatted(xid),
-          e);
-    }
+    return BrokerTransactions.findBranch(broker.getBroker(), xid)
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "The broker has not recovered XA branch %s yet. Retry when it has started."
+                        .formatted(xid)));
   }
 
   public void forget(String text) throws IOException {

@@ -12,16 +12,24 @@ import org.apache.activemq.transaction.Transaction;
 /** Looks up the broker's own object for a transaction. */
 public final class BrokerTransactions {
 
+  /** The broker hides no branch from a context without a login. */
+  private static final ConnectionContext NO_LOGIN = new ConnectionContext();
+
   private BrokerTransactions() {}
 
-  /** Throws the broker's error, such as {@code XAER_NOTA}, if it has ended or never began. */
+  /** Finds the XA branch of any login. Empty if it has ended or never began. */
+  public static Optional<Transaction> findBranch(Broker broker, TransactionId id) {
+    return find(broker, NO_LOGIN, id);
+  }
+
+  /** Throws the broker's error, such as {@code XAER_NOTA}, where {@link #find} is empty. */
   public static Transaction get(Broker broker, ConnectionContext context, TransactionId id)
       throws JMSException, XAException {
     return ((TransactionBroker) broker.getAdaptor(TransactionBroker.class))
         .getTransaction(context, id, true);
   }
 
-  /** Empty if it has ended or never began. */
+  /** Empty if it has ended, never began, or belongs to another login. */
   public static Optional<Transaction> find(
       Broker broker, ConnectionContext context, TransactionId id) {
     try {

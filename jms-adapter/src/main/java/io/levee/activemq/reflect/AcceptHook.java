@@ -1,5 +1,6 @@
 package io.levee.activemq.reflect;
 
+import java.lang.reflect.Field;
 import java.util.function.UnaryOperator;
 import org.apache.activemq.broker.TransportConnector;
 import org.apache.activemq.transport.Transport;
@@ -14,7 +15,6 @@ import org.apache.activemq.transport.TransportServerFilter;
 public final class AcceptHook extends TransportServerFilter {
 
   private final UnaryOperator<Transport> change;
-  private volatile boolean listening; // not yet for a connector without autoStart
 
   private AcceptHook(TransportServer server, UnaryOperator<Transport> change) {
     super(server);
@@ -27,20 +27,33 @@ public final class AcceptHook extends TransportServerFilter {
     PrivateMembers.replaceServer(connector, server, new AcceptHook(server, change));
   }
 
-  /** Gives a started connector its server back, which programs cast. The change stays in effect. */
-  public static void restoreServer(TransportConnector connector) {
-    if (PrivateMembers.server(connector) instanceof AcceptHook hook && hook.listening) {
-      PrivateMembers.replaceServer(connector, hook, hook.next);
-    }
-  }
-
   static TransportServer unwrap(TransportServer server) {
     return server instanceof AcceptHook hook ? hook.next : server;
   }
 
+  /** With JMX, the broker starts a copy of the connector, which only its listener refers to. */
+  private static TransportConnector connectorOf(TransportAcceptListener listener) {
+    try {
+      for (Field field : listener.getClass().getDeclaredFields()) {
+        field.setAccessible(true);
+        if (field.get(listener) instanceof TransportConnector connector) {
+          return connector;
+        }
+      }
+      throw new NoSuchFieldException(listener.getClass().getName());
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(
+          "Levee cannot find the connector of an accept listener. " + ActiveMqVersion.remedy(), e);
+    }
+  }
+
+  /**
+   * Gives the connector its server back at once. ActiveMQ 6.4 goes on to install the connector's
+   * address policy, and would skip that for a server of another class.
+   */
   @Override
   public void setAcceptListener(TransportAcceptListener listener) {
-    listening = true;
+    PrivateMembers.replaceServer(connectorOf(listener), this, next);
     next.setAcceptListener(
         new TransportAcceptListener() {
           @Override

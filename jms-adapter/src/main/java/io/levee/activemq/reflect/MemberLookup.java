@@ -7,8 +7,6 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
-import org.apache.activemq.ActiveMQConnectionMetaData;
 
 /**
  * Finds private members, and collects the missing ones so that one error can name them all. Each
@@ -51,12 +49,11 @@ final class MemberLookup {
     return found == null ? null : field(found, name, type);
   }
 
-  /** Finds a method without parameters. */
-  Method method(Class<?> owner, String name) {
+  Method method(Class<?> owner, String name, Class<?>... parameters) {
     return find(
         owner.getName() + "." + name + "()",
         () -> {
-          Method method = owner.getDeclaredMethod(name);
+          Method method = owner.getDeclaredMethod(name, parameters);
           method.setAccessible(true);
           return method;
         });
@@ -82,11 +79,11 @@ final class MemberLookup {
     }
     IOException unsupported =
         new IOException(
-            "ActiveMQ %s is not supported: Levee needs %s, which this version lacks or does not let it access. Use ActiveMQ Classic 6.1.8 to 6.3, or a release of Levee that supports this version."
+            "ActiveMQ %s is not supported: Levee needs %s, which this version lacks or does not let it access. %s"
                 .formatted(
-                    Objects.requireNonNullElse(
-                        ActiveMQConnectionMetaData.PROVIDER_VERSION, "of unknown version"),
-                    String.join(", ", missing.keySet())));
+                    ActiveMqVersion.running(),
+                    String.join(", ", missing.keySet()),
+                    ActiveMqVersion.remedy()));
     missing.values().forEach(unsupported::addSuppressed);
     throw unsupported;
   }

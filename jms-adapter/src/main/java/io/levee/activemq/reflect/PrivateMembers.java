@@ -66,6 +66,7 @@ public final class PrivateMembers {
   /** Throws unless the ActiveMQ on the class path has every member. */
   public static void requireAll() throws IOException {
     LOOKUP.requireAll();
+    BranchOwners.requireAll();
   }
 
   /**

@@ -1,6 +1,6 @@
 /**
- * All reflective access to ActiveMQ. The adapter checks at its start that the private members which
- * it uses exist.
+ * All reflective access to ActiveMQ. The adapter checks at its start that it supports the version,
+ * and that the private members which it uses exist.
  */
 @Internal
 package io.levee.activemq.reflect;

@@ -1,5 +1,6 @@
 package io.levee.activemq.registry;
 
+import io.levee.activemq.transaction.TransactionStoreAdapter;
 import java.io.IOException;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.store.TransactionRecoveryListener;
@@ -12,14 +13,14 @@ import org.apache.activemq.store.TransactionStore;
 public final class LazyTransactionStore implements TransactionStore {
 
   private final StoreHandle handle;
-  private volatile TransactionStore target;
+  private volatile TransactionStoreAdapter target;
 
   public LazyTransactionStore(StoreHandle handle) {
     this.handle = handle;
   }
 
   /** Bound once: a restarted adapter would confirm commits of transactions that it never saw. */
-  private TransactionStore target() throws IOException {
+  private TransactionStoreAdapter target() throws IOException {
     if (target == null) {
       target = handle.transactions();
     }
@@ -29,6 +30,11 @@ public final class LazyTransactionStore implements TransactionStore {
   @Override
   public void prepare(TransactionId id) throws IOException {
     target().prepare(id);
+  }
+
+  /** What ActiveMQ calls from 6.4.1 on. */
+  public void prepare(TransactionId id, String owner) throws IOException {
+    target().prepare(id, owner);
   }
 
   @Override

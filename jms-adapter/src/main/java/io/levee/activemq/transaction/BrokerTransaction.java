@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -194,10 +195,13 @@ public final class BrokerTransaction implements BranchWork {
    * @return whether there is anything to commit
    */
   @Override
-  public synchronized boolean prepare(BranchId branch) {
-    return !isEmpty()
-        && end(true, () -> BranchParts.of(store, branch), tx -> store.dtx().prepare(branch, tx))
-            == Vote.PREPARED;
+  public synchronized boolean prepare(BranchId branch, Optional<String> owner) {
+    Function<StoreTransaction, Vote> write =
+        tx ->
+            owner.isPresent()
+                ? store.dtx().prepare(branch, tx, owner.get())
+                : store.dtx().prepare(branch, tx);
+    return !isEmpty() && end(true, () -> BranchParts.of(store, branch), write) == Vote.PREPARED;
   }
 
   private boolean isEmpty() {

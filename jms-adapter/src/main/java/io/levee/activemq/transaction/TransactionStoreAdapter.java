@@ -11,6 +11,7 @@ import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -111,7 +112,12 @@ public final class TransactionStoreAdapter implements TransactionStore {
   /** Durably prepares the transaction's work. Writes nothing if there is nothing to store. */
   @Override
   public void prepare(TransactionId id) throws IOException {
-    end(id, ended -> prepared.prepare(BrokerXid.branch(id), ended));
+    prepare(id, null);
+  }
+
+  /** What ActiveMQ calls from 6.4.1 on. {@code owner} is a hash of the login, or null. */
+  public void prepare(TransactionId id, String owner) throws IOException {
+    end(id, ended -> prepared.prepare(BrokerXid.branch(id), Optional.ofNullable(owner), ended));
   }
 
   private interface Write {

@@ -1,6 +1,7 @@
 package io.levee.activemq.xa;
 
 import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.reflect.BranchOwners;
 import io.levee.activemq.schema.BranchParts;
 import io.levee.activemq.schema.PartIndex;
 import io.levee.activemq.schema.codec.BrokerXid;
@@ -130,7 +131,12 @@ public final class BranchRecovery {
     refusal.ifPresent(incomplete -> LOG.error("{}", incomplete.getMessage()));
     prepared.recovered(id, heldInQueues, ids(queues), !parts.isEmpty(), refusal);
     xid.setPreparedAcks(acks);
-    listener.recover(xid, additions.toArray(Message[]::new), acks.toArray(MessageAck[]::new));
+    BranchOwners.recover(
+        listener,
+        xid,
+        additions.toArray(Message[]::new),
+        acks.toArray(MessageAck[]::new),
+        gate.call(store -> store.dtx().owner(id)));
   }
 
   private Set<Integer> ids(Set<Destination> queues) throws IOException {

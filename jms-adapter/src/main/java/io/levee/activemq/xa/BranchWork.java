@@ -3,13 +3,14 @@ package io.levee.activemq.xa;
 import io.levee.activemq.schema.BranchParts;
 import io.levee.store.BranchId;
 import io.levee.store.Receipt;
+import java.util.Optional;
 import java.util.Set;
 
 /** The sends and acknowledgements of a transaction that is being prepared. */
 public interface BranchWork {
 
   /** Prepares the work as {@code branch}, and returns whether there is anything to commit. */
-  boolean prepare(BranchId branch);
+  boolean prepare(BranchId branch, Optional<String> owner);
 
   /** Runs before the second phase. If it throws, the branch stays in doubt. */
   void beforeBranchCommit();

@@ -73,11 +73,11 @@ public final class PreparedBranches {
   }
 
   /** Prepares {@code work}. The branch is not tracked if it has nothing to commit. */
-  public void prepare(BranchId id, BranchWork work) throws IOException {
+  public void prepare(BranchId id, Optional<String> owner, BranchWork work) throws IOException {
     gate.run(
         store -> {
           try {
-            if (work.prepare(id)) {
+            if (work.prepare(id, owner)) {
               track(id, work);
             }
           } catch (StoreException e) {

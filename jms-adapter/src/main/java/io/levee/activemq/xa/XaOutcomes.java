@@ -1,6 +1,7 @@
 package io.levee.activemq.xa;
 
 import io.levee.activemq.limit.BrokerTransactions;
+import io.levee.activemq.reflect.BranchOwners;
 import io.levee.activemq.schema.BranchParts;
 import io.levee.activemq.schema.codec.BrokerXid;
 import io.levee.dtx.BranchTurns;
@@ -60,6 +61,31 @@ public final class XaOutcomes {
       throw error(
           XAException.XAER_DUPID,
           BranchRecovery.described(forced.get()) + " already exists. Use another XID.");
+    }
+  }
+
+  /**
+   * Whether {@code id}, which may be null, is a branch of another login. The broker answers for
+   * such a branch as for one that has ended.
+   */
+  public boolean isForeign(ConnectionContext context, TransactionId id) throws Exception {
+    if (id == null
+        || !id.isXATransaction()
+        || !BranchOwners.applyTo(broker.getBrokerService(), context)) {
+      return false;
+    }
+    if (BrokerTransactions.findBranch(broker, id).orElse(null) instanceof XATransaction open) {
+      return !BranchOwners.owns(context, open);
+    }
+    BranchId branch = named(id);
+    Optional<String> owner = branches.gate().call(store -> store.dtx().owner(branch));
+    return owner.isPresent() && !BranchOwners.owns(context, BrokerXid.xid(branch), owner.get());
+  }
+
+  /** Throws {@code XAER_NOTA} for a branch of another login. */
+  public void requireOwn(ConnectionContext context, TransactionId id) throws Exception {
+    if (isForeign(context, id)) {
+      transaction(context, id); // so that the broker logs and counts its refusal
     }
   }
 
@@ -143,14 +169,12 @@ public final class XaOutcomes {
   }
 
   /** Drops what a send added to a branch after another connection had rolled that back. */
-  public void discardIfRolledBack(ConnectionContext context, TransactionId id) throws Exception {
-    if (id != null
-        && id.isXATransaction()
-        && BrokerTransactions.find(broker, context, id).isEmpty()) {
+  public void discardIfRolledBack(TransactionId id) throws Exception {
+    if (id != null && id.isXATransaction() && BrokerTransactions.findBranch(broker, id).isEmpty()) {
       inTurn(
           id,
           () -> {
-            if (BrokerTransactions.find(broker, context, id).isEmpty()) {
+            if (BrokerTransactions.findBranch(broker, id).isEmpty()) {
               branches.discardCollected(id);
             }
             return null;
@@ -242,7 +266,8 @@ public final class XaOutcomes {
    * Adds the heuristically completed branches, so that their transaction managers learn the
    * outcome.
    */
-  public TransactionId[] withHeuristic(TransactionId[] prepared) throws Exception {
+  public TransactionId[] withHeuristic(ConnectionContext context, TransactionId[] prepared)
+      throws Exception {
     List<TransactionId> all = new ArrayList<>(Arrays.asList(prepared));
     Page<BranchInfo> page = new Page<>(List.of(), true);
     long after = 0;
@@ -253,7 +278,8 @@ public final class XaOutcomes {
         after = branch.number();
         if (branch.state() != State.PREPARED
             && !BranchParts.isPart(branch.id())
-            && !branches.prepared().isUnlisted(branch.id())) {
+            && !branches.prepared().isUnlisted(branch.id())
+            && !isForeign(context, BrokerXid.xid(branch.id()))) {
           all.add(BrokerXid.xid(branch.id()));
         }
       }

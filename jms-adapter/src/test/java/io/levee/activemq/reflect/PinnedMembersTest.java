@@ -26,6 +26,7 @@ final class PinnedMembersTest {
       AbstractStoreCursor.batchList
       AbstractStoreCursor.lastCachedIds
       AbstractStoreCursor.size
+      BrokerService.isScopeXaTransactionsByUser
       CursorAddSync.messageContext
       MultiKahaDBPersistenceAdapter.destinationMap
       PrefetchSubscription.dispatchLock
@@ -45,12 +46,17 @@ final class PinnedMembersTest {
       RegionBroker.destinationFactory
       RegionBroker.sequenceGenerator
       SchedulerBroker.scheduledJob
+      SecurityContext.getAuthenticatedUserName
       StoreDurableSubscriberCursor.topics
       Topic.iterate
       Topic.sendLock
       TopicRegion.cleanupTask
       TopicRegion.cleanupTimer
+      TransactionRecoveryListener.recover
+      TransactionStore.prepare
       TransportConnector.server
+      XATransaction.isOwnedBy
+      XATransaction.setStoredOwner
       """;
 
   @Test

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.Logged;
 import io.levee.activemq.StoreQuota;
 import jakarta.jms.JMSException;
+import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,6 +24,9 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 
 /** The check at the adapter's start, on an ActiveMQ in which private members have other names. */
@@ -30,11 +35,18 @@ final class PrivateMembersTest {
   /** Loads ActiveMQ and the adapter again, and renames members in ActiveMQ's class files. */
   private static final class OtherActiveMq extends ClassLoader {
     private final List<String> renamed;
+    private String version = "7.0.0";
 
     OtherActiveMq(String... renamed) {
       super(PrivateMembersTest.class.getClassLoader());
       this.renamed = List.of(renamed);
-      definePackage("org.apache.activemq", null, null, null, null, "7.0.0", null, null);
+    }
+
+    @Override
+    public InputStream getResourceAsStream(String name) {
+      return name.equals("org/apache/activemq/version.txt")
+          ? new ByteArrayInputStream(version.getBytes(ISO_8859_1))
+          : super.getResourceAsStream(name);
     }
 
     @Override
@@ -68,6 +80,34 @@ final class PrivateMembersTest {
 
   @TempDir private Path directory;
 
+  private static Class<?> adapterOn(String version) throws ClassNotFoundException {
+    OtherActiveMq loader = new OtherActiveMq();
+    loader.version = version;
+    return loader.loadClass(LeveePersistenceAdapter.class.getName());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"5.18.7", "5.9.0.vendor-1", "6.0.1"})
+  void anOldVersionIsRefusedByName(String version) {
+    assertThatThrownBy(() -> adapterOn(version).getConstructor().newInstance())
+        .cause()
+        .hasMessageContainingAll("ActiveMQ " + version, "Install ActiveMQ Classic 5.19");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"6.1.7, 0", "6.4.1, 0", "6.3.99, 1", "7.0.0, 1"})
+  void onlyANewerVersionGetsAWarning(String version, int warnings) throws Exception {
+    Class<?> type = adapterOn(version);
+    Logged logged = Logged.fromNowOn();
+
+    type.getConstructor().newInstance();
+    type.getConstructor().newInstance();
+
+    assertThat(logged.lines())
+        .filteredOn(line -> line.contains("not tested with ActiveMQ " + version))
+        .hasSize(warnings);
+  }
+
   @Test
   void theStartNamesTheVersionAndEveryMissingMemberAndWritesNothing() throws Exception {
     Class<?> type =
@@ -84,7 +124,7 @@ final class PrivateMembersTest {
             "Queue.pendingSends",
             "Queue.doPendingCursorAdditions()",
             "Queue$CursorAddSync.messageContext",
-            "Use ActiveMQ Classic 6.1.8")
+            "Install a tested ActiveMQ Classic (5.19.7, 6.1.8")
         .hasMessageNotContaining("dispatchLock");
     assertThat(directory).isEmptyDirectory();
   }

@@ -65,7 +65,8 @@ final class PartsInAClusterTest {
       transaction.add(orders, new MessageId("producer:1:1", i), message, outcome -> {});
     }
     if (twoPhase) {
-      transaction.prepare(new BranchId(1, Bytes.utf8("global"), Bytes.utf8("branch")));
+      transaction.prepare(
+          new BranchId(1, Bytes.utf8("global"), Bytes.utf8("branch")), Optional.empty());
     } else {
       transaction.commit(CommitDurability.SYNC);
     }
