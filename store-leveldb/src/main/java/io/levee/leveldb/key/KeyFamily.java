@@ -75,7 +75,7 @@ public enum KeyFamily {
   /** The tombstones and deduplication keys that compaction removes later, by due time. */
   REMOVAL(0x3F, "topic u32, due-at u64, position u64", "deduplication key"),
   /** An XA branch that is in doubt, or has a heuristic outcome that is not yet forgotten. */
-  BRANCH(0x40, "branch u64", "state, xid, prepared-at, operations, destinations"),
+  BRANCH(0x40, "branch u64", "state, xid, prepared-at, operations, destinations, optional owner"),
   /** A message that a branch will store. */
   PREPARED(0x42, "branch u64, ordinal u32", "destination, lane, message without its body"),
   /** A message that a branch holds. */
