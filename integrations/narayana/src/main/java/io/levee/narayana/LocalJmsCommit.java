@@ -18,13 +18,24 @@ final class LocalJmsCommit implements TransactionSynchronization {
 
   private final TransactionSynchronizationRegistry jta =
       jtaPropertyManager.getJTAEnvironmentBean().getTransactionSynchronizationRegistry();
+  private final NodeTransaction transaction;
   private boolean committing;
 
+  private LocalJmsCommit(NodeTransaction transaction) {
+    this.transaction = transaction;
+  }
+
   static void register(NodeTransaction transaction) {
-    LocalJmsCommit jms = new LocalJmsCommit();
+    LocalJmsCommit jms = new LocalJmsCommit(transaction);
     TransactionSynchronizationManager.registerSynchronization(jms);
     transaction.onReject = jms::commit;
     transaction.onRollbackOnly = jms::discard;
+  }
+
+  /** First, so that it learns of the commit even if a listener then fails. */
+  @Override
+  public int getOrder() {
+    return HIGHEST_PRECEDENCE;
   }
 
   @Override
@@ -52,6 +63,9 @@ final class LocalJmsCommit implements TransactionSynchronization {
   }
 
   private void commit() {
+    if (transaction.isRolledBack()) {
+      return; // after a timeout, Spring does not report a method that has failed
+    }
     synchronizations().stream()
         .filter(LocalJmsCommit::isJms)
         .forEach(TransactionSynchronization::afterCommit);

@@ -38,7 +38,7 @@ final class NodeTransaction extends TransactionImple {
   /** Runs as the last step of a handler that rejects its job, so it can fail the attempt. */
   volatile Runnable onReject = () -> {};
 
-  /** Runs when the transaction is first marked for rollback. */
+  /** Runs whenever the transaction is marked for rollback. */
   volatile Runnable onRollbackOnly = () -> {};
 
   private NodeTransaction(NarayanaRuntime runtime, int timeoutSeconds) {
@@ -54,12 +54,10 @@ final class NodeTransaction extends TransactionImple {
 
   @Override
   public void setRollbackOnly() throws SystemException {
-    Runnable first = onRollbackOnly;
-    onRollbackOnly = () -> {};
     try {
       super.setRollbackOnly();
     } finally {
-      first.run();
+      onRollbackOnly.run();
     }
   }
 

@@ -219,6 +219,41 @@ final class SpringJobTest extends XaConsumerCase {
       assertSent("refused");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"second failure", "timeout", "ordered listener"})
+    void failedWorkSendsNothing(String cause) throws Exception {
+      assertThatThrownBy(() -> narayana.transact(() -> sendAndFail(cause)))
+          .isInstanceOf(Exception.class);
+
+      narayana.transact(() -> mail("later"));
+      assertSent("later");
+    }
+
+    private void sendAndFail(String cause) throws Exception {
+      mail("booked");
+      switch (cause) {
+        case "timeout" -> narayana.transactionManager().getTransaction().rollback();
+        case "second failure" -> {
+          narayana.transactionManager().setRollbackOnly();
+          mail("booked again");
+          narayana.transactionManager().setRollbackOnly();
+        }
+        default ->
+            TransactionSynchronizationManager.registerSynchronization(
+                new TransactionSynchronization() {
+                  @Override
+                  public int getOrder() {
+                    return 1;
+                  }
+
+                  @Override
+                  public void beforeCommit(boolean readOnly) {
+                    throw new IllegalStateException(cause);
+                  }
+                });
+      }
+    }
+
     @Test
     void anXaSessionStaysInTheTransaction() throws Exception {
       jms.setConnectionFactory(new ActiveMQXAConnectionFactory(broker.getVmConnectorURI()));
