@@ -1,5 +1,6 @@
 package io.levee.activemq.atomicity;
 
+import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -8,6 +9,7 @@ import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.TransportConnection;
 import org.apache.activemq.command.Command;
 import org.apache.activemq.command.ExceptionResponse;
+import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.command.TransactionInfo;
 import org.apache.activemq.transaction.Transaction;
@@ -26,6 +28,7 @@ public final class RefusedJoins implements Consumer<Object> {
   private final TransportConnection connection;
   private final TransportListener broker;
   private final Set<TransactionId> refused = ConcurrentHashMap.newKeySet();
+  private volatile boolean refusedAck;
 
   private RefusedJoins(TransportConnection connection) {
     this.connection = connection;
@@ -36,7 +39,11 @@ public final class RefusedJoins implements Consumer<Object> {
   public static XAException refuse(ConnectionContext context, Command operation, TransactionId id) {
     if (!operation.isResponseRequired()
         && context.getConnection() instanceof TransportConnection connection) {
-      of(connection).refused.add(id);
+      RefusedJoins joins = of(connection);
+      joins.refused.add(id);
+      if (operation instanceof MessageAck) {
+        joins.refusedAck = true;
+      }
     }
     return error(id, XAException.XAER_NOTA);
   }
@@ -61,6 +68,11 @@ public final class RefusedJoins implements Consumer<Object> {
           new ExceptionResponse(error(end.getTransactionId(), XAException.XAER_RMERR));
       reply.setCorrelationId(end.getCommandId());
       connection.dispatchSync(reply); // the client ignores the broker's own reply, which follows
+      if (refusedAck) {
+        // After a failed end, the client would acknowledge these messages with its next branch.
+        broker.onException(new IOException(reply.getException().getMessage()));
+        return;
+      }
     }
     broker.onCommand(command);
   }

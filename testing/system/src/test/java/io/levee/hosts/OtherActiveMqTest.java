@@ -122,8 +122,19 @@ final class OtherActiveMqTest {
       assertThat(listed(broker, "shop")).containsExactlyInAnyOrder(xid(1), xid(2));
       assertThat(receive(broker)).isEqualTo("order 2");
       login(broker.url(), "shop").getXAResource().commit(xid(1), false);
+      receiveInAForeignBranch(broker);
       assertThat(receive(broker)).isEqualTo("order 1");
     }
+  }
+
+  private static void receiveInAForeignBranch(TestBroker broker) throws Exception {
+    XAResource own = send(login(broker.url(), "shop"), 3, XAResource.TMNOFLAGS);
+    XASession audit = login(broker.url(), "audit");
+    audit.getXAResource().start(xid(3), XAResource.TMJOIN);
+    assertThat(audit.createConsumer(WORK).receive(60_000)).isNotNull();
+    assertThatThrownBy(() -> audit.getXAResource().end(xid(3), XAResource.TMSUCCESS))
+        .isInstanceOf(XAException.class);
+    own.rollback(xid(3));
   }
 
   private static void denyLoopback(TransportConnector connector) throws Exception {
