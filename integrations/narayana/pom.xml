@@ -68,6 +68,17 @@
       <artifactId>spring-context</artifactId>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-orm</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.persistence</groupId>
+      <artifactId>jakarta.persistence-api</artifactId>
+      <version>3.2.0</version>
+      <optional>true</optional>
+    </dependency>
 
     <dependency>
       <groupId>io.levee</groupId>

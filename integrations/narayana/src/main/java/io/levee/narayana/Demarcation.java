@@ -23,13 +23,44 @@ interface Demarcation {
   /** {@code timeoutSeconds} is 0 for the thread's own timeout. */
   Scope begin(int timeoutSeconds) throws NotSupportedException, SystemException;
 
-  /** Uses Spring if the application may have persistence contexts that Spring manages. */
-  static Demarcation of(TransactionManager manager) {
+  /**
+   * Whether the application may have persistence contexts, and no locally transacted {@code
+   * JmsTemplate}, whose sends a Spring transaction would defer to its end.
+   */
+  static boolean prefersSpring() {
+    return isPresent("org.springframework.orm.ObjectRetrievalFailureException")
+        && !isPresent("org.springframework.jms.JmsException")
+        && hasSpring();
+  }
+
+  /** Spring 5 has the same classes, but for {@code javax}. */
+  static boolean hasSpring() {
     try {
-      Class.forName("org.springframework.orm.ObjectRetrievalFailureException");
+      Class.forName("org.springframework.transaction.jta.JtaTransactionManager")
+          .getConstructor(TransactionManager.class);
+      return true;
+    } catch (ReflectiveOperationException | LinkageError absentOrForJavax) {
+      return false;
+    }
+  }
+
+  static Demarcation of(TransactionManager manager, boolean throughSpring) {
+    if (throughSpring) {
       return SpringTransactions.implicit(manager);
-    } catch (ClassNotFoundException | LinkageError absentOrForJavax) {
-      return direct(manager);
+    }
+    return isPresent("org.springframework.orm.jpa.EntityManagerHolder")
+            && isPresent("jakarta.persistence.EntityManager")
+            && hasSpring()
+        ? JpaFlush.afterEachCall(direct(manager))
+        : direct(manager);
+  }
+
+  private static boolean isPresent(String className) {
+    try {
+      Class.forName(className);
+      return true;
+    } catch (ClassNotFoundException | LinkageError absent) {
+      return false;
     }
   }
 

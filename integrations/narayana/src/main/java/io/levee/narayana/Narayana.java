@@ -44,8 +44,8 @@ import javax.sql.XADataSource;
  * Several can run in one process, each with its own log, node identifier and transactions.
  * Narayana's static transaction manager belongs to the oldest.
  *
- * <p>If {@code spring-orm} 6 or later is on the class path, {@link #transact} and each job of
- * {@link #consume} are Spring transactions, which a {@code JtaTransactionManager} joins.
+ * <p>Spring's {@code JtaTransactionManager} joins {@link #transact} and each job of {@link
+ * #consume}; see {@link Builder#springTransactions}.
  */
 public final class Narayana implements AutoCloseable {
 
@@ -81,6 +81,7 @@ public final class Narayana implements AutoCloseable {
     private final IdentityHashMap<XADataSource, Limit> limits = new IdentityHashMap<>();
     private final IdentityHashMap<XADataSource, Boolean> reserving = new IdentityHashMap<>();
     private final List<XAResourceRecoveryHelper> others = new ArrayList<>();
+    private boolean springTransactions = Demarcation.prefersSpring();
 
     private Builder(Path log, String node) {
       int bytes = node.getBytes(StandardCharsets.UTF_8).length;
@@ -143,6 +144,25 @@ public final class Narayana implements AutoCloseable {
             "This database is not registered. Pass it to Builder.database first.");
       }
       reserving.put(database, reserve);
+      return this;
+    }
+
+    /**
+     * Sets whether each job and each {@link Narayana#transact} is one Spring transaction, like the
+     * body of a {@code @Transactional} method. Otherwise Spring sees the transaction only inside
+     * such methods, and each outermost call has its own persistence context, flushed at its end.
+     *
+     * <p>The default is on if the class path has {@code spring-orm} but not {@code spring-jms}. In
+     * a Spring transaction, a locally transacted {@code JmsTemplate} sends only after the commit.
+     *
+     * @throws IllegalStateException if {@code enabled} without Spring 6 or later
+     */
+    public Builder springTransactions(boolean enabled) {
+      if (enabled && !Demarcation.hasSpring()) {
+        throw new IllegalStateException(
+            "Cannot begin transactions through Spring. Add spring-tx and spring-context 6 or later.");
+      }
+      springTransactions = enabled;
       return this;
     }
 
@@ -231,7 +251,7 @@ public final class Narayana implements AutoCloseable {
     }
     builder.reserving.forEach((source, reserve) -> pools.get(source).policy().configure(reserve));
     manager = new NodeManager(runtime, List.copyOf(pools.values()));
-    demarcation = Demarcation.of(manager);
+    demarcation = Demarcation.of(manager, builder.springTransactions);
     enlistments = new Enlistments(manager);
     pools.forEach(
         (source, pool) ->

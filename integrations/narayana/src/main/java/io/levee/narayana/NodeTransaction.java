@@ -35,11 +35,8 @@ final class NodeTransaction extends TransactionImple {
 
   volatile Runnable onResume = () -> {};
 
-  /** Runs as the last step of a handler that rejects its job, so it can fail the attempt. */
-  volatile Runnable onReject = () -> {};
-
-  /** Runs whenever the transaction is marked for rollback. */
-  volatile Runnable onRollbackOnly = () -> {};
+  /** Runs whenever the status is read, as a JPA provider does before it joins. */
+  volatile Runnable onStatus = () -> {};
 
   private NodeTransaction(NarayanaRuntime runtime, int timeoutSeconds) {
     super(timeoutSeconds);
@@ -53,12 +50,13 @@ final class NodeTransaction extends TransactionImple {
   }
 
   @Override
-  public void setRollbackOnly() throws SystemException {
-    try {
-      super.setRollbackOnly();
-    } finally {
-      onRollbackOnly.run();
-    }
+  public int getStatus() throws SystemException {
+    onStatus.run();
+    return super.getStatus();
+  }
+
+  boolean isActiveOnThisThread() {
+    return action.equals(BasicAction.Current()) && action.status() == ActionStatus.RUNNING;
   }
 
   boolean isRolledBack() {

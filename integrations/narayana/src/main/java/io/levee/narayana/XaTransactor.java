@@ -83,9 +83,6 @@ final class XaTransactor implements Transactor {
         job.handles(delivery.position(), lostRuns.of(delivery.position()));
         Settlement settlement = handler.handle(delivery, transaction);
         if (settlement != null && settlement.kind() == Settlement.Kind.REJECT) {
-          if (manager.getTransaction() instanceof NodeTransaction own) {
-            own.onReject.run();
-          }
           job.rejected();
         }
         return settlement;

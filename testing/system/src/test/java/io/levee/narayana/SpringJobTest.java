@@ -3,38 +3,19 @@ package io.levee.narayana;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.arjuna.ats.jta.common.jtaPropertyManager;
 import io.levee.store.topic.Settlement;
-import jakarta.jms.JMSException;
-import jakarta.jms.TextMessage;
-import jakarta.jms.XASession;
 import jakarta.transaction.NotSupportedException;
-import jakarta.transaction.RollbackException;
-import jakarta.transaction.Synchronization;
 import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.activemq.ActiveMQConnectionFactory;
-import org.apache.activemq.ActiveMQXAConnectionFactory;
-import org.apache.activemq.broker.BrokerPlugin;
-import org.apache.activemq.broker.BrokerPluginSupport;
-import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.broker.ConnectionContext;
-import org.apache.activemq.command.ActiveMQQueue;
-import org.apache.activemq.command.TransactionId;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.jms.core.JmsTemplate;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -97,221 +78,6 @@ final class SpringJobTest extends XaConsumerCase {
     assertThat(failures).isEmpty();
     assertThatThrownBy(() -> narayana.transact(() -> listen("afterCommit")))
         .hasMessage("failure in afterCommit");
-  }
-
-  @Nested
-  final class Jms {
-    private final BrokerService broker = new BrokerService();
-    private final AtomicBoolean failNextCommit = new AtomicBoolean();
-    private final JmsTemplate jms = new JmsTemplate();
-
-    @BeforeEach
-    void startBroker() throws Exception {
-      broker.setBrokerName("spring-job");
-      broker.setPersistent(false);
-      broker.setUseJmx(false);
-      broker.setPlugins(
-          new BrokerPlugin[] {
-            new BrokerPluginSupport() {
-              @Override
-              public void commitTransaction(
-                  ConnectionContext context, TransactionId id, boolean onePhase) throws Exception {
-                if (failNextCommit.getAndSet(false)) {
-                  throw new JMSException("the commit fails");
-                }
-                super.commitTransaction(context, id, onePhase);
-              }
-            }
-          });
-      broker.start();
-      jms.setConnectionFactory(new ActiveMQConnectionFactory(broker.getVmConnectorURI()));
-      jms.setSessionTransacted(true);
-    }
-
-    @AfterEach
-    void stopBroker() throws Exception {
-      broker.stop();
-      assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"handler", "listener", "flush"})
-    void aJobIsRepeatedIfItsLocalCommitFails(String sender) throws Exception {
-      failNextCommit.set(true);
-      start(
-              THREE_ATTEMPTS,
-              (job, tx) -> {
-                sendFrom(sender);
-                return writeBoth(tx);
-              })
-          .drain();
-
-      assertSent(sender);
-      assertThat(attempts).containsExactly(1, 2);
-      assertCommitted(1);
-    }
-
-    @Test
-    void transactRollsBackIfItsLocalCommitFails() throws Exception {
-      failNextCommit.set(true);
-
-      assertThatThrownBy(
-              () ->
-                  narayana.transact(
-                      () -> {
-                        insert();
-                        sendFrom("flush");
-                      }))
-          .isInstanceOf(RollbackException.class);
-      assertThat(database.rows()).isZero();
-    }
-
-    @Test
-    void aSendDoesNotFlushOtherResources() throws Exception {
-      start(
-              ONE_ATTEMPT,
-              (job, tx) -> {
-                TransactionSynchronizationManager.registerSynchronization(
-                    new TransactionSynchronization() {
-                      @Override
-                      public void flush() {
-                        throw new IllegalStateException("not joined");
-                      }
-                    });
-                mail("booked");
-                return writeBoth(tx);
-              })
-          .drain();
-
-      assertCommitted(1);
-    }
-
-    @Test
-    void aJobIsRejectedOnlyAfterItsReplyHasCommitted() throws Exception {
-      failNextCommit.set(true);
-      start(
-              THREE_ATTEMPTS,
-              (job, tx) -> {
-                mail("refused");
-                return Settlement.REJECT;
-              })
-          .drain();
-
-      assertSent("refused");
-      assertThat(attempts).containsExactly(1, 2);
-    }
-
-    @Test
-    void aFailedTransactionalMethodSendsNothingButALaterReplyCommits() throws Exception {
-      start(
-              ONE_ATTEMPT,
-              (job, tx) -> {
-                required.executeWithoutResult(
-                    status -> {
-                      mail("booked");
-                      status.setRollbackOnly();
-                    });
-                mail("refused");
-                throw new IllegalStateException("cannot book");
-              })
-          .drain();
-
-      assertSent("refused");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"second failure", "timeout", "ordered listener"})
-    void failedWorkSendsNothing(String cause) throws Exception {
-      assertThatThrownBy(() -> narayana.transact(() -> sendAndFail(cause)))
-          .isInstanceOf(Exception.class);
-
-      narayana.transact(() -> mail("later"));
-      assertSent("later");
-    }
-
-    private void sendAndFail(String cause) throws Exception {
-      mail("booked");
-      switch (cause) {
-        case "timeout" -> narayana.transactionManager().getTransaction().rollback();
-        case "second failure" -> {
-          narayana.transactionManager().setRollbackOnly();
-          mail("booked again");
-          narayana.transactionManager().setRollbackOnly();
-        }
-        default ->
-            TransactionSynchronizationManager.registerSynchronization(
-                new TransactionSynchronization() {
-                  @Override
-                  public int getOrder() {
-                    return 1;
-                  }
-
-                  @Override
-                  public void beforeCommit(boolean readOnly) {
-                    throw new IllegalStateException(cause);
-                  }
-                });
-      }
-    }
-
-    @Test
-    void anXaSessionStaysInTheTransaction() throws Exception {
-      jms.setConnectionFactory(new ActiveMQXAConnectionFactory(broker.getVmConnectorURI()));
-      start(
-              THREE_ATTEMPTS,
-              (job, tx) -> {
-                XASession session = jms.execute(bound -> (XASession) bound);
-                narayana
-                    .transactionManager()
-                    .getTransaction()
-                    .enlistResource(session.getXAResource());
-                mail("attempt " + job.attempt());
-                return job.attempt() == 1 ? Settlement.RETRY : writeBoth(tx);
-              })
-          .drain();
-
-      assertSent("attempt 2");
-      assertCommitted(1);
-    }
-
-    /** JPA flushes in a JTA synchronization. */
-    private void sendFrom(String sender) {
-      switch (sender) {
-        case "listener" ->
-            TransactionSynchronizationManager.registerSynchronization(
-                new TransactionSynchronization() {
-                  @Override
-                  public void beforeCommit(boolean readOnly) {
-                    mail(sender);
-                  }
-                });
-        case "flush" ->
-            jtaPropertyManager
-                .getJTAEnvironmentBean()
-                .getTransactionSynchronizationRegistry()
-                .registerInterposedSynchronization(
-                    new Synchronization() {
-                      @Override
-                      public void beforeCompletion() {
-                        mail(sender);
-                      }
-
-                      @Override
-                      public void afterCompletion(int status) {}
-                    });
-        default -> mail(sender);
-      }
-    }
-
-    private void mail(String text) {
-      jms.convertAndSend("mails", text);
-    }
-
-    private void assertSent(String text) throws Exception {
-      assertThat(broker.getDestination(new ActiveMQQueue("mails")).browse())
-          .extracting(message -> ((TextMessage) message).getText())
-          .containsExactly(text);
-    }
   }
 
   @ParameterizedTest

@@ -74,12 +74,14 @@ abstract class XaConsumerCase {
   }
 
   static void startNarayana() throws IOException {
-    narayana =
-        Narayana.builder(directory.resolve("log"), "test")
-            .store("queues", store)
-            .database("rows", database.source())
-            .database("stub", stub.source)
-            .start();
+    narayana = builder().springTransactions(true).start();
+  }
+
+  static Narayana.Builder builder() {
+    return Narayana.builder(directory.resolve("log"), "test")
+        .store("queues", store)
+        .database("rows", database.source())
+        .database("stub", stub.source);
   }
 
   @AfterAll

@@ -35,7 +35,9 @@ final class TransactionConfiguration {
       LeveeProperties properties)
       throws IOException {
     Narayana.Builder builder =
-        Narayana.builder(directory.transactionLog(), directory.nodeId()).store("store", store);
+        Narayana.builder(directory.transactionLog(), directory.nodeId())
+            .store("store", store)
+            .springTransactions(true);
     LeveeProperties.Pool pool = properties.datasource();
     database.ifPresent(
         present ->
