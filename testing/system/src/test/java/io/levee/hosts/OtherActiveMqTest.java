@@ -7,14 +7,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.cli.Levee;
+import io.levee.narayana.Narayana;
 import io.levee.system.TestBroker;
 import io.levee.system.TestCluster;
 import io.levee.testkit.process.Ports;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
+import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
+import jakarta.transaction.RollbackException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +39,8 @@ import org.apache.activemq.util.IntrospectionSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What ActiveMQ 6.4 adds, and the wrong build on 5.19. Connections end with their broker. */
 @Tag("slow")
@@ -93,7 +98,7 @@ final class OtherActiveMqTest {
   }
 
   @Test
-  void aBranchKeepsItsWorkAndItsOwnerThroughAForeignJoinAndABackup() throws Exception {
+  void aBranchKeepsItsWorkAndItsOwnerThroughAForeignJoinAnExportAndABackup() throws Exception {
     try (TestBroker broker = TestBroker.levee(directory).onActiveMq(jars("newest"))) {
       broker.with(OtherActiveMqTest::addLogins).start();
       XASession shop = login(broker.url(), "shop");
@@ -111,6 +116,9 @@ final class OtherActiveMqTest {
       levee("xa", "commit", broker.storeDirectory(), branch(2), "--online", "--yes");
 
       broker.kill();
+      Path export = directory.resolve("export.jsonl");
+      assertThat(Levee.run("export", broker.storeDirectory(), export).status()).isNotZero();
+      levee("export", broker.storeDirectory(), export, "--in-doubt", "commit");
       levee("backup", broker.storeDirectory(), directory.resolve("backup"));
       levee("restore", directory.resolve("backup"), directory.resolve("restored"));
       broker.storeIn(directory.resolve("restored")).start();
@@ -135,6 +143,66 @@ final class OtherActiveMqTest {
     assertThatThrownBy(() -> audit.getXAResource().end(xid(3), XAResource.TMSUCCESS))
         .isInstanceOf(XAException.class);
     own.rollback(xid(3));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"%s", "failover:(%s)"})
+  @Tag("versions")
+  void narayanaCommitsBothLoginsOrNeither(String form) throws Exception {
+    try (TestBroker broker = TestBroker.levee(directory).onActiveMq(jars("newest"));
+        Narayana narayana = Narayana.builder(directory.resolve("log"), "logins").start()) {
+      broker.with(OtherActiveMqTest::addLogins).start();
+      String url = form.formatted(broker.url());
+
+      assertThatThrownBy(() -> sendAsBoth(narayana, url, "joined"))
+          .isInstanceOf(RollbackException.class);
+      sendAsBoth(narayana, url + "?jms.rmIdFromConnectionId=true", "apart");
+
+      assertThat(List.of(receive(broker), receive(broker))).containsExactly("apart", "apart");
+      assertThat(listed(broker, "shop")).isEmpty();
+    }
+  }
+
+  private static void sendAsBoth(Narayana narayana, String url, String text) throws Exception {
+    var factory = new ActiveMQXAConnectionFactory(url);
+    try (XAConnection shop = factory.createXAConnection("shop", "secret");
+        XAConnection audit = factory.createXAConnection("audit", "secret")) {
+      narayana.transact(
+          () -> {
+            for (XASession session : List.of(shop.createXASession(), audit.createXASession())) {
+              narayana
+                  .transactionManager()
+                  .getTransaction()
+                  .enlistResource(session.getXAResource());
+              session.createProducer(WORK).send(session.createTextMessage(text));
+            }
+          });
+    }
+  }
+
+  @Test
+  @Tag("versions")
+  void anOperatorCanMoveMessagesAtTheLimitOfOpenTransactions() throws Exception {
+    try (TestBroker broker = TestBroker.levee(directory).onActiveMq(jars("newest"))) {
+      broker
+          .with(
+              service ->
+                  BrokerService.class
+                      .getMethod("setMaxOpenTransactions", int.class)
+                      .invoke(service, 1))
+          .start();
+      Session plain = broker.connect("").createSession();
+      plain.createProducer(new ActiveMQQueue("parked")).send(plain.createTextMessage("parked"));
+      send(login(broker.url(), "shop"), 1, XAResource.TMNOFLAGS);
+      assertThatThrownBy(
+              () -> send(login(broker.url(), "shop"), 2, XAResource.TMNOFLAGS).prepare(xid(2)))
+          .isInstanceOf(XAException.class);
+
+      levee(
+          "move", broker.storeDirectory(), "parked", "--to", "work", "--all", "--online", "--yes");
+
+      assertThat(receive(broker)).isEqualTo("parked");
+    }
   }
 
   private static void denyLoopback(TransportConnector connector) throws Exception {
