@@ -38,7 +38,7 @@ interface Demarcation {
     try {
       Class.forName("org.springframework.transaction.jta.JtaTransactionManager")
           .getConstructor(TransactionManager.class);
-      return true;
+      return isPresent("org.springframework.jndi.JndiTemplate"); // in spring-context
     } catch (ReflectiveOperationException | LinkageError absentOrForJavax) {
       return false;
     }
@@ -51,7 +51,7 @@ interface Demarcation {
     return isPresent("org.springframework.orm.jpa.EntityManagerHolder")
             && isPresent("jakarta.persistence.EntityManager")
             && hasSpring()
-        ? JpaFlush.afterEachCall(direct(manager))
+        ? SharedPersistenceContext.around(direct(manager))
         : direct(manager);
   }
 

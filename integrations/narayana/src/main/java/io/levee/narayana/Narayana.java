@@ -150,7 +150,7 @@ public final class Narayana implements AutoCloseable {
     /**
      * Sets whether each job and each {@link Narayana#transact} is one Spring transaction, like the
      * body of a {@code @Transactional} method. Otherwise Spring sees the transaction only inside
-     * such methods, and each outermost call has its own persistence context, flushed at its end.
+     * such methods. Either way, they share one persistence context.
      *
      * <p>The default is on if the class path has {@code spring-orm} but not {@code spring-jms}. In
      * a Spring transaction, a locally transacted {@code JmsTemplate} sends only after the commit.

@@ -35,7 +35,7 @@ final class NodeTransaction extends TransactionImple {
 
   volatile Runnable onResume = () -> {};
 
-  /** Runs whenever the status is read, as a JPA provider does before it joins. */
+  /** Runs whenever the status is read, as a JPA provider does when it joins and works. */
   volatile Runnable onStatus = () -> {};
 
   private NodeTransaction(NarayanaRuntime runtime, int timeoutSeconds) {

@@ -22,7 +22,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /**
  * Not API: begins transactions through Spring. In a JTA transaction that Spring has not begun, each
  * {@code @Transactional} call gets its own persistence context, and they overwrite each other's
- * updates. Only this class and {@link JpaFlush} need Spring.
+ * updates. Only this class and {@link SharedPersistenceContext} need Spring.
  */
 @Internal
 public final class SpringTransactions {

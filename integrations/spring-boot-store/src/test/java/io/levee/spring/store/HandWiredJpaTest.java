@@ -6,21 +6,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.levee.narayana.Narayana;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
-import jakarta.persistence.PersistenceConfiguration;
-import jakarta.persistence.PersistenceUnitTransactionType;
 import jakarta.transaction.RollbackException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import org.h2.jdbcx.JdbcDataSource;
-import org.hibernate.FlushMode;
-import org.hibernate.Session;
-import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -31,6 +33,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Tag("slow")
 final class HandWiredJpaTest {
 
+  private static final List<EntityManager> opened = new ArrayList<>();
   private static Narayana narayana;
   private static EntityManagerFactory factory;
 
@@ -48,15 +51,16 @@ final class HandWiredJpaTest {
             .database("bank", database)
             .springTransactions(false)
             .start();
-    factory =
-        new PersistenceConfiguration("hand-wired")
-            .transactionType(PersistenceUnitTransactionType.JTA)
-            .property("jakarta.persistence.jtaDataSource", narayana.dataSource(database))
-            .property("jakarta.persistence.schema-generation.database.action", "create")
-            .property("hibernate.transaction.jta.platform", "Narayana")
-            .property("hibernate.generate_statistics", true)
-            .managedClass(Account.class)
-            .createEntityManagerFactory();
+    var bean = new LocalContainerEntityManagerFactoryBean();
+    bean.setJtaDataSource(narayana.dataSource(database));
+    bean.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+    bean.setManagedTypes(PersistenceManagedTypes.of(Account.class.getName()));
+    bean.setJpaPropertyMap(
+        Map.of(
+            "hibernate.hbm2ddl.auto", "create", "hibernate.transaction.jta.platform", "Narayana"));
+    bean.setEntityManagerInitializer(opened::add);
+    bean.afterPropertiesSet();
+    factory = bean.getObject();
   }
 
   @AfterAll
@@ -73,9 +77,6 @@ final class HandWiredJpaTest {
 
   @Test
   void eachCallSeesTheWritesOfEarlierCallsAndTheirListeners() throws Exception {
-    TransactionTemplate apart = new TransactionTemplate(spring);
-    apart.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
-
     narayana.transact(
         () -> {
           call(() -> entities.persist(new Account(2, "audit")));
@@ -84,7 +85,7 @@ final class HandWiredJpaTest {
           call(
               () -> {
                 deposit(2);
-                apart.executeWithoutResult(status -> deposit(1));
+                apart(() -> deposit(1));
                 beforeCommit(() -> deposit(2));
               });
           call(() -> deposit(2));
@@ -95,50 +96,96 @@ final class HandWiredJpaTest {
   }
 
   @Test
-  void aConstraintViolationFailsItsCallAndRollsEverythingBack() {
+  void anEntityFromAnEarlierCallDoesNotOverwriteALaterOne() throws Exception {
+    narayana.transact(
+        () -> {
+          Account account =
+              new TransactionTemplate(spring).execute(status -> entities.find(Account.class, 1L));
+          account.balance = 10;
+          call(() -> entities.merge(account));
+          call(() -> deposit(1));
+          account.owner = "audit";
+        });
+
+    assertThat(balance(1)).isEqualTo(11);
+  }
+
+  @Test
+  void aReadOnlyCallDoesNotTurnOffTheLaterWrites() throws Exception {
+    TransactionTemplate reading = new TransactionTemplate(spring);
+    reading.setReadOnly(true);
+
+    narayana.transact(
+        () -> {
+          reading.executeWithoutResult(status -> assertThat(balance(1)).isZero());
+          call(() -> deposit(1));
+          reading.executeWithoutResult(status -> assertThat(balance(1)).isOne());
+          call(() -> deposit(1));
+        });
+
+    assertThat(balance(1)).isEqualTo(2);
+  }
+
+  @Test
+  void aListenerCanBeTheFirstToUseJpa() throws Exception {
+    narayana.transact(
+        () -> {
+          call(() -> beforeCommit(() -> deposit(1)));
+          call(() -> beforeCommit(() -> deposit(1)));
+        });
+
+    assertThat(balance(1)).isEqualTo(2);
+  }
+
+  @Test
+  void aNewTransactionSurvivesAConstraintViolationInTheOuterOne() {
     assertThatThrownBy(
             () ->
                 narayana.transact(
                     () -> {
-                      call(() -> deposit(1));
-                      assertThatThrownBy(() -> call(() -> entities.persist(new Account(2, "shop"))))
-                          .hasMessageContaining("ONE_PER_OWNER");
+                      call(() -> entities.persist(new Account(2, "shop")));
+                      apart(() -> deposit(1));
                     }))
-        .isInstanceOf(RollbackException.class);
+        .isInstanceOf(RollbackException.class)
+        .hasStackTraceContaining("ONE_PER_OWNER");
 
-    assertThat(balance(1)).isZero();
+    assertThat(balance(1)).isOne();
   }
 
   @Test
-  void aCallWithManualFlushingWritesNothing() throws Exception {
-    narayana.transact(
-        () ->
-            call(
-                () -> {
-                  entities.unwrap(Session.class).setHibernateFlushMode(FlushMode.MANUAL);
-                  deposit(1);
-                }));
-
-    assertThat(balance(1)).isZero();
-  }
-
-  @Test
-  void aFailedCallIsNotFlushed() {
-    var statistics = factory.unwrap(SessionFactory.class).getStatistics();
-    statistics.clear();
-
+  void aListenerWritesInANewTransactionAfterARollback() {
     assertThatThrownBy(
             () ->
                 narayana.transact(
-                    () ->
-                        call(
-                            () -> {
-                              deposit(1);
-                              throw new IllegalStateException("cannot book");
-                            })))
+                    () -> {
+                      call(
+                          () -> {
+                            entities.find(Account.class, 1L).balance = 10;
+                            TransactionSynchronizationManager.registerSynchronization(
+                                new TransactionSynchronization() {
+                                  @Override
+                                  public void afterCompletion(int status) {
+                                    apart(() -> deposit(1));
+                                  }
+                                });
+                          });
+                      throw new IllegalStateException("cannot book");
+                    }))
         .hasMessage("cannot book");
 
-    assertThat(statistics.getFlushCount()).isZero();
+    assertThat(balance(1)).isOne();
+  }
+
+  @AfterEach
+  void everyContextIsClosed() {
+    assertThat(opened).isNotEmpty().noneMatch(EntityManager::isOpen);
+    assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+  }
+
+  private void apart(Runnable method) {
+    TransactionTemplate own = new TransactionTemplate(spring);
+    own.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+    own.executeWithoutResult(status -> method.run());
   }
 
   private void call(Runnable method) {
