@@ -1,6 +1,8 @@
 package io.levee.narayana;
 
 import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionImple;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.FlushModeType;
 import jakarta.transaction.SystemException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +22,7 @@ final class SharedPersistenceContext implements Demarcation.Scope, TransactionSy
   private final List<TransactionSynchronization> contexts = new ArrayList<>();
   private final Demarcation.Scope direct;
   private final NodeTransaction transaction;
+  private Runnable resumeCall = () -> {};
   private boolean unbound;
   private boolean adopting; // a provider may read the status again
 
@@ -42,14 +45,12 @@ final class SharedPersistenceContext implements Demarcation.Scope, TransactionSy
     };
   }
 
-  /** Skips a read-only call's context, in which Spring has turned flushing off. */
   private void adopt() {
     if (!thread.equals(Thread.currentThread())
         || unbound
         || adopting
         || !transaction.isActiveOnThisThread()
-        || !TransactionSynchronizationManager.isSynchronizationActive()
-        || TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+        || !TransactionSynchronizationManager.isSynchronizationActive()) {
       return;
     }
     adopting = true;
@@ -57,32 +58,42 @@ final class SharedPersistenceContext implements Demarcation.Scope, TransactionSy
       TransactionSynchronizationManager.registerSynchronization(this); // Spring ignores a repeat
       List<TransactionSynchronization> all =
           TransactionSynchronizationManager.getSynchronizations();
-      if (contexts.addAll(all.stream().filter(SharedPersistenceContext::isJoined).toList())) {
-        TransactionSynchronizationManager.clearSynchronization();
-        TransactionSynchronizationManager.initSynchronization();
-        all.stream()
-            .filter(each -> !contexts.contains(each))
-            .forEach(TransactionSynchronizationManager::registerSynchronization);
+      for (TransactionSynchronization each : all) {
+        EntityManager entities = entityManagerOf(each);
+        if (entities != null && entities.isJoinedToTransaction()) {
+          contexts.add(each);
+          if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+            entities.setFlushMode(FlushModeType.AUTO); // later calls may write
+          }
+          TransactionSynchronizationManager.clearSynchronization();
+          TransactionSynchronizationManager.initSynchronization();
+          all.stream()
+              .filter(other -> !contexts.contains(other))
+              .forEach(TransactionSynchronizationManager::registerSynchronization);
+        }
       }
     } finally {
       adopting = false;
     }
   }
 
-  /** A synchronization shows its resource only by unbinding it. */
-  private static boolean isJoined(TransactionSynchronization candidate) {
+  /** Returns null for another kind. A synchronization shows its resource only by unbinding it. */
+  private static EntityManager entityManagerOf(TransactionSynchronization candidate) {
     if (!candidate.getClass().getName().endsWith("$TransactionalEntityManagerSynchronization")) {
-      return false;
+      return null;
     }
     List<Object> own = new ArrayList<>(TransactionSynchronizationManager.getResourceMap().values());
     candidate.suspend();
     own.removeAll(TransactionSynchronizationManager.getResourceMap().values());
     candidate.resume();
-    return own.stream()
-        .anyMatch(
-            bound ->
-                bound instanceof EntityManagerHolder holder
-                    && holder.getEntityManager().isJoinedToTransaction());
+    return !own.isEmpty() && own.get(0) instanceof EntityManagerHolder holder
+        ? holder.getEntityManager()
+        : null;
+  }
+
+  @Override
+  public void flush() {
+    contexts.forEach(TransactionSynchronization::flush);
   }
 
   /** Covers a provider that has not read the status since it joined. */
@@ -97,12 +108,17 @@ final class SharedPersistenceContext implements Demarcation.Scope, TransactionSy
     }
     contexts.forEach(TransactionSynchronization::suspend);
     unbound = true;
+    resumeCall =
+        !contexts.isEmpty() && TransactionSynchronizationManager.isSynchronizationActive()
+            ? SpringTransactions.suspendSynchronizations()
+            : () -> {};
     return this::bind;
   }
 
   private void bind() {
     if (thread.equals(Thread.currentThread()) && unbound) {
       contexts.forEach(TransactionSynchronization::resume);
+      resumeCall.run();
       unbound = false;
     }
   }

@@ -59,13 +59,33 @@ public final class SpringTransactions {
     };
   }
 
+  /**
+   * Returns what resumes them. Code that suspends through JTA, as Spring cannot know, must not get
+   * the suspended transaction's connection or persistence context.
+   */
+  static Runnable suspendSynchronizations() {
+    List<TransactionSynchronization> all = TransactionSynchronizationManager.getSynchronizations();
+    String name = TransactionSynchronizationManager.getCurrentTransactionName();
+    boolean readOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+    all.forEach(TransactionSynchronization::suspend);
+    TransactionSynchronizationManager.clear();
+    return () -> {
+      TransactionSynchronizationManager.initSynchronization();
+      TransactionSynchronizationManager.setActualTransactionActive(true);
+      TransactionSynchronizationManager.setCurrentTransactionName(name);
+      TransactionSynchronizationManager.setCurrentTransactionReadOnly(readOnly);
+      all.forEach(TransactionSynchronization::resume);
+      all.forEach(TransactionSynchronizationManager::registerSynchronization);
+    };
+  }
+
   private static final class SpringScope implements Demarcation.Scope {
 
     private final Thread thread = Thread.currentThread();
     private final PlatformTransactionManager spring;
     private final TransactionStatus status;
     private final NodeTransaction transaction;
-    private List<TransactionSynchronization> suspended; // null unless suspended through JTA
+    private Runnable suspended; // null unless suspended through JTA
 
     SpringScope(
         TransactionManager manager,
@@ -90,26 +110,17 @@ public final class SpringTransactions {
       transaction = begun;
     }
 
-    /**
-     * Code that suspends through JTA, as Spring cannot know, must not get the suspended
-     * transaction's connection from {@code JdbcTemplate}.
-     */
     Runnable suspend() {
       if (thread.equals(Thread.currentThread())
           && TransactionSynchronizationManager.isSynchronizationActive()) {
-        suspended = TransactionSynchronizationManager.getSynchronizations();
-        suspended.forEach(TransactionSynchronization::suspend);
-        TransactionSynchronizationManager.clear();
+        suspended = suspendSynchronizations();
       }
       return this::resume;
     }
 
     private void resume() {
       if (thread.equals(Thread.currentThread()) && suspended != null) {
-        TransactionSynchronizationManager.initSynchronization();
-        TransactionSynchronizationManager.setActualTransactionActive(true);
-        suspended.forEach(TransactionSynchronization::resume);
-        suspended.forEach(TransactionSynchronizationManager::registerSynchronization);
+        suspended.run();
         suspended = null;
       }
     }

@@ -7,6 +7,7 @@ import io.levee.narayana.Narayana;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.transaction.RollbackException;
+import jakarta.transaction.Transaction;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,11 +20,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -110,20 +115,63 @@ final class HandWiredJpaTest {
     assertThat(balance(1)).isEqualTo(11);
   }
 
-  @Test
-  void aReadOnlyCallDoesNotTurnOffTheLaterWrites() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReadOnlyCallLosesNoLaterWrite(boolean openInView) throws Exception {
     TransactionTemplate reading = new TransactionTemplate(spring);
     reading.setReadOnly(true);
 
+    try (EntityManager view = factory.createEntityManager()) {
+      if (openInView) {
+        TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(view));
+      }
+      narayana.transact(
+          () -> {
+            Account account = reading.execute(status -> entities.find(Account.class, 1L));
+            call(() -> deposit(1));
+            call(() -> entities.merge(account));
+            call(() -> deposit(1));
+          });
+      if (openInView) {
+        TransactionSynchronizationManager.unbindResource(factory);
+      }
+    }
+
+    assertThat(balance(1)).isEqualTo(2);
+  }
+
+  @Test
+  void aCallCanFlushThroughItsStatus() throws Exception {
     narayana.transact(
         () -> {
-          reading.executeWithoutResult(status -> assertThat(balance(1)).isZero());
-          call(() -> deposit(1));
-          reading.executeWithoutResult(status -> assertThat(balance(1)).isOne());
-          call(() -> deposit(1));
+          for (int i = 0; i < 2; i++) {
+            new TransactionTemplate(spring)
+                .executeWithoutResult(
+                    status -> {
+                      deposit(1);
+                      status.flush();
+                      entities.clear();
+                    });
+          }
         });
 
     assertThat(balance(1)).isEqualTo(2);
+  }
+
+  @Test
+  void aCallCanSuspendThroughJta() throws Exception {
+    narayana.transact(
+        () -> {
+          call(() -> entities.persist(new Account(2, "audit")));
+          TransactionStatus call = spring.getTransaction(null);
+          Transaction outer = narayana.transactionManager().suspend();
+          narayana.transact(() -> call(() -> deposit(1)));
+          narayana.transactionManager().resume(outer);
+          deposit(2);
+          spring.commit(call);
+        });
+
+    assertThat(List.of(balance(1), balance(2))).containsExactly(1, 1);
   }
 
   @Test
