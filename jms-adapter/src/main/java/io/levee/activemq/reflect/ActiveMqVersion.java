@@ -68,7 +68,7 @@ public final class ActiveMqVersion {
     if (!hasSameJmsApi()) {
       throw refuse(
           running().startsWith("5.")
-              ? "but this Levee is built for ActiveMQ 6. Install the zip whose name ends in -activemq5.zip, or use levee-jms-adapter with the Maven classifier activemq5."
+              ? "but this Levee is built for ActiveMQ 6. Install the zip whose name ends in -activemq5.zip, or use levee-jms-adapter with the Maven classifier activemq5 and exclude the one that levee-monitor brings."
               : "but this Levee is built for ActiveMQ 5.19. Install a zip without activemq5 in its name, or use levee-jms-adapter without a Maven classifier.");
     }
     if (release.filter(Release::isKnown).isEmpty() && !WARNED.getAndSet(true)) {
