@@ -167,13 +167,19 @@ groups:
         annotations:
           summary: The archive has lost commits.
           description: The log says why, and levee backup --verify lists the times that can be restored.
+      - alert: LeveeArchiveDamaged
+        expr: levee_scrub_damaged_files{data="archive"} > 0 or levee_replica_scrub_damaged_files{data="archive"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: The scrubber has found damage in the archive. A new base backup follows.
+          description: Check the archive's disk. levee backup --verify lists the times that can be restored.
       # Raise the wait if a base backup of your store takes longer.
       - alert: LeveeArchiveNotRestorable
         expr: levee_archive_restorable == 0
         for: 30m
         labels: {severity: critical}
         annotations:
-          summary: New commits cannot be restored, because the archive lacks a complete base backup.
+          summary: New commits cannot be restored, because the archive is missing or lacks a complete base backup.
           description: Check the archive's disk and its speed, or raise archiveBacklog.
       - alert: LeveeBranchesInDoubt
         expr: levee_branches_in_doubt > 0

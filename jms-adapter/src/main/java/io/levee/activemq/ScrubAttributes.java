@@ -51,6 +51,12 @@ public interface ScrubAttributes {
     throw unsupported();
   }
 
+  /** Returns the number of damaged commit files and bases in the archive. */
+  @MBeanInfo("Damaged commit files and bases in the archive")
+  default int getArchiveDamageCount() {
+    throw unsupported();
+  }
+
   /** Returns each damaged file, with the offset and what to do. */
   @MBeanInfo("Each damaged file, with the offset and what to do")
   default String[] getScrubFindings() {

@@ -51,6 +51,11 @@ interface ScrubView extends ScrubAttributes {
   }
 
   @Override
+  default int getArchiveDamageCount() {
+    return scrubStatus().archiveDamageCount();
+  }
+
+  @Override
   default String[] getScrubFindings() {
     return scrubStatus().findings().stream().map(ScrubFinding::message).toArray(String[]::new);
   }

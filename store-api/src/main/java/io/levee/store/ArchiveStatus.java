@@ -12,8 +12,9 @@ package io.levee.store;
  * @param gaps how often the archive has lost commits and needed a new base backup. The count
  *     survives restarts and takeovers
  * @param restorable whether {@code archivedCommit} can be restored. False until the first base
- *     backup is complete, and from a gap until the next one is
- * @param error why the last attempt to write to the archive failed, or an empty string
+ *     backup is complete, from a gap or damage until the next one is, and while the store cannot
+ *     find its files in the archive
+ * @param error why the last attempt to find or write to the archive failed, or an empty string
  */
 public record ArchiveStatus(
     long archivedCommit,

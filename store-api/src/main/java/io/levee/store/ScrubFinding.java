@@ -8,10 +8,10 @@ import java.util.List;
  * A damaged, unreadable or missing file that a {@link Scrubber} found.
  *
  * @param file the file
- * @param offset where its first damaged record or block begins
+ * @param offset where its first damaged record or block begins; 0 in the archive
  * @param problem what is wrong there
  * @param live whether the store needs the damaged data, to read a value or to open again. If not,
- *     nothing is lost, but the disk may be failing
+ *     the store has lost nothing, but the disk may be failing
  * @param unreadableCount how many live values in a commit log segment cannot be read; 0 for a file
  *     of the index, whose damaged keys are unknown
  * @param unreadable descriptions of the first ten of those values
@@ -33,6 +33,11 @@ public record ScrubFinding(
     unreadable = List.copyOf(unreadable);
   }
 
+  /** Returns whether the file is a commit file or base of the archive. That is never live. */
+  public boolean inArchive() {
+    return file.toString().endsWith(".commits") || file.toString().endsWith(".base");
+  }
+
   /** Returns the finding as one line for an operator. */
   public String message() {
     String values = "";
@@ -43,6 +48,7 @@ public record ScrubFinding(
               + String.join("; ", unreadable)
               + (more > 0 ? "; and " + more + " more." : ".");
     }
-    return file + " is damaged at byte " + offset + ": " + problem + "." + values + " " + advice;
+    String where = inArchive() ? "" : " at byte " + offset;
+    return file + " is damaged" + where + ": " + problem + "." + values + " " + advice;
   }
 }

@@ -39,6 +39,11 @@ public record ScrubStatus(
 
   /** Returns the number of files with damage only in data that the store no longer needs. */
   public int deadDamageCount() {
-    return findings.size() - liveDamageCount();
+    return findings.size() - liveDamageCount() - archiveDamageCount();
+  }
+
+  /** Returns the number of damaged commit files and bases in the archive, up to 100. */
+  public int archiveDamageCount() {
+    return (int) findings.stream().filter(ScrubFinding::inArchive).count();
   }
 }

@@ -4,8 +4,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Verifies the checksums in the files of a running store, in the background and at a limited rate.
- * It only reports damage: it never changes or stops the store. Thread-safe.
+ * Verifies the checksums in the files of a running store and of its archive, in the background and
+ * at a limited rate. It only reports damage: it never changes or stops the store. Damage in the
+ * archive leads to a new base backup. Thread-safe.
  */
 public interface Scrubber {
 

@@ -134,15 +134,19 @@ final class ArchiveOutageTest extends ArchiveCase {
   }
 
   @Test
-  void anEmptiedArchiveGetsANewBase() throws Exception {
-    archiveOptions = archiveOptions.withRetentionMillis(4_400);
+  void anEmptiedArchiveGetsANewBaseOnRequest() throws Exception {
     start(live);
     send(1);
     long last = archived();
     Files.move(archive, root.resolve("away"));
+    await().until(() -> status().error().contains("files are gone"));
+    assertThat(archive).doesNotExist();
 
-    await().until(() -> status().gaps() == 1);
+    Path request = Files.createFile(Files.createDirectory(archive).resolve("start-afresh"));
+
     archived();
+    assertThat(status().gaps()).isEqualTo(1);
+    assertThat(request).doesNotExist();
     assertReplays(last);
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.leveldb.archive.RestorePoint;
+import io.levee.store.Destination;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -98,6 +99,23 @@ final class ArchiveRetentionTest extends ArchiveCase {
     close();
     assertThat(onlyTimeline().restorable().get(0).firstCommit()).isGreaterThan(first);
     assertReplays(RestorePoint.NEWEST);
+  }
+
+  @Test
+  void theSizeLimitCountsABlockForEachSmallFile() throws Exception {
+    start(live);
+    for (int i = 0; i < 270; i++) {
+      store.declare(Destination.queue("q" + i));
+      archived();
+    }
+    long last = remember();
+    close();
+    assertThat(report().bytes()).isLessThan(MIB / 4);
+    archiveOptions = archiveOptions.withMaxBytes(MIB);
+    start(live);
+
+    await().ignoreExceptions().until(() -> archiveFiles("").size() < 256);
+    assertReplays(last);
   }
 
   @Test

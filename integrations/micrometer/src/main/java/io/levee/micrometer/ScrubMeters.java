@@ -10,9 +10,11 @@ final class ScrubMeters {
 
   static void bind(Binding<ScrubStatus> levee, String prefix) {
     levee
-        .about("Files in which the scrubber has found damage, in live or only in dead data")
+        .about(
+            "Files in which the scrubber has found damage, in live data, dead data or the archive")
         .gauge(prefix + "damaged.files", ScrubStatus::liveDamageCount, "data", "live")
-        .gauge(prefix + "damaged.files", ScrubStatus::deadDamageCount, "data", "dead");
+        .gauge(prefix + "damaged.files", ScrubStatus::deadDamageCount, "data", "dead")
+        .gauge(prefix + "damaged.files", ScrubStatus::archiveDamageCount, "data", "archive");
     levee
         .about("1 while a scrub pass is running")
         .gauge(prefix + "running", s -> s.running() ? 1 : 0);

@@ -7,9 +7,16 @@ import java.util.Locale;
 /**
  * The JSON field {@code archive} of {@code levee stats}: the part of {@link ArchiveStatus} that a
  * store records with its last commit.
+ *
+ * @param missing whether the store cannot find its files, which is the only error that it records
  */
 record ArchiveFigures(
-    long archivedCommit, long lagCommits, long lagMillis, long gaps, boolean restorable) {
+    long archivedCommit,
+    long lagCommits,
+    long lagMillis,
+    long gaps,
+    boolean restorable,
+    boolean missing) {
 
   static ArchiveFigures of(ArchiveStatus status) {
     return new ArchiveFigures(
@@ -17,7 +24,8 @@ record ArchiveFigures(
         status.lagCommits(),
         status.lagMillis(),
         status.gaps(),
-        status.restorable());
+        status.restorable(),
+        !status.error().isEmpty());
   }
 
   String text() {
@@ -29,7 +37,9 @@ record ArchiveFigures(
     String state =
         restorable
             ? "restorable to commit " + archivedCommit
-            : "NOT restorable until the next base backup is complete";
+            : missing
+                ? "NOT FOUND (is its disk mounted?)"
+                : "NOT restorable until the next base backup is complete";
     return String.join(", ", state, lag, Plural.of(gaps, "gap"));
   }
 }

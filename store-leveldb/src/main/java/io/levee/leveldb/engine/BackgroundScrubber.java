@@ -4,22 +4,28 @@ import io.levee.engine.EngineException;
 import io.levee.leveldb.engine.ScrubState.Pass;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.index.IndexVerifier.Table;
+import io.levee.leveldb.engine.log.ArchiveScrub;
 import io.levee.store.ScrubFinding;
 import io.levee.store.ScrubStatus;
 import io.levee.store.Scrubber;
 import io.levee.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -30,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * The scrubber's thread: schedules passes, keeps their progress and publishes the findings. The
  * wall clock only carries the schedule over a restart, so a clock that jumps cannot stop it.
  */
-final class BackgroundScrubber implements Scrubber {
+final class BackgroundScrubber implements Scrubber, ArchiveScrub.Host {
 
   private static final Logger log = LoggerFactory.getLogger(LevelDbEngine.class);
 
@@ -42,6 +48,9 @@ final class BackgroundScrubber implements Scrubber {
   private static final long FULL_HEAP_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long STOP_WAIT_MILLIS = 200;
 
+  /** An archive can have millions of files. */
+  private static final int MAX_ARCHIVE_FINDINGS = 100;
+
   private final StoreLocation location;
   private final long storeId;
   private final ScrubOptions options;
@@ -51,6 +60,8 @@ final class BackgroundScrubber implements Scrubber {
   private final ScrubbedFiles files;
   private final Thread thread = new Thread(this::run, "levee-scrubber");
   private final List<Consumer<ScrubFinding>> listeners = new CopyOnWriteArrayList<>();
+  private final AtomicReference<ArchiveScrub> archive = new AtomicReference<>();
+  private final Queue<ScrubFinding> submitted = new LinkedBlockingQueue<>(MAX_ARCHIVE_FINDINGS);
 
   // Guarded by this. The first requests wait for the next pass, the others for the running one.
   private final List<CompletableFuture<ScrubStatus>> requested = new ArrayList<>();
@@ -92,7 +103,7 @@ final class BackgroundScrubber implements Scrubber {
     state = saved;
     // An opening has validated these files and written new ones.
     removeFindings(ScrubbedFiles::isMetadata);
-    prune();
+    pruneStore(); // the archive's disk may hang
     state.findings().forEach(BackgroundScrubber::logFinding);
     Duration interval = Duration.ofNanos(intervalNanos);
     Duration wait = created ? interval : state.untilDue(now(), interval);
@@ -157,12 +168,32 @@ final class BackgroundScrubber implements Scrubber {
     listeners.remove(listener);
   }
 
+  @Override
+  public void attach(ArchiveScrub attached) {
+    archive.set(attached);
+  }
+
+  @Override
+  public void detach(ArchiveScrub attached) {
+    archive.compareAndSet(attached, null);
+  }
+
+  @Override
+  public void submit(ScrubFinding finding) {
+    if (submitted.offer(finding)) {
+      LockSupport.unpark(thread);
+    }
+  }
+
   private void run() {
     while (true) {
       try {
         if (!runPassIfDue()) {
           long wait = nanosUntilDue();
-          throttle.park(state.findings().isEmpty() ? wait : Math.min(wait, PRUNE_NANOS));
+          throttle.park(
+              state.findings().isEmpty() && submitted.isEmpty()
+                  ? wait
+                  : Math.min(wait, PRUNE_NANOS));
           prune();
           save();
         }
@@ -204,11 +235,15 @@ final class BackgroundScrubber implements Scrubber {
 
   private void runPass(boolean onRequest) {
     try {
-      verifyAll(onRequest ? Optional.empty() : state.pass());
+      ArchiveScrub attached = archive.get();
+      verifyStore(onRequest ? Optional.empty() : state.pass(), attached == null ? 1 : 0.5);
+      boolean whole = attached == null || verifyArchive(attached);
       prune();
       state = new ScrubState(Optional.of(now()), Optional.empty(), state.findings());
       save();
-      dueAtNanos = scheduler.nanoTime() + intervalNanos;
+      dueAtNanos =
+          scheduler.nanoTime()
+              + (whole ? intervalNanos : Math.min(intervalNanos, 60 * DELAY_NANOS));
       List<CompletableFuture<ScrubStatus>> waiting = endPass(1);
       ScrubStatus status = status();
       log.info(
@@ -239,7 +274,7 @@ final class BackgroundScrubber implements Scrubber {
     return List.copyOf(served);
   }
 
-  private void verifyAll(Optional<Pass> resumed) throws IOException {
+  private void verifyStore(Optional<Pass> resumed, double share) throws IOException {
     files.requireWorking();
     files.listTables();
     long lastTable = files.tables().isEmpty() ? 0 : files.tables().lastKey();
@@ -255,7 +290,7 @@ final class BackgroundScrubber implements Scrubber {
 
     double total = bytesLeft(new Pass(0, pass.lastTable(), 0, pass.lastSegment())) + 1;
     long left = bytesLeft(pass);
-    setProgress(1 - left / total);
+    setProgress(share * (1 - left / total));
     for (Long number = files.tables().ceilingKey(pass.nextTable());
         number != null && number <= pass.lastTable();
         number = files.tables().higherKey(number)) {
@@ -263,7 +298,7 @@ final class BackgroundScrubber implements Scrubber {
       record(table.file().getFileName().toString(), files.verifyTable(number));
       pass = pass.afterTable(number);
       left -= table.bytes();
-      advance(pass, 1 - left / total);
+      advance(pass, share * (1 - left / total));
     }
     files.listSegments();
     for (Long number = files.segments().ceilingKey(pass.nextSegment());
@@ -272,7 +307,48 @@ final class BackgroundScrubber implements Scrubber {
       left -= files.segments().get(number);
       record(NumberedFiles.segmentName(number), files.verifySegment(number));
       pass = pass.afterSegment(number);
-      advance(pass, 1 - left / total);
+      advance(pass, share * (1 - left / total));
+    }
+  }
+
+  /** Returns whether all was read. An archive that is away must not end the store's passes. */
+  private boolean verifyArchive(ArchiveScrub attached) {
+    Pass pass = state.pass().orElseThrow();
+    try {
+      attached.verify(
+          pass.archiveCommit(),
+          new ArchiveScrub.Observer() {
+            @Override
+            public void read(long bytes) {
+              publishSubmitted();
+              throttle.read(bytes);
+            }
+
+            @Override
+            public void intact(Path file) {
+              removeArchiveFindings(file::equals);
+            }
+
+            @Override
+            public void reached(long commit, double share) {
+              advance(pass.inArchiveAt(commit), (1 + share) / 2);
+            }
+          });
+      return true;
+    } catch (IOException | UncheckedIOException | EngineException e) {
+      log.warn(
+          "The scrub of the store in {} could not verify its archive: {}. A scheduled pass tries again within an hour.",
+          location.directory(),
+          e.toString());
+      return false;
+    }
+  }
+
+  private void publishSubmitted() {
+    for (ScrubFinding next = submitted.poll(); next != null; next = submitted.poll()) {
+      if (status().archiveDamageCount() < MAX_ARCHIVE_FINDINGS) {
+        report(next);
+      }
     }
   }
 
@@ -339,15 +415,36 @@ final class BackgroundScrubber implements Scrubber {
   }
 
   private static void logFinding(ScrubFinding finding) {
-    if (finding.live()) {
+    if (finding.inArchive()) {
+      log.error("The scrubber found damage in the archive: {}", finding.message());
+    } else if (finding.live()) {
       log.error("The scrubber found damage in live data: {}", finding.message());
     } else {
       log.warn("The scrubber found damage in dead data: {}", finding.message());
     }
   }
 
-  /** Drops the findings whose files have left the store. */
+  /** Drops the findings whose files have left the store or its archive. */
   private void prune() {
+    publishSubmitted();
+    pruneStore();
+    removeArchiveFindings(file -> Files.notExists(file) && isArchivePresent());
+  }
+
+  private boolean isArchivePresent() {
+    ArchiveScrub attached = archive.get();
+    try {
+      if (attached != null) {
+        attached.requirePresent();
+      }
+      return true;
+    } catch (IOException e) {
+      log.debug("The findings in the archive stay while that is away.", e);
+      return false;
+    }
+  }
+
+  private void pruneStore() {
     prunedAtNanos = scheduler.nanoTime();
     removeFindings(
         name -> {
@@ -361,8 +458,16 @@ final class BackgroundScrubber implements Scrubber {
   }
 
   private void removeFindings(Predicate<String> byName) {
+    removeIf(finding -> !finding.inArchive() && byName.test(name(finding)));
+  }
+
+  private void removeArchiveFindings(Predicate<Path> byFile) {
+    removeIf(finding -> finding.inArchive() && byFile.test(finding.file()));
+  }
+
+  private void removeIf(Predicate<ScrubFinding> obsolete) {
     List<ScrubFinding> kept = new ArrayList<>(state.findings());
-    if (kept.removeIf(finding -> byName.test(name(finding)))) {
+    if (kept.removeIf(obsolete)) {
       state = state.withFindings(kept);
     }
   }

@@ -23,6 +23,7 @@ import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.leveldb.engine.index.Index;
 import io.levee.leveldb.engine.index.IndexFiles;
+import io.levee.leveldb.engine.log.ArchiveScrub;
 import io.levee.leveldb.engine.log.CommitLog;
 import io.levee.leveldb.engine.log.LogHistory;
 import io.levee.leveldb.engine.log.SegmentFiles;
@@ -362,7 +363,9 @@ public final class LevelDbEngine implements RawEngine {
     if (type == Maintenance.class) {
       return Optional.of(type.cast(maintenance));
     }
-    return type == Scrubber.class ? Optional.of(type.cast(scrubber)) : Optional.empty();
+    return type == Scrubber.class || type == ArchiveScrub.Host.class
+        ? Optional.of(type.cast(scrubber))
+        : Optional.empty();
   }
 
   private LogHistory history(RetainedSegments kept) {

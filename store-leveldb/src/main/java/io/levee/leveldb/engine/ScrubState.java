@@ -24,7 +24,7 @@ import java.util.zip.CRC32C;
  *
  * <pre>
  *   file    = version u8 (1), store id u64, last pass end, has pass u8, [pass], findings u32,
- *             finding*, CRC-32C u32
+ *             finding*, [archive commit u64, if the pass has reached the archive], CRC-32C u32
  *   pass    = next table u64, last table u64, next segment u64, last segment u64
  *   finding = name, offset u64, problem, live u8, unreadable u64, listed u8, text*, advice, time
  * </pre>
@@ -38,7 +38,17 @@ import java.util.zip.CRC32C;
 record ScrubState(Optional<Instant> lastPassEnd, Optional<Pass> pass, List<ScrubFinding> findings) {
 
   /** The numbers of the files that a pass has yet to verify. Newer files wait for the next. */
-  record Pass(long nextTable, long lastTable, long nextSegment, long lastSegment) {
+  record Pass(
+      long nextTable, long lastTable, long nextSegment, long lastSegment, long archiveCommit) {
+    Pass(long nextTable, long lastTable, long nextSegment, long lastSegment) {
+      this(nextTable, lastTable, nextSegment, lastSegment, Long.MAX_VALUE);
+    }
+
+    /** The archive comes last, and is read backwards. */
+    Pass inArchiveAt(long commit) {
+      return new Pass(lastTable + 1, lastTable, lastSegment + 1, lastSegment, commit);
+    }
+
     Pass afterTable(long table) {
       return new Pass(table + 1, lastTable, nextSegment, lastSegment);
     }
@@ -110,6 +120,9 @@ record ScrubState(Optional<Instant> lastPassEnd, Optional<Pass> pass, List<Scrub
               in.readUTF(),
               Instant.ofEpochMilli(in.readLong())));
     }
+    if (pass.isPresent() && in.available() > 0) {
+      pass = Optional.of(pass.get().inArchiveAt(in.readLong()));
+    }
     return new ScrubState(lastPassEnd, pass, List.copyOf(findings));
   }
 
@@ -136,7 +149,8 @@ record ScrubState(Optional<Instant> lastPassEnd, Optional<Pass> pass, List<Scrub
     }
     out.writeInt(findings.size());
     for (ScrubFinding finding : findings) {
-      out.writeUTF(finding.file().getFileName().toString());
+      out.writeUTF(
+          (finding.inArchive() ? finding.file() : finding.file().getFileName()).toString());
       out.writeLong(finding.offset());
       out.writeUTF(finding.problem());
       out.writeBoolean(finding.live());
@@ -147,6 +161,9 @@ record ScrubState(Optional<Instant> lastPassEnd, Optional<Pass> pass, List<Scrub
       }
       out.writeUTF(finding.advice());
       out.writeLong(finding.foundAt().toEpochMilli());
+    }
+    if (pass.isPresent() && pass.get().archiveCommit() != Long.MAX_VALUE) {
+      out.writeLong(pass.get().archiveCommit());
     }
     out.writeInt(checksum(bytes.toByteArray(), bytes.size()));
     Path unfinished =

@@ -10,6 +10,8 @@ import java.util.stream.LongStream;
  *   run:      timeline u32, first commit u64, previous link u32, id u32
  *   commit:   number u64, time u64, previous link u32, link u32
  *   progress: archived commit u64, archived-at u64, gaps u32, restorable u8 (0, 1)
+ *   since 1.2, which older builds ignore:
+ *             directory u32, newest run u64, flags u8 (01 missing, 02 unchecked, 04 needs a base)
  * </pre>
  */
 public record TimelineRecord(Run run, Commit commit, Progress progress) {
@@ -51,13 +53,81 @@ public record TimelineRecord(Run run, Commit commit, Progress progress) {
    *
    * @param archivedCommit the log is no longer needed up to this commit
    * @param archivedAtMillis every commit from before this time was archived
+   * @param restorable false before the first base, and while a gap is open
+   * @param flags reasons not to rely on {@code restorable} that need not be a gap
    */
   public record Progress(
-      long archivedCommit, long archivedAtMillis, int gaps, boolean restorable) {}
+      long archivedCommit,
+      long archivedAtMillis,
+      int gaps,
+      boolean restorable,
+      Location location,
+      int flags) {
+
+    /** The store cannot find its files in the archive. */
+    public static final int MISSING = 0x01;
+
+    /** Commits may be lost, and the next listing decides. */
+    public static final int UNCHECKED = 0x02;
+
+    /** Files are damaged or given up, and no base has been written since. */
+    public static final int NEEDS_BASE = 0x04;
+
+    /** Without a location or flags. */
+    public Progress(long archivedCommit, long archivedAtMillis, int gaps, boolean restorable) {
+      this(archivedCommit, archivedAtMillis, gaps, restorable, Location.NONE, 0);
+    }
+
+    public boolean has(int flag) {
+      return (flags & flag) != 0;
+    }
+
+    public boolean isRestorableNow() {
+      return restorable && flags == 0;
+    }
+
+    /** Returns a copy with another archived commit. */
+    public Progress at(long commit, long timeMillis) {
+      return new Progress(commit, timeMillis, gaps, restorable, location, flags);
+    }
+
+    public Progress withGaps(int count, boolean closed) {
+      return new Progress(archivedCommit, archivedAtMillis, count, closed, location, flags);
+    }
+
+    public Progress withLocation(Location changed) {
+      return new Progress(archivedCommit, archivedAtMillis, gaps, restorable, changed, flags);
+    }
+
+    public Progress withFlag(int flag, boolean set) {
+      int changed = set ? flags | flag : flags & ~flag;
+      return new Progress(archivedCommit, archivedAtMillis, gaps, restorable, location, changed);
+    }
+  }
+
+  /**
+   * Where the store has archived.
+   *
+   * @param directory the {@link #hash} of the store's directory in the archive
+   * @param newestRun the first commit of the newest run that has had a file there
+   */
+  public record Location(int directory, long newestRun) {
+
+    /** Nothing has been archived. */
+    public static final Location NONE = new Location(0, 0);
+
+    /** The directory of a store that 1.1.0 has archived. */
+    public static final int UNKNOWN = 1;
+
+    /** Is never 0 or {@link #UNKNOWN}. */
+    public static int hash(String path) {
+      return path.hashCode() | Integer.MIN_VALUE;
+    }
+  }
 
   /** The stored form under {@code key}. */
   public byte[] toBytes(byte[] key) {
-    return new FieldWriter(72)
+    return new FieldWriter(88)
         .u32(run.timeline())
         .u64(run.firstCommit())
         .u32(run.previousLink())
@@ -70,20 +140,31 @@ public record TimelineRecord(Run run, Commit commit, Progress progress) {
         .u64(progress.archivedAtMillis())
         .u32(progress.gaps())
         .u8(progress.restorable() ? 1 : 0)
+        .u32(progress.location().directory())
+        .u64(progress.location().newestRun())
+        .u8(progress.flags())
         .sealed(key);
   }
 
   /** Reads the stored form. */
   public static TimelineRecord fromBytes(byte[] key, byte[] stored) {
-    return Seal.read(
-        key,
-        stored,
-        in ->
-            new TimelineRecord(
-                    new Run(in.u32(), in.u64(), in.u32(), in.u32()),
-                    new Commit(in.u64(), in.u64(), in.u32(), in.u32()),
-                    new Progress(in.u64(), in.u64(), in.u32(), in.u8() == 1))
-                .checked());
+    return Seal.read(key, stored, TimelineRecord::read);
+  }
+
+  private static TimelineRecord read(FieldReader in) {
+    Run run = new Run(in.u32(), in.u64(), in.u32(), in.u32());
+    Commit commit = new Commit(in.u64(), in.u64(), in.u32(), in.u32());
+    Progress progress = new Progress(in.u64(), in.u64(), in.u32(), in.u8() == 1);
+    if (in.remaining() > 0) {
+      int known = Progress.MISSING | Progress.UNCHECKED | Progress.NEEDS_BASE;
+      progress =
+          progress.withLocation(new Location(in.u32(), in.u64())).withFlag(in.u8() & known, true);
+    } else if (progress.archivedCommit() >= run.firstCommit()) {
+      progress = progress.withLocation(new Location(Location.UNKNOWN, run.firstCommit()));
+    } else if (progress.restorable() || progress.gaps() > 0) {
+      progress = progress.withLocation(new Location(Location.UNKNOWN, 0));
+    }
+    return new TimelineRecord(run, commit, progress).checked();
   }
 
   private TimelineRecord checked() {

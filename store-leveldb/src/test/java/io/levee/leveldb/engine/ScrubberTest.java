@@ -17,6 +17,7 @@ import io.levee.engine.IndexType;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.index.IndexAssumptions;
 import io.levee.leveldb.engine.index.IndexFixture;
+import io.levee.leveldb.engine.log.ArchiveScrub;
 import io.levee.store.ScrubFinding;
 import io.levee.store.ScrubStatus;
 import io.levee.store.Scrubber;
@@ -30,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -378,6 +380,48 @@ class ScrubberTest {
       assertThat(resumed.findings()).isEmpty();
       assertThat(scrubAfter(engine, 50).findings()).hasSize(1);
     }
+  }
+
+  @Test
+  void resumesInTheArchiveAndRetriesOneThatIsAway() throws Exception {
+    List<Long> starts = new ArrayList<>();
+    ArchiveScrub archive =
+        new ArchiveScrub() {
+          @Override
+          public void verify(long lastCommit, Observer observer) throws IOException {
+            starts.add(lastCommit);
+            observer.reached(42, 0.5);
+            observer.read(SLOW);
+            requirePresent();
+          }
+
+          @Override
+          public void requirePresent() throws IOException {
+            throw new IOException("unmounted");
+          }
+        };
+    try (SteppedEngine engine = open(WEEK, SLOW)) {
+      engine.service(ArchiveScrub.Host.class).orElseThrow().attach(archive);
+      Runnable close = engine::close;
+      CompletableFuture<ScrubStatus> pass = scrubber(engine).startPass();
+      assertThatThrownBy(
+              () ->
+                  engine.scrubIfDue(
+                      () -> {
+                        if (!starts.isEmpty()) {
+                          close.run();
+                        }
+                      }))
+          .isInstanceOf(CancellationException.class);
+      assertThat(pass).failsWithin(Duration.ofMinutes(1));
+    }
+
+    try (SteppedEngine engine = open(WEEK, FAST)) {
+      engine.service(ArchiveScrub.Host.class).orElseThrow().attach(archive);
+      assertThat(scrubAfter(engine, 60_000).passes()).isOne();
+      assertThat(scrubAfter(engine, 3_600_000).passes()).isEqualTo(2);
+    }
+    assertThat(starts).containsExactly(Long.MAX_VALUE, 42L, Long.MAX_VALUE);
   }
 
   @Test

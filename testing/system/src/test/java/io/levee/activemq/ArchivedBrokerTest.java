@@ -166,7 +166,8 @@ final class ArchivedBrokerTest {
     archived(first);
     assertThat(attribute(active, "ArchiveRestorable")).isEqualTo(true);
 
-    mount(Files.createFile(root.resolve("no disk")));
+    Path bare = Files.createDirectory(root.resolve("mount point"));
+    mount(bare);
     send(active, "", orders(5, 10));
     await()
         .atMost(LIMIT)
@@ -178,8 +179,12 @@ final class ArchivedBrokerTest {
     assertThat(attribute(active, "ArchiveDirectory")).isEqualTo(archive.toString());
     assertThat(second.archiveStatus()).isEmpty();
     active.stop();
-    mount(disk);
     await().atMost(LIMIT).until(standby::isStarted);
+    await()
+        .atMost(LIMIT)
+        .until(() -> second.archiveStatus().orElseThrow().error().contains("files are gone"));
+    assertThat(bare).isEmptyDirectory();
+    mount(disk);
     send(standby, "", orders(10, 15));
     archived(second);
 

@@ -195,10 +195,12 @@ final class AlertRulesTest {
     new Target("a/behind", STAYS).has("levee_archive_lag_seconds", 61);
     new Target("a/failing", STAYS).has("levee_archive_failing", 1);
     new Target("a/broken", STAYS).has("levee_archive_restorable", 0);
+    new Target("a/rotten", STAYS).has("levee_scrub_damaged_files{data='archive'}", 1);
     new Target("a/first-base", "_x30 0x10").has("levee_archive_restorable", 0);
 
     assertFiring(
         "alertname='LeveeArchiveBehind',namespace='a',instance='behind'",
+        "alertname='LeveeArchiveDamaged',namespace='a',instance='rotten'",
         "alertname='LeveeArchiveFailing',namespace='a',instance='failing'",
         "alertname='LeveeArchiveNotRestorable',namespace='a',instance='broken'");
   }

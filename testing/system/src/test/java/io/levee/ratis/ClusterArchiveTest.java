@@ -5,6 +5,7 @@ import static io.levee.ratis.Queues.bodies;
 import static io.levee.ratis.Queues.send;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreArchive;
@@ -20,6 +21,7 @@ import io.levee.store.StoreTransaction;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -45,6 +47,7 @@ final class ClusterArchiveTest {
   static void startCluster() throws IOException {
     Files.createDirectory(root.resolve("disk"));
     Files.createFile(root.resolve("no disk"));
+    Files.createDirectory(root.resolve("mount point"));
     mount("disk");
     StoreOptions options =
         StoreOptions.DEFAULT.withWriteBufferBytes(256 << 10).withArchive(archive());
@@ -70,7 +73,7 @@ final class ClusterArchiveTest {
 
   @Test
   void theNextLeaderArchivesEveryCommit() throws Exception {
-    assertNoGapAfterABlockedHandover();
+    assertNoGapAfterABlockedHandover("no disk");
   }
 
   @Test
@@ -80,17 +83,23 @@ final class ClusterArchiveTest {
     cluster.start(follower);
     cluster.awaitHealthy();
 
-    assertNoGapAfterABlockedHandover();
+    assertNoGapAfterABlockedHandover("mount point");
+    assertThat(root.resolve("mount point")).isEmptyDirectory();
   }
 
-  private void assertNoGapAfterABlockedHandover() throws Exception {
-    mount("no disk");
+  private void assertNoGapAfterABlockedHandover(String instead) throws Exception {
+    mount(instead);
     long first = commit();
     List<String> atFirst = List.copyOf(sent);
     churn();
     commit();
     cluster.transferTo(follower);
     long last = commit();
+    await()
+        .until(
+            () ->
+                !store().awaitArchived(Duration.ZERO)
+                    && !store().archiveStatus().orElseThrow().error().isEmpty());
     assertThat(store().archiveStatus().orElseThrow().archivedCommit()).isLessThan(first);
     mount("disk");
 

@@ -32,6 +32,12 @@ public record ArchiveFile(
     GAP
   }
 
+  /**
+   * The usual block, and the least that a file or directory takes. The size that a file system
+   * reports is of no use: NFS gives its transfer size, and ZFS its largest record.
+   */
+  public static final int BLOCK_BYTES = 4096;
+
   static final Comparator<ArchiveFile> ORDER =
       Comparator.comparingLong(ArchiveFile::first).thenComparingLong(ArchiveFile::last);
 
@@ -75,6 +81,15 @@ public record ArchiveFile(
                 HexFormat.fromHexDigits(name.group(4)),
                 bytes))
         .filter(file -> file.first <= file.last);
+  }
+
+  /** Rounds a file's length up to whole blocks. */
+  public static long onDisk(long length) {
+    return (length + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
+  }
+
+  public long diskBytes() {
+    return onDisk(bytes);
   }
 
   /** The time of {@link #last}. */

@@ -16,6 +16,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.Arrays;
+import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 
@@ -105,6 +106,11 @@ public final class CommitFile {
 
   /** Checks the file's checksum. */
   public static void verify(ArchiveFile file) throws IOException {
+    verify(file, bytes -> {});
+  }
+
+  /** As {@link #verify(ArchiveFile)}, and reports the size of each read. */
+  public static void verify(ArchiveFile file, LongConsumer bytesRead) throws IOException {
     try (InputStream in = Files.newInputStream(file.path())) {
       CRC32C checksum = new CRC32C();
       byte[] buffer = new byte[(int) Math.min(BUFFER_BYTES, file.bytes())];
@@ -115,6 +121,7 @@ public final class CommitFile {
         }
         checksum.update(buffer, 0, read);
         left -= read;
+        bytesRead.accept(read);
       }
       if (file.bytes() <= MAGIC.length
           || new DataInputStream(in).readInt() != (int) checksum.getValue()) {

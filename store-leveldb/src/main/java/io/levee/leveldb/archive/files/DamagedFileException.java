@@ -12,10 +12,12 @@ public final class DamagedFileException extends IOException {
   private static final long serialVersionUID = 1L;
 
   private final transient Path unusable;
+  private final String problem;
 
   DamagedFileException(Path unusable, Path file, String what, Throwable cause) {
     super(file + " " + what + ".", cause);
     this.unusable = unusable;
+    problem = (file.equals(unusable) ? "it" : file.toString()) + " " + what;
   }
 
   /** Returns {@code cause} itself if the file may be intact. */
@@ -32,6 +34,11 @@ public final class DamagedFileException extends IOException {
   public boolean isReadError() {
     return getCause() instanceof IOException cause
         && !(cause instanceof NoSuchFileException || cause instanceof EOFException);
+  }
+
+  /** What is wrong with {@link #unusable}, as a clause. */
+  public String problem() {
+    return problem;
   }
 
   /** The commit file, or the manifest of the base, that cannot be used. */

@@ -65,7 +65,7 @@ public final class Layout {
             ArchiveFile.hex(run.id())));
   }
 
-  static Optional<Run> parseRun(Path directory) {
+  public static Optional<Run> parseRun(Path directory) {
     Matcher name = ArchiveDirectory.RUN.matcher(directory.getFileName().toString());
     return name.matches()
         ? Optional.of(

@@ -82,7 +82,13 @@ final class RunFiles {
         span = span.with(file);
         spans.set(spans.size() - 1, span);
       } else {
-        span = new Span(file.first(), file.timeMillis(), file, file.bytes());
+        span =
+            new Span(
+                file.first(),
+                file.timeMillis(),
+                file,
+                file.bytes(),
+                file.diskBytes() + ArchiveFile.BLOCK_BYTES);
         spans.add(span);
       }
     }

@@ -11,8 +11,10 @@ import java.util.List;
  * @param first the first commit
  * @param firstTimeMillis the time in the name of the first file
  * @param newest the file with the last commit
+ * @param diskBytes the blocks of the files, and one for their directory
  */
-public record Span(long first, long firstTimeMillis, ArchiveFile newest, long bytes) {
+public record Span(
+    long first, long firstTimeMillis, ArchiveFile newest, long bytes, long diskBytes) {
 
   public long last() {
     return newest.last();
@@ -24,7 +26,11 @@ public record Span(long first, long firstTimeMillis, ArchiveFile newest, long by
 
   Span with(ArchiveFile next) {
     return new Span(
-        first, firstTimeMillis, next.last() > last() ? next : newest, bytes + next.bytes());
+        first,
+        firstTimeMillis,
+        next.last() > last() ? next : newest,
+        bytes + next.bytes(),
+        diskBytes + next.diskBytes());
   }
 
   /** Lists the files again, in commit order. They can overlap after a takeover. */

@@ -12,6 +12,7 @@ import io.levee.leveldb.engine.directory.TargetChecks;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
@@ -22,6 +23,7 @@ import java.util.UUID;
  */
 final class ArchiveDisk {
 
+  final ArchivePresence presence;
   private final ArchivedStore store;
   private final Path directory;
   private final long reserveBytes;
@@ -30,6 +32,7 @@ final class ArchiveDisk {
     this.store = store;
     this.directory = store.archive.resolve(storeId.toString());
     this.reserveBytes = reserveBytes;
+    presence = new ArchivePresence(store, directory);
   }
 
   /** The store's directory in the archive. */
@@ -42,9 +45,18 @@ final class ArchiveDisk {
     return Layout.ofRun(directory, store.stamper.run());
   }
 
+  /** Throws if the store's files are gone, unless the operator has asked to start afresh. */
+  void requirePresentOrStartAfresh() throws IOException {
+    presence.startAfreshIfAsked(() -> createBelow(store.archive, ownRun()));
+    presence.require();
+  }
+
   /** Begins a file. One file per {@code purpose} can be open at a time. */
   NewFile create(String purpose) throws IOException {
-    createDirectories(directory);
+    presence.require();
+    if (!presence.isExpected()) {
+      createBelow(directory.getRoot(), directory);
+    }
     requireRoom();
     String writer = ArchiveFile.hex(store.stamper.run().id());
     return new NewFile(directory.resolve(writer + "-" + purpose + Layout.TEMPORARY));
@@ -58,8 +70,8 @@ final class ArchiveDisk {
   }
 
   /** Whether a file can be written and synced now. */
-  boolean isWorking() {
-    try (NewFile probe = create("probe")) {
+  boolean isWorking(String purpose) {
+    try (NewFile probe = create(purpose)) {
       probe.write(0);
       probe.file.sync();
       return true;
@@ -104,24 +116,32 @@ final class ArchiveDisk {
     }
   }
 
-  private static void createDirectories(Path path) throws IOException {
-    if (!Files.isDirectory(path)) {
+  /** Never creates {@code root}, whose disk may have been unmounted a moment ago. */
+  private static void createBelow(Path root, Path path) throws IOException {
+    if (!path.equals(root) && !Files.isDirectory(path)) {
       TargetChecks.requireArchivable(path);
-      createDirectories(path.getParent());
-      Files.createDirectories(path);
+      createBelow(root, path.getParent());
+      try {
+        Files.createDirectory(path);
+      } catch (FileAlreadyExistsException e) {
+        if (!Files.isDirectory(path)) {
+          throw e;
+        }
+      }
       DurableFiles.syncIfPossible(path.getParent());
     }
   }
 
   /** Synchronized with the rename, which may be about to use the directory. */
   synchronized void deleteIfEmpty(Path path) throws IOException {
-    if (Layout.list(path).isEmpty()) {
+    if (Layout.list(path).isEmpty() && !presence.dependsOn(path)) {
       Files.deleteIfExists(path);
     }
   }
 
   private synchronized void rename(Path file, Path target) throws IOException {
-    createDirectories(target.getParent());
+    presence.require();
+    createBelow(directory, target.getParent());
     Files.move(file, target, ATOMIC_MOVE);
   }
 
@@ -148,13 +168,14 @@ final class ArchiveDisk {
       size += length;
     }
 
-    /** Durably gives the file its name, and returns its size. */
+    /** Durably gives the file its name, and returns the disk space that it takes. */
     long install(Path target) throws IOException {
       file.sync();
       file.close();
       rename(path, target);
       DurableFiles.sync(target.getParent());
-      return size;
+      presence.installed(target);
+      return ArchiveFile.onDisk(size);
     }
 
     @Override

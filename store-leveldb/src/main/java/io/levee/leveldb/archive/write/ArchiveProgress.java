@@ -1,5 +1,6 @@
 package io.levee.leveldb.archive.write;
 
+import io.levee.leveldb.key.TimelineRecord.Location;
 import io.levee.leveldb.key.TimelineRecord.Progress;
 import io.levee.store.ArchiveStatus;
 
@@ -7,6 +8,7 @@ import io.levee.store.ArchiveStatus;
 final class ArchiveProgress {
 
   private volatile Progress current;
+  private boolean located;
   private long bytes;
   private long skips;
   private long doubts;
@@ -25,12 +27,36 @@ final class ArchiveProgress {
         lag == 0 ? 0 : Math.max(0, nowMillis - progress.archivedAtMillis()),
         backlogBytes,
         progress.gaps(),
-        progress.restorable(),
-        error);
+        progress.isRestorableNow(),
+        error.isEmpty() && progress.has(Progress.MISSING)
+            ? "the store cannot find its files in the archive's directory"
+            : error);
   }
 
   Progress current() {
     return current;
+  }
+
+  /** As {@link #current}, but promises nothing before this opening has looked for its files. */
+  synchronized Progress reported() {
+    return located ? current : current.withFlag(Progress.UNCHECKED, true);
+  }
+
+  /** Notes that the store has files of the run that begins with {@code run} in a directory. */
+  synchronized void locate(int directory, long run) {
+    Location known = current.location();
+    if (known.directory() != directory || known.newestRun() < run) {
+      current = current.withLocation(new Location(directory, run));
+    }
+  }
+
+  /** Notes the result of looking for the store's files. What comes back has to be checked. */
+  synchronized void setMissing(boolean missing) {
+    located = true;
+    current = current.withFlag(Progress.MISSING, missing);
+    if (missing) {
+      distrust();
+    }
   }
 
   long archivedCommit() {
@@ -39,7 +65,7 @@ final class ArchiveProgress {
 
   /** Notes that everything up to {@code commit}, and from before {@code timeMillis}, is done. */
   synchronized void archived(long commit, long timeMillis, long fileBytes) {
-    current = new Progress(commit, timeMillis, current.gaps(), current.restorable());
+    current = current.at(commit, timeMillis);
     bytes += fileBytes;
     notifyAll();
   }
@@ -47,11 +73,24 @@ final class ArchiveProgress {
   /** Like {@link #archived}, for commits that were left out. */
   synchronized void skipped(long commit, long timeMillis) {
     skips++;
-    doubt();
+    distrust();
     archived(commit, timeMillis, 0);
   }
 
-  /** Counts the calls of {@link #skipped}. A base is void if one came in between. */
+  /** Promises nothing until a base that begins after this call is complete. */
+  synchronized void requireNewBase() {
+    skips++;
+    distrust();
+    current = current.withFlag(Progress.NEEDS_BASE, true);
+  }
+
+  synchronized void baseWritten(long skipsBefore) {
+    if (skipsBefore == skips) {
+      current = current.withFlag(Progress.NEEDS_BASE, false);
+    }
+  }
+
+  /** Counts {@link #skipped} and {@link #requireNewBase}, which void a running base. */
   synchronized long skips() {
     return skips;
   }
@@ -61,11 +100,17 @@ final class ArchiveProgress {
     doubts++;
   }
 
+  /** As {@link #doubt}, and promises nothing until that check. */
+  synchronized void distrust() {
+    doubt();
+    current = current.withFlag(Progress.UNCHECKED, true);
+  }
+
   synchronized long doubts() {
     return doubts;
   }
 
-  /** The bytes of the commit files that this opening has written. */
+  /** The disk space of the commit files that this opening has written. */
   synchronized long bytes() {
     return bytes;
   }
@@ -74,26 +119,25 @@ final class ArchiveProgress {
   synchronized boolean broken() {
     boolean isNew = current.restorable();
     int gaps = current.gaps() + (isNew ? 1 : 0);
-    current = new Progress(current.archivedCommit(), current.archivedAtMillis(), gaps, false);
+    current = current.withGaps(gaps, false);
     return isNew;
   }
 
   /** Notes that the archive was found restorable. Returns whether it was not before. */
   synchronized boolean restorable(long doubtsBefore) {
-    if (doubtsBefore != doubts) {
+    if (doubtsBefore != doubts || current.has(Progress.NEEDS_BASE)) {
       return false;
     }
     boolean isNew = !current.restorable();
     doubtsAtCheck = doubts;
-    current =
-        new Progress(current.archivedCommit(), current.archivedAtMillis(), current.gaps(), true);
+    current = current.withGaps(current.gaps(), true).withFlag(Progress.UNCHECKED, false);
     notifyAll();
     return isNew;
   }
 
   /** Whether this opening has found the archive restorable, and nothing has been lost since. */
   synchronized boolean isChecked() {
-    return current.restorable() && doubtsAtCheck == doubts;
+    return current.isRestorableNow() && doubtsAtCheck == doubts;
   }
 
   /** Waits once, for at most {@code millis}, and returns whether {@code commit} is safe. */

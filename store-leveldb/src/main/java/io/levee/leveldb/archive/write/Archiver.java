@@ -46,6 +46,7 @@ public final class Archiver {
   // Set by start.
   private ArchivedStore store;
   private CommitShipper shipper;
+  private ArchiveScrubber scrubber;
   private ArchiveTask commits;
   private ArchiveTask bases;
   private List<ArchiveTask> tasks = List.of();
@@ -103,7 +104,10 @@ public final class Archiver {
             directory);
     ArchiveDisk disk = new ArchiveDisk(store, storeId, reserveBytes);
     shipper = new CommitShipper(store, disk);
-    BaseKeeper keeper = new BaseKeeper(store, disk, options, storeId, shipper::isOverrun);
+    scrubber = new ArchiveScrubber(store, disk);
+    scrubber.start();
+    BaseKeeper keeper =
+        new BaseKeeper(store, disk, options, storeId, scrubber, shipper::hasLossAhead);
     bases = new ArchiveTask("levee-archive-bases", store, true, keeper::step);
     commits = new ArchiveTask("levee-archive-commits", store, false, shipper::ship);
     tasks =
@@ -138,7 +142,7 @@ public final class Archiver {
   /** Does not block. */
   public ArchiveStatus status() {
     return ArchiveProgress.status(
-        stamper.progress().current(),
+        stamper.progress().reported(),
         store.confirmedCommit(),
         clock.millis(),
         history.retainedBytes().getAsLong(),
@@ -189,6 +193,7 @@ public final class Archiver {
     } catch (InterruptedException e) {
       interrupted = true;
     } finally {
+      scrubber.stop();
       store.stop();
       if (interrupted) {
         Thread.currentThread().interrupt();

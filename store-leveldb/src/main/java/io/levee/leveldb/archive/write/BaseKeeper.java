@@ -9,13 +9,13 @@ import io.levee.leveldb.archive.files.Catalog;
 import io.levee.leveldb.archive.files.DamagedFileException;
 import io.levee.leveldb.archive.files.Span;
 import io.levee.leveldb.archive.files.Timeline;
+import io.levee.leveldb.key.TimelineRecord.Progress;
 import io.levee.leveldb.key.TimelineRecord.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -24,8 +24,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Checks from a listing of the archive that the newest commit can be restored, writes a base when
- * one is needed, and applies the retention. So it also repairs an archive that was emptied or
- * replaced.
+ * one is needed, and applies the retention. So it also repairs an archive that has lost some files.
  */
 final class BaseKeeper {
 
@@ -46,7 +45,8 @@ final class BaseKeeper {
   private final ArchiveOptions options;
   private final UUID storeId;
   private final BooleanSupplier overrun;
-  private final Set<Path> unusable = new HashSet<>();
+  private final Set<Path> unusable;
+  private final ArchiveScrubber scrubber;
   private final Pruner pruner;
   private BaseWriter unfinished; // null if there is none
   private Path unreadable; // at the last read error; null if the whole disk failed
@@ -61,6 +61,7 @@ final class BaseKeeper {
       ArchiveDisk disk,
       ArchiveOptions options,
       UUID storeId,
+      ArchiveScrubber scrubber,
       BooleanSupplier overrun) {
     this.store = store;
     this.disk = disk;
@@ -68,6 +69,8 @@ final class BaseKeeper {
     this.options = options;
     this.storeId = storeId;
     this.overrun = overrun;
+    this.scrubber = scrubber;
+    unusable = scrubber.unusable;
     pruner = new Pruner(store, disk, options, unusable);
   }
 
@@ -75,11 +78,12 @@ final class BaseKeeper {
    * Does what is due. A part that fails does not hold up the others, which may make room for it.
    */
   void step() throws IOException {
+    disk.requirePresentOrStartAfresh();
     List<IOException> failures = new ArrayList<>();
     try {
       attempt(this::finishBase, failures);
       if (isCheckDue()) {
-        attempt(() -> check(failures), failures);
+        attempt(() -> check(failures, false), failures);
         attempt(this::finishBase, failures);
       }
     } catch (RuntimeException | Error e) {
@@ -93,14 +97,19 @@ final class BaseKeeper {
     }
   }
 
-  private void attempt(ArchiveTask.Step part, List<IOException> failures) {
+  private void attempt(ArchiveTask.Step part, List<IOException> failures) throws IOException {
     try {
       part.run();
     } catch (IOException e) {
+      disk.presence.require(); // without its disk, every file looks deleted
       if (e instanceof DamagedFileException damage
           && isLasting(damage)
           && unusable.add(damage.unusable())) {
         log.warn("The archive in {} is damaged: {}", store.archive, e.getMessage());
+        if (Files.exists(damage.unusable())) {
+          scrubber.requireNewBase();
+          scrubber.report(damage);
+        }
         checkWanted = true;
       } else {
         failures.add(e);
@@ -114,16 +123,15 @@ final class BaseKeeper {
       return true;
     }
     Path before = unreadable;
-    unreadable = disk.isWorking() ? damage.unusable() : null;
+    unreadable = disk.isWorking("probe") ? damage.unusable() : null;
     return unreadable != null && unreadable.equals(before);
   }
 
   private void finishBase() throws IOException {
     if (unfinished != null && (unfinished.isConsistent() || unfinished.isVoid())) {
       if (unfinished.isConsistent()) {
-        unfinished.writeManifest(storeId);
         // The new base may have the name of a damaged one.
-        unusable.removeIf(file -> disk.ownRun().equals(file.getParent()));
+        unusable.remove(unfinished.writeManifest(storeId));
       }
       unfinished = null;
       checkWanted = true;
@@ -147,7 +155,7 @@ final class BaseKeeper {
     return progress.archivedCommit() >= store.stamper.start().number() && !overrun.getAsBoolean();
   }
 
-  private void check(List<IOException> failures) throws IOException {
+  private void check(List<IOException> failures, boolean suspected) throws IOException {
     checkWanted = false;
     checkedAtNanos = System.nanoTime();
     bytesAtCheck = progress.bytes();
@@ -167,6 +175,13 @@ final class BaseKeeper {
     long took = System.nanoTime() - checkedAtNanos;
     listingNanos = Math.min(took, lastListingNanos); // one long listing may be a disk that hung
     lastListingNanos = took;
+    disk.presence.require();
+    if (base.isEmpty() && progress.current().restorable() && caughtUp && !suspected) {
+      // The disk may have been away during the listing, so a gap takes a second one.
+      progress.distrust();
+      check(failures, true);
+      return;
+    }
     if (caughtUp) {
       report(base.isPresent(), own, archived, doubts);
     }
@@ -175,6 +190,7 @@ final class BaseKeeper {
     if (caughtUp
         && unfinished == null
         && (base.isEmpty()
+            || progress.current().has(Progress.NEEDS_BASE)
             || isOld(base.get(), own)
             || displacesRival(timelines, base.get(), archived))) {
       BaseWriter writer = new BaseWriter(store, disk);
@@ -202,7 +218,7 @@ final class BaseKeeper {
   private void report(boolean restorable, Timeline own, long archived, long doubts) {
     if (!restorable) {
       store.reportGap(
-          "commit %d cannot be restored from it: the store was changed without it or copied, or files are missing"
+          "commit %d cannot be restored from it: the store was changed without it or copied, or files are missing or damaged"
               .formatted(archived));
     } else if (!overrun.getAsBoolean() && progress.restorable(doubts)) {
       log.info(
@@ -232,7 +248,7 @@ final class BaseKeeper {
     long since =
         own.spans().stream()
             .filter(span -> span.last() > base.first())
-            .mapToLong(Span::bytes)
+            .mapToLong(Span::diskBytes)
             .sum();
     long size = store.engine.approximateSizeBytes(BaseWriter.ALL_KEYS);
     return since >= Math.max(MIN_BYTES_PER_BASE, BASES * size)

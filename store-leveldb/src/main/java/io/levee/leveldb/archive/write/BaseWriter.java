@@ -56,7 +56,7 @@ final class BaseWriter {
     return Layout.ofPieces(disk.ownRun(), first);
   }
 
-  /** Whether the archive has got a gap since the base began. */
+  /** Whether the archive has got a gap or damage since the base began. */
   boolean isVoid() {
     return store.progress.skips() != skips;
   }
@@ -121,8 +121,8 @@ final class BaseWriter {
     return store.progress.archivedCommit() >= last.number() && !isVoid();
   }
 
-  /** Makes the pieces a base. */
-  void writeManifest(UUID storeId) throws IOException {
+  /** Makes the pieces a base, and returns its manifest. */
+  Path writeManifest(UUID storeId) throws IOException {
     Path directory = store.history.directory();
     BackupManifest manifest =
         new BackupManifest(
@@ -134,5 +134,7 @@ final class BaseWriter {
             pieces);
     String name = ArchiveFile.name(ArchiveFile.Kind.BASE, first, last);
     disk.write(PURPOSE, disk.ownRun().resolve(name), manifest.encode());
+    store.progress.baseWritten(skips);
+    return disk.ownRun().resolve(name);
   }
 }

@@ -14,8 +14,10 @@ import io.levee.leveldb.key.TimelineRecord;
 import io.levee.leveldb.key.TimelineRecord.Commit;
 import io.levee.leveldb.key.TimelineRecord.Run;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Copies commits from the store's log into the archive. It begins after the last commit that the
@@ -38,6 +40,10 @@ final class CommitShipper {
   /** At or before the record of the next commit. */
   private volatile LogPosition cursor;
 
+  /** The newest commit at the last loss. The gap stays open until the archive has got that far. */
+  private final AtomicLong lostThrough = new AtomicLong();
+
+  private Path lastFile; // null before the first
   private boolean found;
 
   CommitShipper(ArchivedStore store, ArchiveDisk disk) {
@@ -49,14 +55,25 @@ final class CommitShipper {
   }
 
   /** Whether the store has freed commits that were still to be copied. For any thread. */
-  boolean isOverrun() {
+  private boolean isOverrun() {
     return store.history.newestDropped().getAsLong() > cursor.segment();
+  }
+
+  /** Whether commits after the archived one are lost, which no listing shows. For any thread. */
+  boolean hasLossAhead() {
+    return isOverrun() || progress.archivedCommit() < lostThrough.get();
+  }
+
+  private void reportLoss(long through, String reason) {
+    lostThrough.accumulateAndGet(through, Math::max);
+    progress.doubt();
+    store.reportGap(reason);
   }
 
   /** Reports the gap at once, because {@link #ship} may hang. For any thread. */
   void watch() {
     if (isOverrun()) {
-      store.reportGap(OVERRUN);
+      reportLoss(store.confirmedCommit(), OVERRUN);
     }
   }
 
@@ -167,8 +184,12 @@ final class CommitShipper {
       }
       writer.finish();
       Path hour = Layout.ofHour(Layout.ofRun(disk.directory(), first.run()), last.timeMillis());
-      long bytes =
-          file.install(hour.resolve(ArchiveFile.name(Kind.COMMITS, first.commit().number(), last)));
+      Path name = hour.resolve(ArchiveFile.name(Kind.COMMITS, first.commit().number(), last));
+      long bytes = file.install(name);
+      if (lastFile != null && !Files.exists(lastFile)) {
+        progress.distrust(); // unless the retention has deleted it, this is an older copy
+      }
+      lastFile = name;
       cursor = end;
       if (first.commit().number() == store.stamper.run().firstCommit()) {
         progress.doubt(); // a copy of the store may have continued the timeline already
@@ -201,7 +222,7 @@ final class CommitShipper {
     LogPosition end = store.history.end().get();
     Commit newest = store.stamper.latest();
     store.sync();
-    store.reportGap(reason);
+    reportLoss(newest.number(), reason);
     recordGap(store.stamper.run(), newest);
     cursor = end;
     found = true;

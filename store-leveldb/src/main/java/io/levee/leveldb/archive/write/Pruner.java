@@ -114,6 +114,7 @@ final class Pruner {
       throws IOException {
     Deque<Span> spans = new ArrayDeque<>(timeline.spans());
     Deque<ArchiveFile> bases = new ArrayDeque<>(timeline.bases());
+    Deque<ArchiveFile> losses = new ArrayDeque<>(timeline.losses());
     boolean replaces = false;
     long highest = 0;
     List<Cut> cuts = new ArrayList<>();
@@ -122,12 +123,15 @@ final class Pruner {
       List<ArchiveFile> replaced = new ArrayList<>();
       long bytes = 0;
       while (!spans.isEmpty() && spans.element().last() <= base.first()) {
-        bytes += spans.element().bytes();
+        bytes += spans.element().diskBytes();
         replaced.add(spans.remove().newest());
       }
       while (bases.element().first() < base.first()) {
-        bytes += sized ? sizeOf(Base.piecesOf(bases.element())) : 0;
+        bytes += sized ? bases.element().diskBytes() + sizeOf(Base.piecesOf(bases.element())) : 0;
         replaced.add(bases.remove());
+      }
+      while (!losses.isEmpty() && losses.element().last() <= base.first()) {
+        bytes += losses.remove().diskBytes();
       }
       for (ArchiveFile file : replaced) {
         highest = file.timeMillis() <= now ? Math.max(highest, file.timeMillis()) : highest;
@@ -231,7 +235,12 @@ final class Pruner {
   private static long sizeOf(List<Timeline> timelines) throws IOException {
     long total = 0;
     for (Timeline timeline : timelines) {
-      total += timeline.spans().stream().mapToLong(Span::bytes).sum();
+      total += timeline.spans().stream().mapToLong(Span::diskBytes).sum();
+      total +=
+          Stream.concat(timeline.bases().stream(), timeline.losses().stream())
+              .mapToLong(ArchiveFile::diskBytes)
+              .sum();
+      total += (long) timeline.runDirectories().size() * ArchiveFile.BLOCK_BYTES;
       for (Path pieces : timeline.pieceDirectories()) {
         total += sizeOf(pieces);
       }
@@ -240,7 +249,10 @@ final class Pruner {
   }
 
   private static long sizeOf(Path pieces) throws IOException {
-    return Layout.list(pieces).stream().mapToLong(piece -> piece.toFile().length()).sum();
+    return ArchiveFile.BLOCK_BYTES
+        + Layout.list(pieces).stream()
+            .mapToLong(piece -> ArchiveFile.onDisk(piece.toFile().length()))
+            .sum();
   }
 
   /** Only if the store's size is to blame: otherwise the next base makes room. */

@@ -75,10 +75,7 @@ final class Stamper implements BatchStamps {
   boolean isOutOfDate() {
     Progress last = written;
     Progress now = progress.current();
-    return last == null
-        || last.archivedCommit() != now.archivedCommit()
-        || last.gaps() != now.gaps()
-        || last.restorable() != now.restorable();
+    return last == null || !last.equals(now.at(now.archivedCommit(), last.archivedAtMillis()));
   }
 
   Run run() {
