@@ -50,7 +50,9 @@ public final class ArchiveOracle {
     ARCHIVE_FORKED,
     /** The archive does not reach the newest commit after a fault has ended. */
     ARCHIVE_STUCK,
-    /** Verify does not name a damaged file. */
+    /** The status promises a commit that cannot be restored, or hides an outage. */
+    FALSE_STATUS,
+    /** Verify or a scrub does not name a damaged file. */
     UNREPORTED_DAMAGE;
 
     /** Returns the exception that ends the round. */
@@ -185,6 +187,20 @@ public final class ArchiveOracle {
         && ranges().stream().noneMatch(range -> keeps(promised.get(), range))) {
       throw Finding.ARCHIVE_GAP.of("the archive had " + promised.get() + ", and now has " + report);
     }
+  }
+
+  /** Checks a commit that the status has called restorable. */
+  public void checkPromise(long commit) throws BadRoundException, IOException {
+    verify();
+    boolean prunes =
+        archive.maxBytes() > 0
+            || archive.retentionMillis() < ArchiveOptions.of(target).retentionMillis();
+    boolean pruned = prunes && !ranges().isEmpty() && ranges().get(0).firstCommit() > commit;
+    if (!pruned && !isListed(RestorePoint.ofCommit(commit))) {
+      throw Finding.FALSE_STATUS.of("commit " + commit + " is called restorable: " + report);
+    }
+    restore(RestorePoint.ofCommit(commit));
+    counts.accept("status-true");
   }
 
   /** Restores the newest commit. */

@@ -37,7 +37,7 @@ public final class ArchiveVolume implements Closeable {
         ScratchFileSystem.create("ext4", bytes, Files.createDirectory(directory));
     ArchiveVolume volume = new ArchiveVolume(directory, disk);
     try {
-      // The link dangles during a remount, so nothing is written below the mount point.
+      // The link dangles during a remount, which a store that has yet to archive cannot detect.
       Files.createSymbolicLink(volume.archive(), Files.createDirectory(disk.resolve("archive")));
       disk.sync();
     } catch (IOException e) {
@@ -67,8 +67,15 @@ public final class ArchiveVolume implements Closeable {
           outage = disk::restorePower;
         }
       }
-      case DAMAGE -> throw new IllegalArgumentException(fault + " is no outage");
+      case UNMOUNT, LATE_MOUNT -> unmount();
+      case DAMAGE, FLIP -> throw new IllegalArgumentException(fault + " is no outage");
     }
+  }
+
+  /** Leaves an empty directory in the archive's place, until {@link #resume}. */
+  public void unmount() throws IOException {
+    outage = disk.detach();
+    Files.createDirectories(disk.resolve("archive"));
   }
 
   /** Ends the outage, if there is one. */
@@ -79,11 +86,13 @@ public final class ArchiveVolume implements Closeable {
   }
 
   /** Damages one file. The pause keeps the writer from deleting it first. */
-  public DamagedFile damage(ProcessHandle writer, SplittableRandom random)
+  public DamagedFile damage(ProcessHandle writer, ArchiveFault fault, SplittableRandom random)
       throws IOException, InterruptedException {
     Closeable paused = pause(writer);
     try (paused) {
-      DamagedFile damaged = DamagedFile.create(archive().toRealPath(), damagedBases, random);
+      DamagedFile damaged =
+          DamagedFile.create(
+              archive().toRealPath(), damagedBases, fault == ArchiveFault.FLIP, random);
       sync();
       return damaged;
     }

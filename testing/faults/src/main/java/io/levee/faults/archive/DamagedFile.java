@@ -33,7 +33,8 @@ public final class DamagedFile {
   }
 
   /** Skips the bases in {@code damagedBases}, because verify names one file of each base. */
-  static DamagedFile create(Path archive, Set<Path> damagedBases, SplittableRandom random)
+  static DamagedFile create(
+      Path archive, Set<Path> damagedBases, boolean flip, SplittableRandom random)
       throws IOException {
     Map<String, List<Target>> byKind = new TreeMap<>();
     for (Target target : targets(archive)) {
@@ -50,6 +51,10 @@ public final class DamagedFile {
     Damage deletion = new Damage(Damage.Operation.DELETE, file, 0, 0, 0);
     Damage damage =
         random.nextInt(5) == 0 ? deletion : Damage.draw(archive, file, random).orElse(deletion);
+    if (flip) {
+      int offset = random.nextInt(Math.toIntExact(Files.size(target.file())));
+      damage = new Damage(Damage.Operation.FLIP, file, offset, 1, random.nextInt(8));
+    }
     damage.applyTo(archive);
     damagedBases.add(target.named());
     return new DamagedFile(target, damage);
@@ -75,7 +80,7 @@ public final class DamagedFile {
     return file.getFileName().toString().split("-", -1)[index];
   }
 
-  Path path() {
+  public Path path() {
     return target.file();
   }
 
@@ -90,7 +95,7 @@ public final class DamagedFile {
   }
 
   /** Of the deleted files, only a piece is named by another file. */
-  boolean isEvident() throws IOException {
+  public boolean isEvident() throws IOException {
     return fingerprint.equals(fingerprint()) && Files.exists(target.named());
   }
 

@@ -10,17 +10,29 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A {@link SwarmMain} whose stores write an archive. It adds the command {@code await MILLIS}. */
+/**
+ * A {@link SwarmMain} whose stores write an archive. It adds the commands {@code await MILLIS} and
+ * {@code scrub}.
+ */
 final class ArchiveMain {
 
   /** The answer to {@code await}. {@code commit} was the newest one before the wait. */
-  record Awaited(boolean archived, long commit, long gaps) {
+  record Awaited(
+      boolean archived,
+      long commit,
+      long gaps,
+      long archivedCommit,
+      boolean restorable,
+      boolean failing) {
 
     static Awaited parse(List<String> words) {
       return new Awaited(
           Boolean.parseBoolean(words.get(0)),
           Long.parseLong(words.get(1)),
-          Long.parseLong(words.get(2)));
+          Long.parseLong(words.get(2)),
+          Long.parseLong(words.get(3)),
+          Boolean.parseBoolean(words.get(4)),
+          Boolean.parseBoolean(words.get(5)));
     }
   }
 
@@ -116,13 +128,24 @@ final class ArchiveMain {
 
     @Override
     public String execute(String... words) throws Exception {
+      if (words[0].equals("scrub")) {
+        return store.scrubber().orElseThrow().startPass().get().findings().toString();
+      }
       if (!words[0].equals("await")) {
         return frontEnd.execute(words);
       }
       long commit = store.status().commitNumber();
       boolean archived = store.awaitArchived(Duration.ofMillis(Long.parseLong(words[1])));
       ArchiveStatus status = store.archiveStatus().orElseThrow();
-      return archived + " " + commit + " " + status.gaps() + " " + status;
+      return "%s %s %s %s %s %s %s"
+          .formatted(
+              archived,
+              commit,
+              status.gaps(),
+              status.archivedCommit(),
+              status.restorable(),
+              !status.error().isEmpty(),
+              status);
     }
 
     @Override

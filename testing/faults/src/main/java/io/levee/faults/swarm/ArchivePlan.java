@@ -32,7 +32,7 @@ record ArchivePlan(
   record Incident(Optional<ArchiveFault> archive, Optional<Fault> store) {
 
     boolean hasOutage() {
-      return archive.filter(fault -> fault != ArchiveFault.DAMAGE).isPresent();
+      return archive.filter(ArchiveFault::isOutage).isPresent();
     }
 
     @Override

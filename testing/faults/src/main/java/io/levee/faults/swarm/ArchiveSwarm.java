@@ -11,9 +11,12 @@ import io.levee.faults.swarm.ArchivePlan.Incident;
 import io.levee.faults.swarm.ArchivePlan.Limit;
 import io.levee.faults.swarm.Plan.Fault;
 import io.levee.faults.swarm.Seed.Aborted;
+import io.levee.faults.system.Directories;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeoutException;
@@ -84,6 +87,8 @@ public final class ArchiveSwarm extends SwarmCampaign {
         }
         if (incident.archive().equals(Optional.of(ArchiveFault.DAMAGE))) {
           damage(incident);
+        } else if (incident.archive().equals(Optional.of(ArchiveFault.FLIP))) {
+          flip(incident);
         } else {
           outage(incident);
         }
@@ -97,6 +102,8 @@ public final class ArchiveSwarm extends SwarmCampaign {
 
     private void outage(Incident incident)
         throws IOException, InterruptedException, TimeoutException, Aborted, BadRoundException {
+      boolean unmounts = incident.archive().filter(ArchiveFault::unmounts).isPresent();
+      long gapsBefore = unmounts ? awaitArchived().gaps() : 0; // a new store expects no files
       if (incident.archive().isPresent()) {
         interrupt(incident.archive().get());
         if (incident.store().equals(Optional.of(Fault.DISK_FULL))) {
@@ -106,14 +113,19 @@ public final class ArchiveSwarm extends SwarmCampaign {
       if (incident.store().isPresent()) {
         boolean holds = incident.archive().filter(ArchiveFault::holdsThreads).isPresent();
         inject(incident.store().get(), holds ? volume::resume : () -> {});
-        boolean readable = !incident.archive().equals(Optional.of(ArchiveFault.POWER_CUT));
+        boolean readable =
+            !unmounts && !incident.archive().equals(Optional.of(ArchiveFault.POWER_CUT));
         if (readable && SeedRun.endsProcess(incident.store().get())) {
           oracle.verify(); // what another site would find
           oracle.restoreNewest();
         }
         run.work(run.start(), 1);
       }
+      if (unmounts) {
+        checkUnmounted(gapsBefore);
+      }
       volume.resume();
+      checkStatus();
       if (random.nextBoolean()) { // otherwise the next fault finds the backlog
         settle(Duration.ZERO);
         oracle.restoreAtRandom(random);
@@ -128,7 +140,12 @@ public final class ArchiveSwarm extends SwarmCampaign {
       }
       // A store that cannot read its archive takes it for lost.
       mayReportGap |= fault == ArchiveFault.POWER_CUT || fault == ArchiveFault.IO_ERRORS;
-      volume.interrupt(fault, writer(), random);
+      if (fault == ArchiveFault.LATE_MOUNT) {
+        run.stop();
+        volume.unmount();
+      } else {
+        volume.interrupt(fault, writer(), random);
+      }
       run.work(run.start(), 1);
       boolean archived = Awaited.parse(await(STALL).words()).archived();
       seed().count(archived ? "archive went on" : "archive stalled", fault);
@@ -137,10 +154,56 @@ public final class ArchiveSwarm extends SwarmCampaign {
       }
     }
 
+    private void checkUnmounted(long gapsBefore)
+        throws IOException, InterruptedException, TimeoutException, Aborted, BadRoundException {
+      long began = System.nanoTime();
+      Awaited status;
+      do {
+        status = Awaited.parse(await(STALL).words());
+        List<Path> hidden = Directories.children(volume.archive());
+        if (!hidden.isEmpty()
+            || status.gaps() > gapsBefore + 1
+            || System.nanoTime() - began > LIMIT.toNanos()) {
+          throw Finding.FALSE_STATUS.of(status + " while the bare mount point holds " + hidden);
+        }
+      } while (!status.failing() || status.restorable());
+    }
+
+    private void checkStatus()
+        throws IOException, InterruptedException, TimeoutException, Aborted, BadRoundException {
+      Awaited status = Awaited.parse(await(Duration.ZERO).words());
+      if (status.restorable()) {
+        oracle.checkPromise(status.archivedCommit());
+      }
+    }
+
+    /** The damaged file stays, and the store's fault may strike before the new base. */
+    private void flip(Incident incident)
+        throws IOException, InterruptedException, TimeoutException, Aborted, BadRoundException {
+      settle(Duration.ZERO);
+      DamagedFile file = volume.damage(writer(), ArchiveFault.FLIP, random);
+      seed().transcript().add("== " + file);
+      seed().count("scrubbed", file.label());
+      mayReportGap = true;
+      oracle.allowMissingFiles();
+      String findings = Seed.require("a scrub", run.start().child().call("scrub")).text();
+      checkStatus();
+      if (!findings.contains(file.path().getFileName().toString()) && file.isEvident()) {
+        throw Finding.UNREPORTED_DAMAGE.of("after " + file + ", a scrub reports " + findings);
+      }
+      if (incident.store().isPresent()) {
+        inject(incident.store().get(), () -> {});
+        checkStatus();
+      }
+      run.work(run.start(), 1);
+      settle(Duration.ZERO);
+      oracle.restoreNewest();
+    }
+
     private void damage(Incident incident)
         throws IOException, InterruptedException, TimeoutException, Aborted, BadRoundException {
       settle(Duration.ZERO);
-      DamagedFile file = volume.damage(writer(), random);
+      DamagedFile file = volume.damage(writer(), ArchiveFault.DAMAGE, random);
       seed().transcript().add("== " + file);
       seed().count("damage", file.label());
       mayReportGap = true;

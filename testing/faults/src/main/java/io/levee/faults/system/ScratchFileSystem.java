@@ -142,6 +142,20 @@ public final class ScratchFileSystem {
     };
   }
 
+  /** Unmounts the file system, even if it is in use, until the result is closed. */
+  public Closeable detach() throws IOException {
+    requireMounted();
+    String parked = Files.createDirectories(mountPoint.resolveSibling("parked")).toString();
+    Launcher.of("mount", "--bind", mountPoint.toString(), parked).run();
+    Launcher.of("umount", "--lazy", mountPoint.toString()).run();
+    mounted = false;
+    return () -> {
+      Launcher.of("mount", "--bind", parked, mountPoint.toString()).run();
+      mounted = true;
+      Launcher.of("umount", parked).run();
+    };
+  }
+
   /** Otherwise a command would act on the file system that holds the mount point. */
   private void requireMounted() {
     if (!mounted) {

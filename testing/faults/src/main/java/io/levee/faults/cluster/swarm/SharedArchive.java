@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
@@ -118,7 +119,7 @@ final class SharedArchive implements ClusterSwarm.Rounds {
 
   private ArchiveFault deal() {
     if (deck.isEmpty()) {
-      deck.addAll(List.of(ArchiveFault.values()));
+      deck.addAll(EnumSet.range(ArchiveFault.FULL, ArchiveFault.DAMAGE));
     }
     return deck.remove(random.nextInt(deck.size()));
   }
@@ -147,7 +148,7 @@ final class SharedArchive implements ClusterSwarm.Rounds {
   private void damage(SwarmRound round)
       throws IOException, InterruptedException, BadRoundException {
     BrokerProcess leader = rig.cluster().awaitActive();
-    DamagedFile file = volume.damage(leader.handle(), random);
+    DamagedFile file = volume.damage(leader.handle(), ArchiveFault.DAMAGE, random);
     rig.report(leader, "in the archive, " + file);
     oracle.checkDamage(file);
     oracle.restoreNewest();
