@@ -7,9 +7,9 @@ import java.util.Optional;
 /**
  * The state of a {@link Scrubber}.
  *
- * @param running whether a pass is running
+ * @param running whether a pass over the store or its archive is running
  * @param progress the share of the running pass that is done, from 0 to 1; 0 between passes
- * @param passes the passes completed since the store was opened
+ * @param passes the passes over the store that were completed since it was opened
  * @param bytesRead the bytes read since the store was opened
  * @param lastPassEnd when the last pass was completed, also before a restart; empty if none was
  * @param findings one for each damaged file. A finding stays, also after a restart, until its file

@@ -17,15 +17,16 @@ public interface Scrubber {
    * Starts a pass over all files, even if scheduled passes are off. If a pass is running, the new
    * one follows it.
    *
-   * @return completes with the status at the end of that pass, on the scrubber's thread. It fails
-   *     with a {@link StoreException} if the store closes or fails first.
+   * @return completes with the status at the end of that pass and of the one over the archive, on a
+   *     thread of the scrubber. An archive that cannot be read is only logged. It fails with a
+   *     {@link StoreException} if the store closes or fails first.
    */
   CompletableFuture<ScrubStatus> startPass();
 
   /**
-   * Calls {@code listener} on the scrubber's thread for each new finding, and when a finding
-   * changes between live and dead data. For earlier findings, read {@link #status} after this call.
-   * The listener may close the store. Its exceptions are logged.
+   * Calls {@code listener} on a thread of the scrubber, one call at a time, for each new finding,
+   * and when a finding changes between live and dead data. For earlier findings, read {@link
+   * #status} after this call. The listener may close the store. Its exceptions are logged.
    */
   void addListener(Consumer<ScrubFinding> listener);
 

@@ -1,8 +1,10 @@
 package io.levee.leveldb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.levee.leveldb.archive.RestorePoint;
+import io.levee.leveldb.engine.log.ArchiveScrub;
 import io.levee.store.ScrubFinding;
 import io.levee.store.ScrubStatus;
 import io.levee.store.Scrubber;
@@ -10,12 +12,33 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The scrubber's pass over the archive. */
 final class ArchiveScrubTest extends ArchiveCase {
+
+  private static final class HangingArchive implements ArchiveScrub {
+    final CompletableFuture<Void> entered = new CompletableFuture<>();
+    final CompletableFuture<Void> released = new CompletableFuture<>();
+    final AtomicInteger finished = new AtomicInteger();
+
+    @Override
+    public void verify(long lastCommit, Observer observer) {
+      entered.complete(null);
+      requirePresent();
+      observer.read(1);
+      finished.incrementAndGet();
+    }
+
+    @Override
+    public void requirePresent() {
+      released.join();
+    }
+  }
 
   private Scrubber scrubber() {
     return store.scrubber().orElseThrow();
@@ -78,6 +101,41 @@ final class ArchiveScrubTest extends ArchiveCase {
 
     assertReplays(archived());
     assertThat(status().gaps()).isEqualTo(1);
+  }
+
+  @Test
+  void theStoreIsScrubbedWhileTheArchiveHangs() throws Exception {
+    open(live, OPTIONS);
+    HangingArchive hanging = new HangingArchive();
+    engine.service(ArchiveScrub.Host.class).orElseThrow().attach(hanging);
+    CompletableFuture<ScrubStatus> first = scrubber().startPass();
+    hanging.entered.get();
+    CompletableFuture<ScrubStatus> second = scrubber().startPass();
+
+    await().until(() -> scrubber().status().passes() == 2);
+    assertThat(scrubber().status().running()).isTrue();
+    assertThat(first).isNotDone();
+    hanging.released.complete(null);
+    assertThat(second.get().running()).isFalse();
+    assertThat(hanging.finished).hasValue(2);
+  }
+
+  @Test
+  void aFormerLeaderStopsReadingTheArchive() throws Exception {
+    open(live, OPTIONS);
+    HangingArchive hanging = new HangingArchive();
+    ArchiveScrub.Host host = engine.service(ArchiveScrub.Host.class).orElseThrow();
+    host.attach(hanging);
+    CompletableFuture<ScrubStatus> pass = scrubber().startPass();
+    hanging.entered.get();
+    host.detach(hanging);
+    hanging.released.complete(null);
+
+    pass.get();
+    assertThat(hanging.finished).hasValue(0);
+    host.attach(hanging);
+    scrubber().startPass().get();
+    assertThat(hanging.finished).hasValue(1);
   }
 
   @Test

@@ -4,31 +4,26 @@ import io.levee.engine.EngineException;
 import io.levee.leveldb.engine.ScrubState.Pass;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.index.IndexVerifier.Table;
-import io.levee.leveldb.engine.log.ArchiveScrub;
 import io.levee.store.ScrubFinding;
 import io.levee.store.ScrubStatus;
 import io.levee.store.Scrubber;
 import io.levee.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,21 +31,19 @@ import org.slf4j.LoggerFactory;
  * The scrubber's thread: schedules passes, keeps their progress and publishes the findings. The
  * wall clock only carries the schedule over a restart, so a clock that jumps cannot stop it.
  */
-final class BackgroundScrubber implements Scrubber, ArchiveScrub.Host {
+final class BackgroundScrubber implements Scrubber {
 
   private static final Logger log = LoggerFactory.getLogger(LevelDbEngine.class);
 
   /** The least wait after an opening or an error. It spares recoveries and short-lived tools. */
-  private static final long DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
+  static final long DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final long SAVE_NANOS = TimeUnit.SECONDS.toNanos(10);
-  private static final long PRUNE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  static final long PRUNE_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long FULL_HEAP_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long STOP_WAIT_MILLIS = 200;
 
-  /** An archive can have millions of files. */
-  private static final int MAX_ARCHIVE_FINDINGS = 100;
-
+  final ArchivePasses archive;
   private final StoreLocation location;
   private final long storeId;
   private final ScrubOptions options;
@@ -60,8 +53,7 @@ final class BackgroundScrubber implements Scrubber, ArchiveScrub.Host {
   private final ScrubbedFiles files;
   private final Thread thread = new Thread(this::run, "levee-scrubber");
   private final List<Consumer<ScrubFinding>> listeners = new CopyOnWriteArrayList<>();
-  private final AtomicReference<ArchiveScrub> archive = new AtomicReference<>();
-  private final Queue<ScrubFinding> submitted = new LinkedBlockingQueue<>(MAX_ARCHIVE_FINDINGS);
+  private final Object listenerLock = new Object();
 
   // Guarded by this. The first requests wait for the next pass, the others for the running one.
   private final List<CompletableFuture<ScrubStatus>> requested = new ArrayList<>();
@@ -87,6 +79,7 @@ final class BackgroundScrubber implements Scrubber, ArchiveScrub.Host {
     this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(options.intervalMillis());
     this.throttle = new ScrubThrottle(options.bytesPerSecond(), scheduler);
     this.files = new ScrubbedFiles(sources, options, throttle);
+    this.archive = new ArchivePasses(this, location.directory(), options, scheduler);
     thread.setDaemon(true);
   }
 
@@ -103,23 +96,28 @@ final class BackgroundScrubber implements Scrubber, ArchiveScrub.Host {
     state = saved;
     // An opening has validated these files and written new ones.
     removeFindings(ScrubbedFiles::isMetadata);
-    pruneStore(); // the archive's disk may hang
+    prune();
     state.findings().forEach(BackgroundScrubber::logFinding);
     Duration interval = Duration.ofNanos(intervalNanos);
     Duration wait = created ? interval : state.untilDue(now(), interval);
     dueAtNanos = scheduler.nanoTime() + Math.max(wait.toNanos(), delayNanos());
     scheduler.start(thread);
+    if (status().archiveDamageCount() > 0) {
+      archive.start(); // a follower too must notice when the files are deleted
+    }
   }
 
   /** Saves the progress. Afterwards the thread neither uses the index nor writes a file. */
   void stop() {
     throttle.stop();
+    archive.stop();
     LockSupport.unpark(thread);
     List<CompletableFuture<ScrubStatus>> waiting = new ArrayList<>();
     synchronized (this) {
       closed = true;
       waiting.addAll(served);
       waiting.addAll(requested);
+      waiting.addAll(archive.requests);
     }
     throttle.exclusively(this::write);
     // Asynchronously, because a caller's continuation must not run inside the engine's close.
@@ -137,12 +135,12 @@ final class BackgroundScrubber implements Scrubber, ArchiveScrub.Host {
   @Override
   public synchronized ScrubStatus status() {
     ScrubState now = state;
-    boolean active = running && !closed;
+    boolean active = (running || archive.isRunning()) && !closed;
     return new ScrubStatus(
         active,
-        active ? progress : 0,
+        active ? (running ? progress : archive.progress()) : 0,
         passes,
-        throttle.bytesRead(),
+        throttle.bytesRead() + archive.throttle.bytesRead(),
         now.lastPassEnd(),
         now.findings());
   }
@@ -168,35 +166,23 @@ final class BackgroundScrubber implements Scrubber, ArchiveScrub.Host {
     listeners.remove(listener);
   }
 
-  @Override
-  public void attach(ArchiveScrub attached) {
-    archive.set(attached);
-  }
-
-  @Override
-  public void detach(ArchiveScrub attached) {
-    archive.compareAndSet(attached, null);
-  }
-
-  @Override
-  public void submit(ScrubFinding finding) {
-    if (submitted.offer(finding)) {
-      LockSupport.unpark(thread);
-    }
-  }
-
   private void run() {
+    repeat(
+        () -> {
+          if (!runPassIfDue()) {
+            long wait = nanosUntilDue();
+            throttle.park(state.findings().isEmpty() ? wait : Math.min(wait, PRUNE_NANOS));
+            prune();
+            save();
+          }
+        });
+  }
+
+  /** Runs {@code step} until the engine closes. */
+  void repeat(Runnable step) {
     while (true) {
       try {
-        if (!runPassIfDue()) {
-          long wait = nanosUntilDue();
-          throttle.park(
-              state.findings().isEmpty() && submitted.isEmpty()
-                  ? wait
-                  : Math.min(wait, PRUNE_NANOS));
-          prune();
-          save();
-        }
+        step.run();
       } catch (CancellationException e) {
         log.debug("The scrubber of {} has stopped.", location.directory());
         return;
@@ -235,15 +221,12 @@ final class BackgroundScrubber implements Scrubber, ArchiveScrub.Host {
 
   private void runPass(boolean onRequest) {
     try {
-      ArchiveScrub attached = archive.get();
-      verifyStore(onRequest ? Optional.empty() : state.pass(), attached == null ? 1 : 0.5);
-      boolean whole = attached == null || verifyArchive(attached);
+      verifyAll(onRequest ? Optional.empty() : state.pass());
       prune();
-      state = new ScrubState(Optional.of(now()), Optional.empty(), state.findings());
+      Instant end = now();
+      update(before -> before.withPassEnd(end));
       save();
-      dueAtNanos =
-          scheduler.nanoTime()
-              + (whole ? intervalNanos : Math.min(intervalNanos, 60 * DELAY_NANOS));
+      dueAtNanos = scheduler.nanoTime() + intervalNanos;
       List<CompletableFuture<ScrubStatus>> waiting = endPass(1);
       ScrubStatus status = status();
       log.info(
@@ -271,15 +254,19 @@ final class BackgroundScrubber implements Scrubber, ArchiveScrub.Host {
   private synchronized List<CompletableFuture<ScrubStatus>> endPass(int completed) {
     running = false;
     passes += completed;
+    if (completed > 0 && archive.begin(served)) {
+      served.clear();
+    }
     return List.copyOf(served);
   }
 
-  private void verifyStore(Optional<Pass> resumed, double share) throws IOException {
+  private void verifyAll(Optional<Pass> resumed) throws IOException {
     files.requireWorking();
     files.listTables();
     long lastTable = files.tables().isEmpty() ? 0 : files.tables().lastKey();
     Pass pass = resumed.orElse(new Pass(0, lastTable, 0, files.newestSegment()));
-    state = state.withPass(pass);
+    Pass first = pass;
+    update(now -> now.withPass(first));
     save();
     List<ScrubFinding> metadata = files.verifyMetadata();
     metadata.forEach(this::report);
@@ -290,7 +277,7 @@ final class BackgroundScrubber implements Scrubber, ArchiveScrub.Host {
 
     double total = bytesLeft(new Pass(0, pass.lastTable(), 0, pass.lastSegment())) + 1;
     long left = bytesLeft(pass);
-    setProgress(share * (1 - left / total));
+    setProgress(1 - left / total);
     for (Long number = files.tables().ceilingKey(pass.nextTable());
         number != null && number <= pass.lastTable();
         number = files.tables().higherKey(number)) {
@@ -298,7 +285,7 @@ final class BackgroundScrubber implements Scrubber, ArchiveScrub.Host {
       record(table.file().getFileName().toString(), files.verifyTable(number));
       pass = pass.afterTable(number);
       left -= table.bytes();
-      advance(pass, share * (1 - left / total));
+      advance(pass, 1 - left / total);
     }
     files.listSegments();
     for (Long number = files.segments().ceilingKey(pass.nextSegment());
@@ -307,48 +294,7 @@ final class BackgroundScrubber implements Scrubber, ArchiveScrub.Host {
       left -= files.segments().get(number);
       record(NumberedFiles.segmentName(number), files.verifySegment(number));
       pass = pass.afterSegment(number);
-      advance(pass, share * (1 - left / total));
-    }
-  }
-
-  /** Returns whether all was read. An archive that is away must not end the store's passes. */
-  private boolean verifyArchive(ArchiveScrub attached) {
-    Pass pass = state.pass().orElseThrow();
-    try {
-      attached.verify(
-          pass.archiveCommit(),
-          new ArchiveScrub.Observer() {
-            @Override
-            public void read(long bytes) {
-              publishSubmitted();
-              throttle.read(bytes);
-            }
-
-            @Override
-            public void intact(Path file) {
-              removeArchiveFindings(file::equals);
-            }
-
-            @Override
-            public void reached(long commit, double share) {
-              advance(pass.inArchiveAt(commit), (1 + share) / 2);
-            }
-          });
-      return true;
-    } catch (IOException | UncheckedIOException | EngineException e) {
-      log.warn(
-          "The scrub of the store in {} could not verify its archive: {}. A scheduled pass tries again within an hour.",
-          location.directory(),
-          e.toString());
-      return false;
-    }
-  }
-
-  private void publishSubmitted() {
-    for (ScrubFinding next = submitted.poll(); next != null; next = submitted.poll()) {
-      if (status().archiveDamageCount() < MAX_ARCHIVE_FINDINGS) {
-        report(next);
-      }
+      advance(pass, 1 - left / total);
     }
   }
 
@@ -366,7 +312,7 @@ final class BackgroundScrubber implements Scrubber, ArchiveScrub.Host {
   }
 
   private void advance(Pass remaining, double done) {
-    state = state.withPass(remaining);
+    update(now -> now.withPass(remaining));
     if (scheduler.nanoTime() - prunedAtNanos >= PRUNE_NANOS) {
       prune();
     }
@@ -384,10 +330,9 @@ final class BackgroundScrubber implements Scrubber, ArchiveScrub.Host {
     result.ifPresentOrElse(this::report, () -> removeFindings(name::equals));
   }
 
-  private void report(ScrubFinding found) {
-    List<ScrubFinding> findings = new ArrayList<>(state.findings());
+  void report(ScrubFinding found) {
     Optional<ScrubFinding> known =
-        findings.stream().filter(each -> each.file().equals(found.file())).findAny();
+        state.findings().stream().filter(each -> each.file().equals(found.file())).findAny();
     ScrubFinding finding =
         new ScrubFinding(
             found.file(),
@@ -398,17 +343,23 @@ final class BackgroundScrubber implements Scrubber, ArchiveScrub.Host {
             found.unreadable(),
             found.advice(),
             known.orElse(found).foundAt());
-    known.ifPresent(findings::remove);
-    findings.add(finding);
-    state = state.withFindings(findings);
+    update(
+        now -> {
+          List<ScrubFinding> findings = new ArrayList<>(now.findings());
+          known.ifPresent(findings::remove);
+          findings.add(finding);
+          return now.withFindings(findings);
+        });
     save();
     logFinding(finding);
     if (known.isEmpty() || known.get().live() != finding.live()) {
-      for (Consumer<ScrubFinding> listener : listeners) {
-        try {
-          listener.accept(finding);
-        } catch (RuntimeException | Error e) {
-          log.warn("A scrub listener failed.", e);
+      synchronized (listenerLock) {
+        for (Consumer<ScrubFinding> listener : listeners) {
+          try {
+            listener.accept(finding);
+          } catch (RuntimeException | Error e) {
+            log.warn("A scrub listener failed.", e);
+          }
         }
       }
     }
@@ -424,27 +375,8 @@ final class BackgroundScrubber implements Scrubber, ArchiveScrub.Host {
     }
   }
 
-  /** Drops the findings whose files have left the store or its archive. */
+  /** Drops the findings whose files have left the store. */
   private void prune() {
-    publishSubmitted();
-    pruneStore();
-    removeArchiveFindings(file -> Files.notExists(file) && isArchivePresent());
-  }
-
-  private boolean isArchivePresent() {
-    ArchiveScrub attached = archive.get();
-    try {
-      if (attached != null) {
-        attached.requirePresent();
-      }
-      return true;
-    } catch (IOException e) {
-      log.debug("The findings in the archive stay while that is away.", e);
-      return false;
-    }
-  }
-
-  private void pruneStore() {
     prunedAtNanos = scheduler.nanoTime();
     removeFindings(
         name -> {
@@ -457,22 +389,28 @@ final class BackgroundScrubber implements Scrubber, ArchiveScrub.Host {
         });
   }
 
+  /** Asks outside the lock, because {@code byName} may use the disk. */
   private void removeFindings(Predicate<String> byName) {
-    removeIf(finding -> !finding.inArchive() && byName.test(name(finding)));
+    List<ScrubFinding> obsolete =
+        state.findings().stream()
+            .filter(finding -> !finding.inArchive() && byName.test(name(finding)))
+            .toList();
+    removeIf(obsolete::contains);
   }
 
-  private void removeArchiveFindings(Predicate<Path> byFile) {
-    removeIf(finding -> finding.inArchive() && byFile.test(finding.file()));
+  void removeIf(Predicate<ScrubFinding> obsolete) {
+    update(now -> now.withFindings(now.findings().stream().filter(obsolete.negate()).toList()));
   }
 
-  private void removeIf(Predicate<ScrubFinding> obsolete) {
-    List<ScrubFinding> kept = new ArrayList<>(state.findings());
-    if (kept.removeIf(obsolete)) {
-      state = state.withFindings(kept);
-    }
+  ScrubState state() {
+    return state;
   }
 
-  private void save() {
+  synchronized void update(UnaryOperator<ScrubState> change) {
+    state = change.apply(state);
+  }
+
+  void save() {
     throttle.guarded(
         () -> {
           write();

@@ -363,9 +363,10 @@ public final class LevelDbEngine implements RawEngine {
     if (type == Maintenance.class) {
       return Optional.of(type.cast(maintenance));
     }
-    return type == Scrubber.class || type == ArchiveScrub.Host.class
-        ? Optional.of(type.cast(scrubber))
-        : Optional.empty();
+    if (type == ArchiveScrub.Host.class) {
+      return Optional.of(type.cast(scrubber.archive));
+    }
+    return type == Scrubber.class ? Optional.of(type.cast(scrubber)) : Optional.empty();
   }
 
   private LogHistory history(RetainedSegments kept) {

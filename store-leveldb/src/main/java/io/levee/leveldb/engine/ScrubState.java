@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 
 /**
@@ -24,7 +25,7 @@ import java.util.zip.CRC32C;
  *
  * <pre>
  *   file    = version u8 (1), store id u64, last pass end, has pass u8, [pass], findings u32,
- *             finding*, [archive commit u64, if the pass has reached the archive], CRC-32C u32
+ *             finding*, [archive commit u64], CRC-32C u32
  *   pass    = next table u64, last table u64, next segment u64, last segment u64
  *   finding = name, offset u64, problem, live u8, unreadable u64, listed u8, text*, advice, time
  * </pre>
@@ -34,21 +35,16 @@ import java.util.zip.CRC32C;
  * @param lastPassEnd when the last pass was completed
  * @param pass what remains of an unfinished pass
  * @param findings the known damage
+ * @param archiveCommit where an unfinished pass over the archive continues, backwards
  */
-record ScrubState(Optional<Instant> lastPassEnd, Optional<Pass> pass, List<ScrubFinding> findings) {
+record ScrubState(
+    Optional<Instant> lastPassEnd,
+    Optional<Pass> pass,
+    List<ScrubFinding> findings,
+    OptionalLong archiveCommit) {
 
   /** The numbers of the files that a pass has yet to verify. Newer files wait for the next. */
-  record Pass(
-      long nextTable, long lastTable, long nextSegment, long lastSegment, long archiveCommit) {
-    Pass(long nextTable, long lastTable, long nextSegment, long lastSegment) {
-      this(nextTable, lastTable, nextSegment, lastSegment, Long.MAX_VALUE);
-    }
-
-    /** The archive comes last, and is read backwards. */
-    Pass inArchiveAt(long commit) {
-      return new Pass(lastTable + 1, lastTable, lastSegment + 1, lastSegment, commit);
-    }
-
+  record Pass(long nextTable, long lastTable, long nextSegment, long lastSegment) {
     Pass afterTable(long table) {
       return new Pass(table + 1, lastTable, nextSegment, lastSegment);
     }
@@ -59,18 +55,27 @@ record ScrubState(Optional<Instant> lastPassEnd, Optional<Pass> pass, List<Scrub
   }
 
   static final String FILE = "levee.scrub";
-  static final ScrubState EMPTY = new ScrubState(Optional.empty(), Optional.empty(), List.of());
+  static final ScrubState EMPTY =
+      new ScrubState(Optional.empty(), Optional.empty(), List.of(), OptionalLong.empty());
 
   private static final int VERSION = 1;
   private static final long NEVER = Long.MIN_VALUE;
   private static final long MAX_BYTES = 64 << 20;
 
   ScrubState withPass(Pass remaining) {
-    return new ScrubState(lastPassEnd, Optional.of(remaining), findings);
+    return new ScrubState(lastPassEnd, Optional.of(remaining), findings, archiveCommit);
+  }
+
+  ScrubState withPassEnd(Instant end) {
+    return new ScrubState(Optional.of(end), Optional.empty(), findings, archiveCommit);
+  }
+
+  ScrubState withArchiveCommit(OptionalLong commit) {
+    return new ScrubState(lastPassEnd, pass, findings, commit);
   }
 
   ScrubState withFindings(List<ScrubFinding> changed) {
-    return new ScrubState(lastPassEnd, pass, List.copyOf(changed));
+    return new ScrubState(lastPassEnd, pass, List.copyOf(changed), archiveCommit);
   }
 
   /** How long until a pass is due. A last pass in the future means that the clock has jumped. */
@@ -120,10 +125,11 @@ record ScrubState(Optional<Instant> lastPassEnd, Optional<Pass> pass, List<Scrub
               in.readUTF(),
               Instant.ofEpochMilli(in.readLong())));
     }
-    if (pass.isPresent() && in.available() > 0) {
-      pass = Optional.of(pass.get().inArchiveAt(in.readLong()));
-    }
-    return new ScrubState(lastPassEnd, pass, List.copyOf(findings));
+    return new ScrubState(
+        lastPassEnd,
+        pass,
+        List.copyOf(findings),
+        in.available() > 0 ? OptionalLong.of(in.readLong()) : OptionalLong.empty());
   }
 
   private static List<String> readTexts(DataInputStream in) throws IOException {
@@ -162,8 +168,8 @@ record ScrubState(Optional<Instant> lastPassEnd, Optional<Pass> pass, List<Scrub
       out.writeUTF(finding.advice());
       out.writeLong(finding.foundAt().toEpochMilli());
     }
-    if (pass.isPresent() && pass.get().archiveCommit() != Long.MAX_VALUE) {
-      out.writeLong(pass.get().archiveCommit());
+    if (archiveCommit.isPresent()) {
+      out.writeLong(archiveCommit.getAsLong());
     }
     out.writeInt(checksum(bytes.toByteArray(), bytes.size()));
     Path unfinished =

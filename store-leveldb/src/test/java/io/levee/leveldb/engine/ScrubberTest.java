@@ -418,10 +418,13 @@ class ScrubberTest {
 
     try (SteppedEngine engine = open(WEEK, FAST)) {
       engine.service(ArchiveScrub.Host.class).orElseThrow().attach(archive);
-      assertThat(scrubAfter(engine, 60_000).passes()).isOne();
-      assertThat(scrubAfter(engine, 3_600_000).passes()).isEqualTo(2);
+      for (Duration wait : List.of(Duration.ofMinutes(1), Duration.ZERO, Duration.ofHours(1))) {
+        engine.advance(wait);
+        engine.scrubIfDue();
+      }
+      assertThat(scrubber(engine).status().passes()).as("passes over the store").isZero();
     }
-    assertThat(starts).containsExactly(Long.MAX_VALUE, 42L, Long.MAX_VALUE);
+    assertThat(starts).containsExactly(Long.MAX_VALUE, 42L, 42L);
   }
 
   @Test
@@ -530,7 +533,7 @@ class ScrubberTest {
   void theScheduleContinuesAcrossRestarts() {
     Instant end = Instant.parse("2026-01-01T00:00:00Z");
     Duration week = Duration.ofDays(7);
-    ScrubState state = new ScrubState(Optional.of(end), Optional.empty(), List.of());
+    ScrubState state = ScrubState.EMPTY.withPassEnd(end);
 
     assertThat(state.untilDue(end.plus(Duration.ofDays(6)), week)).hasDays(1);
     assertThat(state.untilDue(end.plus(Duration.ofDays(8)), week)).isZero();

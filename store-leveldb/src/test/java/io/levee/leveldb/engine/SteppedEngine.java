@@ -81,6 +81,7 @@ public final class SteppedEngine extends ForwardingEngine {
   void scrubIfDue(Runnable onWait) {
     scheduler.onWait = onWait;
     scrubber.runPassIfDue();
+    scrubber.archive.runPassIfDue();
   }
 
   private static final class ManualScheduler implements Scheduler {

@@ -4,7 +4,7 @@ import io.levee.store.ScrubFinding;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The last part of a scrub pass, while the engine's store writes an archive. */
+/** Follows each scrub pass, while the engine's store writes an archive. */
 public interface ArchiveScrub {
 
   /** The engine's service that runs it. Thread-safe. */
@@ -13,11 +13,11 @@ public interface ArchiveScrub {
 
     void detach(ArchiveScrub archive);
 
-    /** Publishes damage soon, on the scrubber's thread. */
+    /** Publishes damage soon, on the host's thread. */
     void submit(ScrubFinding finding);
   }
 
-  /** Follows one pass, on the scrubber's thread. */
+  /** Follows one pass, on the host's thread. */
   interface Observer {
 
     /** Waits as long as reading {@code bytes} may take. */
