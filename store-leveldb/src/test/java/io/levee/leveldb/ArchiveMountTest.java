@@ -95,11 +95,40 @@ final class ArchiveMountTest extends ArchiveCase {
   }
 
   @Test
+  void filesThatWereGivenUpAreNotTakenForTheArchive() throws Exception {
+    Path late = Files.createDirectories(root.resolve("late/archive")).getParent();
+    mount(late);
+    Files.createFile(archive.resolve("start-afresh"));
+    await().until(() -> status().gaps() == 1);
+    archived();
+    assertThat(archiveFiles(".afresh"))
+        .singleElement()
+        .asString()
+        .matches(".*[0-9a-f]{8}-\\d{12}\\.afresh");
+    Map<Path, String> givenUp = files(disk);
+
+    mount(disk);
+    long during = send(1);
+    awaitGone();
+    store.close();
+    open(live, options());
+    awaitGone();
+    mount(late);
+
+    archived();
+    assertReplays(during);
+    assertThat(report().faults()).isEmpty();
+    assertThat(status().gaps()).isEqualTo(1);
+    assertThat(files(disk)).isEqualTo(givenUp);
+  }
+
+  @Test
   void anotherDirectoryStartsAfreshAndIsThenRemembered() throws Exception {
     close();
     archive = root.resolve("mount/other");
     archiveOptions = ArchiveOptions.of(archive);
     start(live);
+    assertThat(status().gaps()).isEqualTo(1);
     assertReplays(RestorePoint.NEWEST);
     mount(bare);
     send(1);

@@ -109,7 +109,8 @@ public record TimelineRecord(Run run, Commit commit, Progress progress) {
    * Where the store has archived.
    *
    * @param directory the {@link #hash} of the store's directory in the archive
-   * @param newestRun the first commit of the newest run that has had a file there
+   * @param newestRun the first commit of the newest run that has had a file there, or the number of
+   *     a later fresh start
    */
   public record Location(int directory, long newestRun) {
 

@@ -22,6 +22,7 @@ import java.util.regex.Matcher;
  *
  * <pre>
  *   STORE-ID/                              one store, and its temporary files
+ *     TIMELINE-FIRST.afresh                empty; the runs before FIRST were given up elsewhere
  *     TIMELINE-FIRST-PREVIOUS_LINK-RUN/    one run: its bases' manifests and its gaps
  *       base-FIRST/                        the pieces of a base
  *       2026-01-31T12/                     the commit files of an hour, in UTC
@@ -75,6 +76,12 @@ public final class Layout {
                 HexFormat.fromHexDigits(name.group(3)),
                 HexFormat.fromHexDigits(name.group(4))))
         : Optional.empty();
+  }
+
+  /** The mark of a fresh start, which stands in for a run that begins with {@code firstCommit}. */
+  public static Path ofFreshStart(Path store, int timeline, long firstCommit) {
+    return store.resolve(
+        ArchiveFile.hex(timeline) + "-" + ArchiveFile.number(firstCommit) + ".afresh");
   }
 
   public static Path ofHour(Path run, long timeMillis) {

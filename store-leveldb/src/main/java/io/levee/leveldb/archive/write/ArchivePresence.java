@@ -13,7 +13,8 @@ import java.util.List;
 
 /**
  * Tells a store's archive from a bare mount point. The evidence is the directory of the newest run
- * that the store has archived, or of a later one. Older runs may be left below the mount point.
+ * that the store has archived, or of a later one. Older runs may be left below the mount point. So
+ * may the current one, and a fresh start therefore leaves a mark that counts as a later run.
  * Thread-safe.
  */
 final class ArchivePresence {
@@ -56,7 +57,7 @@ final class ArchivePresence {
   private boolean isGone() throws IOException {
     boolean gone = isExpected(); // also if the disk gives an error
     try {
-      if (evidence.stream().anyMatch(run -> isEvidence(run) && Files.isDirectory(run))
+      if (evidence.stream().anyMatch(run -> isEvidence(run) && Files.exists(run))
           || !listEvidence().isEmpty()) {
         Location known = progress.current().location();
         if (known.directory() != hash) {
@@ -84,10 +85,15 @@ final class ArchivePresence {
   }
 
   private boolean isRunSince(Path path, long firstCommit) {
-    return Layout.parseRun(path)
-        .filter(run -> run.timeline() == store.stamper.run().timeline())
-        .filter(run -> run.firstCommit() >= firstCommit)
-        .isPresent();
+    return path.equals(markOf(firstCommit))
+        || Layout.parseRun(path)
+            .filter(run -> run.timeline() == store.stamper.run().timeline())
+            .filter(run -> run.firstCommit() >= firstCommit)
+            .isPresent();
+  }
+
+  private Path markOf(long firstCommit) {
+    return Layout.ofFreshStart(directory, store.stamper.run().timeline(), firstCommit);
   }
 
   /** Whether the archive would look gone without this directory. */
@@ -107,6 +113,12 @@ final class ArchivePresence {
     if (isGone() && Files.exists(request)) {
       progress.requireNewBase();
       createRun.run();
+      long next =
+          Math.max(store.stamper.run().firstCommit(), progress.current().location().newestRun())
+              + 1;
+      Files.write(markOf(next), new byte[0]);
+      DurableFiles.sync(directory);
+      progress.locate(hash, next);
       log.info("The archive in {} starts afresh, as {} asks.", store.archive, request);
       Files.deleteIfExists(request);
     }
