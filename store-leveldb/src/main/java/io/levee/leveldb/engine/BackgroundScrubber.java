@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,13 +36,14 @@ final class BackgroundScrubber implements Scrubber {
   private static final Logger log = LoggerFactory.getLogger(LevelDbEngine.class);
 
   /** The least wait after an opening or an error. It spares recoveries and short-lived tools. */
-  private static final long DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
+  static final long DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final long SAVE_NANOS = TimeUnit.SECONDS.toNanos(10);
-  private static final long PRUNE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  static final long PRUNE_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long FULL_HEAP_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long STOP_WAIT_MILLIS = 200;
 
+  final ArchivePasses archive;
   private final StoreLocation location;
   private final long storeId;
   private final ScrubOptions options;
@@ -51,6 +53,7 @@ final class BackgroundScrubber implements Scrubber {
   private final ScrubbedFiles files;
   private final Thread thread = new Thread(this::run, "levee-scrubber");
   private final List<Consumer<ScrubFinding>> listeners = new CopyOnWriteArrayList<>();
+  private final Object listenerLock = new Object();
 
   // Guarded by this. The first requests wait for the next pass, the others for the running one.
   private final List<CompletableFuture<ScrubStatus>> requested = new ArrayList<>();
@@ -76,6 +79,7 @@ final class BackgroundScrubber implements Scrubber {
     this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(options.intervalMillis());
     this.throttle = new ScrubThrottle(options.bytesPerSecond(), scheduler);
     this.files = new ScrubbedFiles(sources, options, throttle);
+    this.archive = new ArchivePasses(this, location.directory(), options, scheduler);
     thread.setDaemon(true);
   }
 
@@ -98,17 +102,22 @@ final class BackgroundScrubber implements Scrubber {
     Duration wait = created ? interval : state.untilDue(now(), interval);
     dueAtNanos = scheduler.nanoTime() + Math.max(wait.toNanos(), delayNanos());
     scheduler.start(thread);
+    if (status().archiveDamageCount() > 0) {
+      archive.start(); // a follower too must notice when the files are deleted
+    }
   }
 
   /** Saves the progress. Afterwards the thread neither uses the index nor writes a file. */
   void stop() {
     throttle.stop();
+    archive.stop();
     LockSupport.unpark(thread);
     List<CompletableFuture<ScrubStatus>> waiting = new ArrayList<>();
     synchronized (this) {
       closed = true;
       waiting.addAll(served);
       waiting.addAll(requested);
+      waiting.addAll(archive.requests);
     }
     throttle.exclusively(this::write);
     // Asynchronously, because a caller's continuation must not run inside the engine's close.
@@ -126,12 +135,12 @@ final class BackgroundScrubber implements Scrubber {
   @Override
   public synchronized ScrubStatus status() {
     ScrubState now = state;
-    boolean active = running && !closed;
+    boolean active = (running || archive.isRunning()) && !closed;
     return new ScrubStatus(
         active,
-        active ? progress : 0,
+        active ? (running ? progress : archive.progress()) : 0,
         passes,
-        throttle.bytesRead(),
+        throttle.bytesRead() + archive.throttle.bytesRead(),
         now.lastPassEnd(),
         now.findings());
   }
@@ -158,14 +167,22 @@ final class BackgroundScrubber implements Scrubber {
   }
 
   private void run() {
+    repeat(
+        () -> {
+          if (!runPassIfDue()) {
+            long wait = nanosUntilDue();
+            throttle.park(state.findings().isEmpty() ? wait : Math.min(wait, PRUNE_NANOS));
+            prune();
+            save();
+          }
+        });
+  }
+
+  /** Runs {@code step} until the engine closes. */
+  void repeat(Runnable step) {
     while (true) {
       try {
-        if (!runPassIfDue()) {
-          long wait = nanosUntilDue();
-          throttle.park(state.findings().isEmpty() ? wait : Math.min(wait, PRUNE_NANOS));
-          prune();
-          save();
-        }
+        step.run();
       } catch (CancellationException e) {
         log.debug("The scrubber of {} has stopped.", location.directory());
         return;
@@ -206,7 +223,8 @@ final class BackgroundScrubber implements Scrubber {
     try {
       verifyAll(onRequest ? Optional.empty() : state.pass());
       prune();
-      state = new ScrubState(Optional.of(now()), Optional.empty(), state.findings());
+      Instant end = now();
+      update(before -> before.withPassEnd(end));
       save();
       dueAtNanos = scheduler.nanoTime() + intervalNanos;
       List<CompletableFuture<ScrubStatus>> waiting = endPass(1);
@@ -236,6 +254,9 @@ final class BackgroundScrubber implements Scrubber {
   private synchronized List<CompletableFuture<ScrubStatus>> endPass(int completed) {
     running = false;
     passes += completed;
+    if (completed > 0 && archive.begin(served)) {
+      served.clear();
+    }
     return List.copyOf(served);
   }
 
@@ -244,7 +265,8 @@ final class BackgroundScrubber implements Scrubber {
     files.listTables();
     long lastTable = files.tables().isEmpty() ? 0 : files.tables().lastKey();
     Pass pass = resumed.orElse(new Pass(0, lastTable, 0, files.newestSegment()));
-    state = state.withPass(pass);
+    Pass first = pass;
+    update(now -> now.withPass(first));
     save();
     List<ScrubFinding> metadata = files.verifyMetadata();
     metadata.forEach(this::report);
@@ -290,7 +312,7 @@ final class BackgroundScrubber implements Scrubber {
   }
 
   private void advance(Pass remaining, double done) {
-    state = state.withPass(remaining);
+    update(now -> now.withPass(remaining));
     if (scheduler.nanoTime() - prunedAtNanos >= PRUNE_NANOS) {
       prune();
     }
@@ -308,10 +330,9 @@ final class BackgroundScrubber implements Scrubber {
     result.ifPresentOrElse(this::report, () -> removeFindings(name::equals));
   }
 
-  private void report(ScrubFinding found) {
-    List<ScrubFinding> findings = new ArrayList<>(state.findings());
+  void report(ScrubFinding found) {
     Optional<ScrubFinding> known =
-        findings.stream().filter(each -> each.file().equals(found.file())).findAny();
+        state.findings().stream().filter(each -> each.file().equals(found.file())).findAny();
     ScrubFinding finding =
         new ScrubFinding(
             found.file(),
@@ -322,24 +343,32 @@ final class BackgroundScrubber implements Scrubber {
             found.unreadable(),
             found.advice(),
             known.orElse(found).foundAt());
-    known.ifPresent(findings::remove);
-    findings.add(finding);
-    state = state.withFindings(findings);
+    update(
+        now -> {
+          List<ScrubFinding> findings = new ArrayList<>(now.findings());
+          known.ifPresent(findings::remove);
+          findings.add(finding);
+          return now.withFindings(findings);
+        });
     save();
     logFinding(finding);
     if (known.isEmpty() || known.get().live() != finding.live()) {
-      for (Consumer<ScrubFinding> listener : listeners) {
-        try {
-          listener.accept(finding);
-        } catch (RuntimeException | Error e) {
-          log.warn("A scrub listener failed.", e);
+      synchronized (listenerLock) {
+        for (Consumer<ScrubFinding> listener : listeners) {
+          try {
+            listener.accept(finding);
+          } catch (RuntimeException | Error e) {
+            log.warn("A scrub listener failed.", e);
+          }
         }
       }
     }
   }
 
   private static void logFinding(ScrubFinding finding) {
-    if (finding.live()) {
+    if (finding.inArchive()) {
+      log.error("The scrubber found damage in the archive: {}", finding.message());
+    } else if (finding.live()) {
       log.error("The scrubber found damage in live data: {}", finding.message());
     } else {
       log.warn("The scrubber found damage in dead data: {}", finding.message());
@@ -360,14 +389,28 @@ final class BackgroundScrubber implements Scrubber {
         });
   }
 
+  /** Asks outside the lock, because {@code byName} may use the disk. */
   private void removeFindings(Predicate<String> byName) {
-    List<ScrubFinding> kept = new ArrayList<>(state.findings());
-    if (kept.removeIf(finding -> byName.test(name(finding)))) {
-      state = state.withFindings(kept);
-    }
+    List<ScrubFinding> obsolete =
+        state.findings().stream()
+            .filter(finding -> !finding.inArchive() && byName.test(name(finding)))
+            .toList();
+    removeIf(obsolete::contains);
   }
 
-  private void save() {
+  void removeIf(Predicate<ScrubFinding> obsolete) {
+    update(now -> now.withFindings(now.findings().stream().filter(obsolete.negate()).toList()));
+  }
+
+  ScrubState state() {
+    return state;
+  }
+
+  synchronized void update(UnaryOperator<ScrubState> change) {
+    state = change.apply(state);
+  }
+
+  void save() {
     throttle.guarded(
         () -> {
           write();

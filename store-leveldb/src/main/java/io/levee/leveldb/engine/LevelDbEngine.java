@@ -23,6 +23,7 @@ import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.leveldb.engine.index.Index;
 import io.levee.leveldb.engine.index.IndexFiles;
+import io.levee.leveldb.engine.log.ArchiveScrub;
 import io.levee.leveldb.engine.log.CommitLog;
 import io.levee.leveldb.engine.log.LogHistory;
 import io.levee.leveldb.engine.log.SegmentFiles;
@@ -361,6 +362,9 @@ public final class LevelDbEngine implements RawEngine {
     }
     if (type == Maintenance.class) {
       return Optional.of(type.cast(maintenance));
+    }
+    if (type == ArchiveScrub.Host.class) {
+      return Optional.of(type.cast(scrubber.archive));
     }
     return type == Scrubber.class ? Optional.of(type.cast(scrubber)) : Optional.empty();
   }

@@ -17,6 +17,7 @@ import io.levee.engine.IndexType;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.index.IndexAssumptions;
 import io.levee.leveldb.engine.index.IndexFixture;
+import io.levee.leveldb.engine.log.ArchiveScrub;
 import io.levee.store.ScrubFinding;
 import io.levee.store.ScrubStatus;
 import io.levee.store.Scrubber;
@@ -30,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -381,6 +383,51 @@ class ScrubberTest {
   }
 
   @Test
+  void resumesInTheArchiveAndRetriesOneThatIsAway() throws Exception {
+    List<Long> starts = new ArrayList<>();
+    ArchiveScrub archive =
+        new ArchiveScrub() {
+          @Override
+          public void verify(long lastCommit, Observer observer) throws IOException {
+            starts.add(lastCommit);
+            observer.reached(42, 0.5);
+            observer.read(SLOW);
+            requirePresent();
+          }
+
+          @Override
+          public void requirePresent() throws IOException {
+            throw new IOException("unmounted");
+          }
+        };
+    try (SteppedEngine engine = open(WEEK, SLOW)) {
+      engine.service(ArchiveScrub.Host.class).orElseThrow().attach(archive);
+      Runnable close = engine::close;
+      CompletableFuture<ScrubStatus> pass = scrubber(engine).startPass();
+      assertThatThrownBy(
+              () ->
+                  engine.scrubIfDue(
+                      () -> {
+                        if (!starts.isEmpty()) {
+                          close.run();
+                        }
+                      }))
+          .isInstanceOf(CancellationException.class);
+      assertThat(pass).failsWithin(Duration.ofMinutes(1));
+    }
+
+    try (SteppedEngine engine = open(WEEK, FAST)) {
+      engine.service(ArchiveScrub.Host.class).orElseThrow().attach(archive);
+      for (Duration wait : List.of(Duration.ofMinutes(1), Duration.ZERO, Duration.ofHours(1))) {
+        engine.advance(wait);
+        engine.scrubIfDue();
+      }
+      assertThat(scrubber(engine).status().passes()).as("passes over the store").isZero();
+    }
+    assertThat(starts).containsExactly(Long.MAX_VALUE, 42L, 42L);
+  }
+
+  @Test
   void finishesAPassInShortRuns() throws Exception {
     openAged().close();
     int cancelled = 0;
@@ -486,7 +533,7 @@ class ScrubberTest {
   void theScheduleContinuesAcrossRestarts() {
     Instant end = Instant.parse("2026-01-01T00:00:00Z");
     Duration week = Duration.ofDays(7);
-    ScrubState state = new ScrubState(Optional.of(end), Optional.empty(), List.of());
+    ScrubState state = ScrubState.EMPTY.withPassEnd(end);
 
     assertThat(state.untilDue(end.plus(Duration.ofDays(6)), week)).hasDays(1);
     assertThat(state.untilDue(end.plus(Duration.ofDays(8)), week)).isZero();
