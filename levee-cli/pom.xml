@@ -153,6 +153,24 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
+            <id>shell-completion</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${assembly.skipAssembly}</skip>
+              <target>
+                <java classname="picocli.AutoComplete" classpathref="maven.runtime.classpath" fork="true" failonerror="true">
+                  <jvmarg value="-XX:TieredStopAtLevel=1" />
+                  <sysproperty key="picocli.autocomplete.systemExitOnError" value="true" />
+                  <arg line="io.levee.cli.Main --force --completionScript" />
+                  <arg file="${project.build.directory}/completion.bash" />
+                </java>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <id>sbom-and-checksums</id>
             <phase>package</phase>
             <goals>

@@ -50,6 +50,11 @@
       <source>${maven.multiModuleProjectDirectory}/LICENSE</source>
       <fileMode>0644</fileMode>
     </file>
+    <file>
+      <source>${project.build.directory}/completion.bash</source>
+      <fileMode>0644</fileMode>
+      <lineEnding>unix</lineEnding>
+    </file>
   </files>
   <dependencySets>
     <dependencySet>

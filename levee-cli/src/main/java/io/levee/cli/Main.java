@@ -1,5 +1,8 @@
 package io.levee.cli;
 
+import java.util.List;
+import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.UnmatchedArgumentException;
 import io.levee.cli.admin.CheckCommand;
 import io.levee.cli.admin.ShellCommand;
 import io.levee.cli.admin.StatsCommand;
@@ -59,7 +62,8 @@ import picocli.CommandLine.ParameterException;
       BrokerCommand.class,
       SendCommand.class,
       ResendCommand.class,
-      ReceiveCommand.class
+      ReceiveCommand.class,
+HelpCommand.class
     })
 public final class Main extends RootCommand {
 
@@ -106,7 +110,7 @@ public final class Main extends RootCommand {
   /** Has only the subcommand that {@code args} begins with, if any, because each is slow to add. */
   static CommandLine commandLineFor(String[] args) {
     for (Class<?> subcommand : Main.class.getAnnotation(Command.class).subcommands()) {
-      if (args.length > 0 && subcommand.getAnnotation(Command.class).name().equals(args[0])) {
+      if (args.length > 0 && subcommand != HelpCommand.class && subcommand.getAnnotation(Command.class).name().equals(args[0])) {
         return configured(new CommandLine(new RootCommand()).addSubcommand(subcommand));
       }
     }
@@ -134,11 +138,16 @@ public final class Main extends RootCommand {
     CommandLine command = e.getCommandLine();
     String name = command.getCommandSpec().qualifiedName();
     String problem = firstLine(e).replaceFirst("\\.$", "");
-    command.getErr().printf("%s: %s. Run '%s --help' for usage.%n", name, problem, name);
+    command.getErr().printf("%s: %s.%s Run '%s --help' for usage.%n", name, problem, suggestion(e), name);
     return Exit.USAGE;
   }
 
-  private static String firstLine(Exception e) {
+  private static String suggestion(ParameterException e) {
+List<String> similar = e instanceof UnmatchedArgumentException unknown ? unknown.getSuggestions() : List.of();
+return similar.isEmpty() ? "" : " Did you mean " + String.join(" or ", similar) + "?";
+}
+
+private static String firstLine(Exception e) {
     return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
   }
 

@@ -1,5 +1,6 @@
 package io.levee.cli.admin;
 
+import java.util.function.Consumer;
 import io.levee.cli.console.ErrorLine;
 import io.levee.cli.option.PointConverter;
 import io.levee.leveldb.archive.RestorePoint;
@@ -9,18 +10,16 @@ import picocli.CommandLine.Option;
 /** A picocli mixin with the options that name the last commit to read from an archive. */
 public final class ArchiveEnd {
 
-  /** The numbers that {@code date +%s} prints. */
-  private static final Pattern SECONDS =
-      Pattern.compile("restore commit \\d{10}\\. The archive ends");
+  
 
   @Option(
       names = "--until",
       paramLabel = "TIME|COMMIT",
-      converter = PointConverter.class,
+      converter = PointConverter.End.class,
       description =
           "In an archive: the last time or commit to include (default: the newest). "
               + PointConverter.HELP)
-  private RestorePoint until;
+  private PointConverter.Point until;
 
   @Option(
       names = "--timeline",
@@ -33,8 +32,13 @@ public final class ArchiveEnd {
     return until != null || timeline != null;
   }
 
-  public RestorePoint point() {
-    RestorePoint point = until == null ? RestorePoint.NEWEST : until;
+  /** Tells the user how {@code --until} was understood. */
+public void announce(Consumer<String> notes) {
+if (until != null) { until.reading().ifPresent(reading -> notes.accept("--until " + reading)); }
+}
+
+public RestorePoint point() {
+    RestorePoint point = until == null ? RestorePoint.NEWEST : until.value();
     return timeline == null ? point : point.onTimeline(timeline);
   }
 
@@ -48,9 +52,7 @@ public final class ArchiveEnd {
     if (line.startsWith("Several timelines") || line.startsWith("No timeline")) {
       return line + " Use --timeline ID.";
     }
-    if (SECONDS.matcher(line).find()) {
-      return line + " If the number is a time in seconds, append 000 for milliseconds.";
-    }
+    
     return line.contains("can be reached is") || line.contains("A base backup starts")
         ? line + " Use " + bounds + " to stay within the commits that can be reached."
         : line;

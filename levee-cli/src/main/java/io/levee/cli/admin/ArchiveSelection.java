@@ -34,7 +34,7 @@ public final class ArchiveSelection {
       paramLabel = "TIME|COMMIT",
       converter = PointConverter.class,
       description = "In an archive: the first time or commit to include (default: the oldest).")
-  private RestorePoint since;
+  private PointConverter.Point since;
 
   @Mixin private ArchiveEnd end;
 
@@ -68,7 +68,9 @@ public final class ArchiveSelection {
             option + " needs a store, not an archive. Make one with 'levee restore'");
       }
     }
-    Optional<Instant> first = Optional.ofNullable(since).flatMap(RestorePoint::time);
+    if (since != null) { since.reading().ifPresent(reading -> place.warnings().accept("--since " + reading)); }
+end.announce(place.warnings());
+Optional<Instant> first = start().flatMap(RestorePoint::time);
     if (first.isPresent() && end.point().time().filter(first.get()::isAfter).isPresent()) {
       throw new ParameterException(spec.commandLine(), "--since is later than --until");
     }
@@ -84,7 +86,7 @@ public final class ArchiveSelection {
       throws IOException {
     MessageQuery query =
         new MessageQuery(
-            Optional.ofNullable(since),
+            start(),
             end.point(),
             removed,
             address ->
@@ -111,7 +113,9 @@ public final class ArchiveSelection {
     return Inspection.of(place, selected);
   }
 
-  private static String commits(SelectedMessages selected) {
+  private Optional<RestorePoint> start() { return Optional.ofNullable(since).map(PointConverter.Point::value); }
+
+private static String commits(SelectedMessages selected) {
     CommitRange range = selected.range();
     String commits =
         range.firstCommit() > range.lastCommit()

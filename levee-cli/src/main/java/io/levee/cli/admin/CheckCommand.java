@@ -1,5 +1,6 @@
 package io.levee.cli.admin;
 
+import io.levee.cli.option.StoreConverter;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
@@ -58,7 +59,7 @@ public final class CheckCommand implements Callable<Integer> {
   private static final String BACKUP_CUT_SHORT = "The rest of the backup was not checked.";
 
   @Parameters(
-      paramLabel = "DIR",
+      paramLabel = "DIR", converter = StoreConverter.class,
       arity = "0..1",
       defaultValue = "levee-data",
       description = "Broker data directory, store directory or backup (default: ${DEFAULT-VALUE}).")

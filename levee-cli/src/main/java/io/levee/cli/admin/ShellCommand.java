@@ -1,5 +1,6 @@
 package io.levee.cli.admin;
 
+import io.levee.cli.option.StoreConverter;
 import io.levee.cli.console.Confirmation;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Utf8Reader;
@@ -41,7 +42,7 @@ import picocli.CommandLine.Spec;
 public final class ShellCommand implements Callable<Integer> {
 
   @Parameters(
-      paramLabel = "DIR",
+      paramLabel = "DIR", converter = StoreConverter.class,
       description = "Store directory, or the data directory of a stopped broker.")
   private Path directory;
 

@@ -1,5 +1,6 @@
 package io.levee.cli.admin;
 
+import io.levee.cli.option.StoreConverter;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.ProgressBar;
@@ -29,7 +30,7 @@ import picocli.CommandLine.Parameters;
 public final class StatsCommand implements Callable<Integer> {
 
   @Parameters(
-      paramLabel = "DIR",
+      paramLabel = "DIR", converter = StoreConverter.class,
       arity = "0..1",
       defaultValue = "levee-data",
       description = "Broker data directory, store directory or backup (default: ${DEFAULT-VALUE}).")

@@ -1,5 +1,6 @@
 package io.levee.cli.backup;
 
+import io.levee.cli.option.StoreConverter;
 import io.levee.cli.admin.Ownership;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
@@ -49,7 +50,7 @@ public final class BackupCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       arity = "0..1",
-      paramLabel = "DIR",
+      paramLabel = "DIR", converter = StoreConverter.class,
       description = "Broker data directory or store directory.")
   private Path directory;
 

@@ -81,7 +81,8 @@ public final class RestoreCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--until and --timeline need an archive; a backup holds one state");
     }
-    try (Ownership owner = Ownership.of(directory, backup)) {
+    end.announce(output::warn);
+try (Ownership owner = Ownership.of(directory, backup)) {
       return BackupReport.run(
           spec.qualifiedName(),
           output,

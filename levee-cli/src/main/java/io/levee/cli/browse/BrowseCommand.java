@@ -1,5 +1,6 @@
 package io.levee.cli.browse;
 
+import io.levee.cli.option.StoreConverter;
 import io.levee.cli.admin.ArchiveSelection;
 import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.Ownership;
@@ -64,7 +65,7 @@ public final class BrowseCommand implements Callable<Integer> {
   private static final long MAX_SHOWN_BYTES = 1L << 30;
 
   @Parameters(
-      paramLabel = "DIR",
+      paramLabel = "DIR", converter = StoreConverter.class,
       index = "0",
       description = "Broker data directory, store directory, backup or archive.")
   private Path directory;

@@ -1,6 +1,6 @@
 package io.levee.cli.client;
 
-import io.levee.cli.option.NameConverter;
+import io.levee.cli.option.DestinationNames;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -28,17 +28,17 @@ public final class Target {
     @Option(
         names = "--queue",
         paramLabel = "NAME",
-        converter = NameConverter.class,
+        converter = DestinationNames.Queue.class,
         required = true,
-        description = "Queue name.")
+        description = "A queue: NAME or queue://NAME.")
     private String queue;
 
     @Option(
         names = "--topic",
         paramLabel = "NAME",
-        converter = NameConverter.class,
+        converter = DestinationNames.Topic.class,
         required = true,
-        description = "JMS topic name.")
+        description = "A JMS topic: NAME or topic://NAME.")
     private String topic;
   }
 

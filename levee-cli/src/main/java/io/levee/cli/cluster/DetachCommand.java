@@ -1,5 +1,6 @@
 package io.levee.cli.cluster;
 
+import io.levee.cli.option.StoreConverter;
 import io.levee.cli.admin.Ownership;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
@@ -42,7 +43,7 @@ final class DetachCommand implements Callable<Integer> {
 
   record Report(String directory, long appliedEntries) {}
 
-  @Parameters(paramLabel = "DIR", description = "The node's directory, which contains 'store'.")
+  @Parameters(paramLabel = "DIR", converter = StoreConverter.class, description = "The node's directory, which contains 'store'.")
   private Path directory;
 
   @Mixin private Output output;

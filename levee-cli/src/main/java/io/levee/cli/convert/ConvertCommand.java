@@ -1,5 +1,6 @@
 package io.levee.cli.convert;
 
+import io.levee.cli.option.StoreConverter;
 import io.levee.cli.admin.Ownership;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
@@ -41,7 +42,7 @@ public final class ConvertCommand implements Callable<Integer> {
 
   record Report(String store, String from, String to, boolean converted, long entries) {}
 
-  @Parameters(paramLabel = "DIR", description = "Broker data directory or store directory.")
+  @Parameters(paramLabel = "DIR", converter = StoreConverter.class, description = "Broker data directory or store directory.")
   private Path directory;
 
   @Option(

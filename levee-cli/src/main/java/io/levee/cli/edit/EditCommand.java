@@ -1,5 +1,6 @@
 package io.levee.cli.edit;
 
+import io.levee.cli.option.StoreConverter;
 import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.OnlineEditor;
 import io.levee.cli.admin.OnlineOption;
@@ -63,7 +64,7 @@ abstract class EditCommand implements Callable<Integer> {
       "Remove messages only for this durable subscription (CLIENT_ID:NAME).";
 
   @Parameters(
-      paramLabel = "DIR",
+      paramLabel = "DIR", converter = StoreConverter.class,
       index = "0",
       description = "Broker data directory or store directory.")
   private Path directory;

@@ -1,5 +1,6 @@
 package io.levee.cli.repair;
 
+import io.levee.cli.option.StoreConverter;
 import io.levee.activemq.offline.OfflineStore;
 import io.levee.cli.admin.Ownership;
 import io.levee.cli.admin.StorePlace;
@@ -66,7 +67,7 @@ public final class RepairCommand implements Callable<Integer> {
   /** A repair is often short of space, so it may use what a broker would keep in reserve. */
   private static final long RESERVE_BYTES = 128L << 20;
 
-  @Parameters(paramLabel = "DIR", description = "Broker data directory or store directory.")
+  @Parameters(paramLabel = "DIR", converter = StoreConverter.class, description = "Broker data directory or store directory.")
   private Path directory;
 
   @Option(

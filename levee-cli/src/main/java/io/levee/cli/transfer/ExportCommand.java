@@ -1,5 +1,7 @@
 package io.levee.cli.transfer;
 
+import io.levee.cli.option.StoreConverter;
+import io.levee.cli.option.DestinationNames;
 import io.levee.cli.admin.ArchiveSelection;
 import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.Ownership;
@@ -64,7 +66,7 @@ public final class ExportCommand implements Callable<Integer> {
 
   @Parameters(
       index = "0",
-      paramLabel = "DIR",
+      paramLabel = "DIR", converter = StoreConverter.class,
       description = "Broker data directory, store directory, backup or archive.")
   private Path directory;
 
@@ -96,7 +98,7 @@ public final class ExportCommand implements Callable<Integer> {
   private InDoubt inDoubt = InDoubt.REFUSE;
 
   @Option(
-      names = "--prioritized-topic",
+      names = "--prioritized-topic", converter = DestinationNames.Topic.class,
       paramLabel = "NAME",
       description =
           "With --kahadb: a topic or wildcard whose policy has prioritizedMessages. Repeatable.")

@@ -1,5 +1,6 @@
 package io.levee.cli.transfer;
 
+import io.levee.cli.option.StoreConverter;
 import io.levee.cli.admin.Ownership;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
@@ -56,7 +57,7 @@ public final class ImportCommand implements Callable<Integer> {
   @Parameters(
       index = "1",
       arity = "0..1",
-      paramLabel = "DIR",
+      paramLabel = "DIR", converter = StoreConverter.class,
       description = "Broker data directory or store directory. Created if it is missing.")
   private Path directory;
 
@@ -72,7 +73,7 @@ public final class ImportCommand implements Callable<Integer> {
 
   @Option(
       names = "--undo",
-      paramLabel = "DIR",
+      paramLabel = "DIR", converter = StoreConverter.class,
       description = "Only remove what an interrupted import wrote to this store.")
   private Path undo;
 

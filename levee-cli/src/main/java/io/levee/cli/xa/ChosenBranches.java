@@ -1,5 +1,6 @@
 package io.levee.cli.xa;
 
+import io.levee.cli.option.StoreConverter;
 import io.levee.activemq.schema.PartIndex;
 import io.levee.cli.admin.BranchPages;
 import io.levee.store.BranchId;
@@ -23,7 +24,7 @@ import picocli.CommandLine.TypeConversionException;
 final class ChosenBranches {
 
   @Parameters(
-      paramLabel = "DIR",
+      paramLabel = "DIR", converter = StoreConverter.class,
       index = "0",
       description = "Broker data directory or store directory.")
   private Path directory;

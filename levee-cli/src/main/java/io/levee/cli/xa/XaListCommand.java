@@ -1,5 +1,6 @@
 package io.levee.cli.xa;
 
+import io.levee.cli.option.StoreConverter;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SequenceWriter;
@@ -43,7 +44,7 @@ import picocli.CommandLine.Spec;
 final class XaListCommand implements Callable<Integer> {
 
   @Parameters(
-      paramLabel = "DIR",
+      paramLabel = "DIR", converter = StoreConverter.class,
       arity = "0..1",
       defaultValue = "levee-data",
       description = "Broker data directory, store directory or backup (default: ${DEFAULT-VALUE}).")

@@ -1,5 +1,6 @@
 package io.levee.cli.xa;
 
+import io.levee.cli.option.StoreConverter;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.activemq.schema.BranchParts;
 import io.levee.activemq.schema.PartIndex;
@@ -49,7 +50,7 @@ final class XaShowCommand implements Callable<Integer> {
   private static final int PAGE = 1_000;
 
   @Parameters(
-      paramLabel = "DIR",
+      paramLabel = "DIR", converter = StoreConverter.class,
       index = "0",
       description = "Broker data directory, store directory or backup.")
   private Path directory;

@@ -1,5 +1,6 @@
 package io.levee.cli.transfer.format;
 
+import java.util.Objects;
 import io.levee.cli.message.RawBody;
 import io.levee.store.Bytes;
 import java.util.Map;
@@ -88,6 +89,7 @@ public final class Fields {
   }
 
   public void requireAllRead() {
+unread.values().removeIf(Objects::isNull);
     if (!unread.isEmpty()) {
       throw new IllegalArgumentException(
           "Unknown field %s for this type of record. Correct or remove it."
