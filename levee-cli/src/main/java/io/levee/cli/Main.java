@@ -1,8 +1,5 @@
 package io.levee.cli;
 
-import java.util.List;
-import picocli.CommandLine.HelpCommand;
-import picocli.CommandLine.UnmatchedArgumentException;
 import io.levee.cli.admin.CheckCommand;
 import io.levee.cli.admin.ShellCommand;
 import io.levee.cli.admin.StatsCommand;
@@ -31,12 +28,15 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The {@code levee} command: reads the command line and runs one of its subcommands. */
 @Command(
@@ -63,7 +63,7 @@ import picocli.CommandLine.ParameterException;
       SendCommand.class,
       ResendCommand.class,
       ReceiveCommand.class,
-HelpCommand.class
+      HelpCommand.class
     })
 public final class Main extends RootCommand {
 
@@ -110,7 +110,9 @@ public final class Main extends RootCommand {
   /** Has only the subcommand that {@code args} begins with, if any, because each is slow to add. */
   static CommandLine commandLineFor(String[] args) {
     for (Class<?> subcommand : Main.class.getAnnotation(Command.class).subcommands()) {
-      if (args.length > 0 && subcommand != HelpCommand.class && subcommand.getAnnotation(Command.class).name().equals(args[0])) {
+      if (args.length > 0
+          && subcommand != HelpCommand.class
+          && subcommand.getAnnotation(Command.class).name().equals(args[0])) {
         return configured(new CommandLine(new RootCommand()).addSubcommand(subcommand));
       }
     }
@@ -138,16 +140,19 @@ public final class Main extends RootCommand {
     CommandLine command = e.getCommandLine();
     String name = command.getCommandSpec().qualifiedName();
     String problem = firstLine(e).replaceFirst("\\.$", "");
-    command.getErr().printf("%s: %s.%s Run '%s --help' for usage.%n", name, problem, suggestion(e), name);
+    command
+        .getErr()
+        .printf("%s: %s.%s Run '%s --help' for usage.%n", name, problem, suggestion(e), name);
     return Exit.USAGE;
   }
 
   private static String suggestion(ParameterException e) {
-List<String> similar = e instanceof UnmatchedArgumentException unknown ? unknown.getSuggestions() : List.of();
-return similar.isEmpty() ? "" : " Did you mean " + String.join(" or ", similar) + "?";
-}
+    List<String> similar =
+        e instanceof UnmatchedArgumentException unknown ? unknown.getSuggestions() : List.of();
+    return similar.isEmpty() ? "" : " Did you mean " + String.join(" or ", similar) + "?";
+  }
 
-private static String firstLine(Exception e) {
+  private static String firstLine(Exception e) {
     return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
   }
 

@@ -22,7 +22,9 @@ final class CommandHelpTest {
 
   /** The full names of the commands that have no subcommands, such as "levee xa list". */
   static Stream<String> commands() {
-    return leaves(Main.commandLine()).filter(leaf -> !leaf.getCommandSpec().helpCommand()).map(leaf -> leaf.getCommandSpec().qualifiedName());
+    return leaves(Main.commandLine())
+        .filter(leaf -> !leaf.getCommandSpec().helpCommand())
+        .map(leaf -> leaf.getCommandSpec().qualifiedName());
   }
 
   @ParameterizedTest

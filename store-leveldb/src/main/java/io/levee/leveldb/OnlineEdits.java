@@ -1,21 +1,31 @@
 package io.levee.leveldb;
 
 import io.levee.engine.Engine;
+import io.levee.leveldb.edit.ArchiveHint;
 import io.levee.leveldb.edit.EditRequests;
 import io.levee.leveldb.edit.Editor;
 import io.levee.leveldb.engine.backup.EditEndpoint;
 import io.levee.leveldb.engine.directory.BrokerLayout;
+import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /** Connects an open store's editor to the request channel of its engine. Thread-safe. */
 final class OnlineEdits {
 
   private final Optional<EditEndpoint> endpoint;
+  private final LongSupplier lastCommit;
   private EditEndpoint.Handler handler;
   private boolean closed;
 
-  OnlineEdits(Engine engine, boolean readOnly) {
+  OnlineEdits(Engine engine, boolean readOnly, LongSupplier lastCommit) {
+    this.lastCommit = lastCommit;
     endpoint = readOnly ? Optional.empty() : engine.service(EditEndpoint.class);
+  }
+
+  /** Lets the command name the archive when it prints how to undo an edit. */
+  void noteArchive(Path archive) {
+    endpoint.ifPresent(it -> ArchiveHint.write(it.directory(), archive));
   }
 
   /** A broker installs its own editor, because it has copies of the messages in memory. */
@@ -27,7 +37,7 @@ final class OnlineEdits {
 
   synchronized void accept(Editor editor) {
     if (!closed && endpoint.isPresent()) {
-      handler = (request, wanted) -> EditRequests.answer(editor, request, wanted);
+      handler = (request, wanted) -> EditRequests.answer(editor, request, wanted, lastCommit);
       endpoint.get().attach(handler);
     }
   }

@@ -4,6 +4,7 @@ import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.archive.write.Archiver;
 import io.levee.leveldb.archive.write.TimelineKey;
+import io.levee.leveldb.archive.write.ToolStamps;
 import io.levee.leveldb.change.Image;
 import io.levee.leveldb.commit.BatchStamps;
 import io.levee.leveldb.commit.Committer;
@@ -54,6 +55,7 @@ import io.levee.store.StoreException;
 import io.levee.store.Subscriptions;
 import io.levee.store.worker.LeaseTiming;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.slf4j.Logger;
@@ -102,7 +104,7 @@ final class StoreComponents {
     this.image = image;
     this.readOnly = readOnly;
     commitNumberAtOpening = image.head().commitNumber();
-    edits = new OnlineEdits(unmeasured, readOnly);
+    edits = new OnlineEdits(unmeasured, readOnly, this::lastCommitOnceArchived);
     visible.open(image.everything());
     Measures measures = new Measures(unmeasured, options.clock(), System::nanoTime);
     engine = measures.engine();
@@ -126,7 +128,7 @@ final class StoreComponents {
               watermark.note(key, deleted);
             },
             options.commitSettings(),
-            archiver.map(Archiver::stamps).orElse(BatchStamps.NONE),
+            archiver.map(Archiver::stamps).orElseGet(this::toolStamps),
             readOnly);
     gateway = new StoreGateway(committer, this::replicationFormat);
     destinations = new DestinationCatalog(gateway, engine, visible);
@@ -177,6 +179,26 @@ final class StoreComponents {
             compactions);
   }
 
+  /** Not by this opening's clock, which an import sets to the time of each message. */
+  private BatchStamps toolStamps() {
+    return readOnly
+        ? BatchStamps.NONE
+        : ToolStamps.of(unmeasured, commitNumberAtOpening, StoreOptions.DEFAULT.clock());
+  }
+
+  /** Waits briefly, so that a healthy archive can undo an edit as soon as its command has ended. */
+  private long lastCommitOnceArchived() {
+    long commit = committer.commitNumber();
+    try {
+      if (archiver.isPresent() && !archiver.get().await(Duration.ofSeconds(5))) {
+        log.warn("An operator's edit cannot be undone until the archive has commit {}.", commit);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return commit;
+  }
+
   boolean lacksCommitsOf(StoreComponents earlier) {
     return commitNumberAtOpening < earlier.committer.commitNumber();
   }
@@ -197,6 +219,7 @@ final class StoreComponents {
   /** {@code home} is the directory as the caller named it, if it did. */
   void start(Optional<Path> home) {
     committer.start();
+    options.archive().ifPresent(archive -> edits.noteArchive(archive.directory()));
     archiver.ifPresent(archive -> archive.start(committer, options.diskReserveBytes(), home));
     housekeeper.start();
   }

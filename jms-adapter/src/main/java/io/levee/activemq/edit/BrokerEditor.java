@@ -18,6 +18,8 @@ import io.levee.leveldb.edit.StoreEditor;
 import io.levee.leveldb.edit.Subject;
 import io.levee.store.StoreException;
 import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
@@ -26,6 +28,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.TransportConnector;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.DestinationFilter;
 import org.apache.activemq.broker.region.Queue;
@@ -91,6 +94,27 @@ public final class BrokerEditor implements Editor {
     }
   }
 
+  /** Prefers a connector without TLS, for which the command needs no trust store. */
+  @Override
+  public Optional<String> url() throws IOException {
+    Optional<String> secure = Optional.empty();
+    for (TransportConnector connector : service.getTransportConnectors()) {
+      try {
+        URI uri = connector.getConnectUri();
+        String scheme = uri == null ? "" : uri.getScheme();
+        if (scheme.matches("tcp|nio|auto(\\+nio)?")) {
+          return Optional.of("tcp://" + uri.getRawAuthority());
+        }
+        if (secure.isEmpty() && scheme.matches("(auto\\+)?(nio\\+)?ssl")) {
+          secure = Optional.of("ssl://" + uri.getRawAuthority());
+        }
+      } catch (URISyntaxException e) {
+        throw new IOException("The connector " + connector.getName() + " has an invalid URI.", e);
+      }
+    }
+    return secure;
+  }
+
   /** Prefers the store's reason, because the broker reports every failed commit as a rollback. */
   static String reason(Throwable failure) {
     for (Throwable each = failure; each != null; each = each.getCause()) {
@@ -117,7 +141,7 @@ public final class BrokerEditor implements Editor {
       }
     } else if (first instanceof Subject.Scheduled job) {
       client.requireWaiting();
-      removeJobs(job.scheduler(), edits);
+      removeJobs(job.scheduler(), edits, client);
     } else if (first instanceof Subject.Stored stored && stores.find(stored.source()).isPresent()) {
       change(stores.find(stored.source()), stored.position().destinationId(), edits, client);
     } else if (first instanceof Subject.Whole all && stores.find(all.destination()).isPresent()) {
@@ -137,13 +161,14 @@ public final class BrokerEditor implements Editor {
     edit.count(1);
   }
 
-  private void removeJobs(String scheduler, List<Edit> edits) throws IOException {
+  private void removeJobs(String scheduler, List<Edit> edits, Client client) throws IOException {
     StoredJobSchedulers schedulers =
         service.getJobSchedulerStore() instanceof StoredJobSchedulers running
             ? running
             : idleSchedulers.get();
     Set<String> removed =
-        schedulers.removeJobs(scheduler, edits.stream().map(BrokerEditor::jobId).toList());
+        schedulers.removeJobs(
+            scheduler, edits.stream().map(BrokerEditor::jobId).toList());
     for (Edit edit : edits) {
       if (removed.contains(jobId(edit))) {
         edit.count(1);

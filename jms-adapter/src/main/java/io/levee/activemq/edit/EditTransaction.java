@@ -3,6 +3,7 @@ package io.levee.activemq.edit;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.registry.BrokerStores;
+import io.levee.leveldb.edit.Editor;
 import io.levee.store.CommitDurability;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
@@ -138,7 +139,10 @@ final class EditTransaction implements AutoCloseable {
     }
   }
 
-  void commit() throws Exception {
+  void commit(Editor.Client client) throws Exception {
+    stores
+        .transactions()
+        .perform(id, CommitDurability.SYNC, collected -> collected.join(client::labelled));
     broker.commitTransaction(context, id, true);
   }
 

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.region.DestinationStatistics;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.Message;
 
@@ -102,7 +101,8 @@ final class QueueEditor {
 
   /**
    * Removes the stored messages in batches, which needs no room in the broker's memory and lets
-   * producers go on. The queue's own purge then takes the non-persistent and dispatched ones.
+   * producers go on. It leaves the dispatched ones: their consumer would still process them, and
+   * again after an undo.
    */
   void purge(Edit purge) throws Exception {
     Optional<DestinationInfo> info = store.read(open -> open.find(store.storeDestination()));
@@ -110,17 +110,9 @@ final class QueueEditor {
       purgeLane(new LaneScan(store::page, lane, 0), info.get().lastSequence(), purge);
     }
     client.requireWaiting();
-    DestinationStatistics statistics = queue.getDestinationStatistics();
-    long rest = statistics.getMessages().getCount();
-    long dequeued = statistics.getDequeues().getCount();
-    queue.purge();
-    store.read(
-        open -> {
-          open.flush();
-          return open;
-        });
-    // Consumers may have taken some of them meanwhile.
-    purge.count(Math.max(0, Math.min(rest, statistics.getDequeues().getCount() - dequeued)));
+    int unstored = queue.removeMatchingMessages((context, message) -> !message.isPersistent(), -1);
+    purge.count(unstored);
+    purge.countUnstored(unstored);
   }
 
   private void purgeLane(LaneScan scan, long lastSequence, Edit purge) throws Exception {
@@ -138,7 +130,13 @@ final class QueueEditor {
         try {
           change(items);
         } finally {
-          items.forEach(item -> purge.count(item.edit().changed()));
+          for (Item item : items) {
+            purge.count(item.edit().changed());
+            item.edit()
+                .reasonLeft()
+                .filter(BrokerEditor.DISPATCHED::equals)
+                .ifPresent(reason -> purge.leave(reason, purge.left() + 1));
+          }
         }
         items.clear();
         bytes = 0;
@@ -216,7 +214,7 @@ final class QueueEditor {
     }
     client.requireWaiting();
     try {
-      transaction.commit();
+      transaction.commit(client);
     } catch (Exception e) {
       if (!isStored(items.get(0))) { // only a step after the commit has failed
         items.forEach(item -> removed(item, claims));

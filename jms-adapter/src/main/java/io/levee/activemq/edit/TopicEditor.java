@@ -111,7 +111,7 @@ final class TopicEditor {
   private Collection<MessageIdentity> settle(
       Bytes name, List<Edit> edits, Set<MessageIdentity> dispatched) throws IOException {
     Map<Edit, MessageIdentity> settled = new HashMap<>();
-    StoreTransaction transaction = store.gate().call(open -> open.begin());
+    StoreTransaction transaction = store.gate().call(open -> client.labelled(open.begin()));
     for (Edit edit : edits) {
       Position at = stored(edit).position();
       LaneScan pending = store.pending(name, at.sequence() - 1);

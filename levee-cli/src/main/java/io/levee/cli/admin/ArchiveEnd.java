@@ -1,16 +1,13 @@
 package io.levee.cli.admin;
 
-import java.util.function.Consumer;
 import io.levee.cli.console.ErrorLine;
 import io.levee.cli.option.PointConverter;
 import io.levee.leveldb.archive.RestorePoint;
-import java.util.regex.Pattern;
+import java.util.function.Consumer;
 import picocli.CommandLine.Option;
 
 /** A picocli mixin with the options that name the last commit to read from an archive. */
 public final class ArchiveEnd {
-
-  
 
   @Option(
       names = "--until",
@@ -33,11 +30,13 @@ public final class ArchiveEnd {
   }
 
   /** Tells the user how {@code --until} was understood. */
-public void announce(Consumer<String> notes) {
-if (until != null) { until.reading().ifPresent(reading -> notes.accept("--until " + reading)); }
-}
+  public void announce(Consumer<String> notes) {
+    if (until != null) {
+      until.reading().ifPresent(reading -> notes.accept("--until " + reading));
+    }
+  }
 
-public RestorePoint point() {
+  public RestorePoint point() {
     RestorePoint point = until == null ? RestorePoint.NEWEST : until.value();
     return timeline == null ? point : point.onTimeline(timeline);
   }
@@ -52,7 +51,7 @@ public RestorePoint point() {
     if (line.startsWith("Several timelines") || line.startsWith("No timeline")) {
       return line + " Use --timeline ID.";
     }
-    
+
     return line.contains("can be reached is") || line.contains("A base backup starts")
         ? line + " Use " + bounds + " to stay within the commits that can be reached."
         : line;

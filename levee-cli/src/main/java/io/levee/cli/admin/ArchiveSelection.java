@@ -9,16 +9,19 @@ import io.levee.leveldb.archive.read.CommitRange;
 import io.levee.leveldb.archive.select.MessageQuery;
 import io.levee.leveldb.archive.select.SelectedMessages;
 import io.levee.leveldb.engine.directory.ArchiveDirectory;
+import io.levee.leveldb.key.EditMark;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.TypeConversionException;
 
 /** A picocli mixin with the options that select messages from an archive. */
 public final class ArchiveSelection {
@@ -45,32 +48,56 @@ public final class ArchiveSelection {
               + " moved away, and not by when they arrived.")
   private boolean removed;
 
+  @Option(
+      names = "--edit",
+      paramLabel = "ID",
+      converter = LabelConverter.class,
+      description =
+          "In an archive: select what one 'levee purge' or 'levee delete' removed. It prints this ID.")
+  private long edit = EditMark.NO_LABEL;
+
+  static final class LabelConverter implements ITypeConverter<Long> {
+    @Override
+    public Long convert(String text) {
+      if (!text.matches("[1-9a-f][0-9a-f]{0,14}")) {
+        throw new TypeConversionException(
+            Printable.of(
+                "'" + text + "' is not an ID that 'levee purge' or 'levee delete' has printed"));
+      }
+      return Long.parseLong(text, 16);
+    }
+  }
+
   /**
    * Returns whether {@code place} is an archive, and refuses the options that do not fit.
    *
    * @param storeOptions those of the command's options that need a store
    */
   public boolean appliesTo(StorePlace place, CommandSpec spec, String... storeOptions) {
+    removed |= isOfEdit();
     if (!ArchiveDirectory.holdsArchive(place.path())) {
       if (since != null || end.isGiven() || removed) {
         throw new ParameterException(
             spec.commandLine(),
             Printable.of(
-                "--since, --until, --removed and --timeline need an archive, and there is none in "
+                "--edit, --since, --until, --removed and --timeline need an archive, and there is none in "
                     + place.path()));
       }
       return false;
     }
     for (String option : storeOptions) {
-      if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+      if (spec.commandLine().getParseResult().hasMatchedOption(option)
+          && !(option.equals("--delayed") && isOfEdit())) {
         throw new ParameterException(
             spec.commandLine(),
             option + " needs a store, not an archive. Make one with 'levee restore'");
       }
     }
-    if (since != null) { since.reading().ifPresent(reading -> place.warnings().accept("--since " + reading)); }
-end.announce(place.warnings());
-Optional<Instant> first = start().flatMap(RestorePoint::time);
+    if (since != null) {
+      since.reading().ifPresent(reading -> place.warnings().accept("--since " + reading));
+    }
+    end.announce(place.warnings());
+    Optional<Instant> first = start().flatMap(RestorePoint::time);
     if (first.isPresent() && end.point().time().filter(first.get()::isAfter).isPresent()) {
       throw new ParameterException(spec.commandLine(), "--since is later than --until");
     }
@@ -92,7 +119,8 @@ Optional<Instant> first = start().flatMap(RestorePoint::time);
             address ->
                 names.isEmpty()
                     ? !address.startsWith(STAGING)
-                    : names.stream().anyMatch(name -> matches(name, address)));
+                    : names.stream().anyMatch(name -> matches(name, address)),
+            edit);
     SelectedMessages selected = read(place.path(), query, bars);
     for (String name : names) {
       if (selected.addresses().stream().noneMatch(address -> matches(name, address))) {
@@ -107,15 +135,22 @@ Optional<Instant> first = start().flatMap(RestorePoint::time);
         .accept(
             "Showing the messages that %s in %s, until %s."
                 .formatted(
-                    removed ? "were removed" : "arrived",
+                    isOfEdit() ? "the edit removed" : removed ? "were removed" : "arrived",
                     commits(selected),
                     selected.range().lastTime()));
     return Inspection.of(place, selected);
   }
 
-  private Optional<RestorePoint> start() { return Optional.ofNullable(since).map(PointConverter.Point::value); }
+  /** Whether {@code --edit} was given. */
+  public boolean isOfEdit() {
+    return edit != EditMark.NO_LABEL;
+  }
 
-private static String commits(SelectedMessages selected) {
+  private Optional<RestorePoint> start() {
+    return Optional.ofNullable(since).map(PointConverter.Point::value);
+  }
+
+  private static String commits(SelectedMessages selected) {
     CommitRange range = selected.range();
     String commits =
         range.firstCommit() > range.lastCommit()
@@ -129,6 +164,7 @@ private static String commits(SelectedMessages selected) {
   /** The broker's log of {@code topic://news} is also called {@code log://news}. */
   private static boolean matches(String name, String address) {
     return address.equals(name)
+        || (address.equals(MessageQuery.JOBS) && name.startsWith(address))
         || address.replaceFirst("^[a-z]+://", "").equals(name)
         || address.equals(
             BROKER_LOG + (name.startsWith(LOG) ? name.substring(LOG.length()) : name));
@@ -145,6 +181,10 @@ private static String commits(SelectedMessages selected) {
               ? "The disk of %s is too full for the selection. Narrow the range, or set %s."
                   .formatted(temporary, "LEVEE_JAVA_OPTS=-Djava.io.tmpdir=DIR")
               : ArchiveEnd.explain(e, "--since and --until");
+      if (query.edit() != EditMark.NO_LABEL && line.contains("The archive ends before it")) {
+        line =
+            "The archive does not have the whole edit yet. Start the store if it is stopped, and try again when 'levee stats' shows no lag.";
+      }
       IOException explained = new IOException(line);
       explained.addSuppressed(e); // as a cause, it would be printed instead
       throw explained;

@@ -1,12 +1,12 @@
 package io.levee.cli.admin;
 
-import io.levee.cli.option.StoreConverter;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.Printable;
 import io.levee.cli.console.ProgressBar;
+import io.levee.cli.option.StoreConverter;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.LevelDbMessageStore;
@@ -59,7 +59,8 @@ public final class CheckCommand implements Callable<Integer> {
   private static final String BACKUP_CUT_SHORT = "The rest of the backup was not checked.";
 
   @Parameters(
-      paramLabel = "DIR", converter = StoreConverter.class,
+      paramLabel = "DIR",
+      converter = StoreConverter.class,
       arity = "0..1",
       defaultValue = "levee-data",
       description = "Broker data directory, store directory or backup (default: ${DEFAULT-VALUE}).")

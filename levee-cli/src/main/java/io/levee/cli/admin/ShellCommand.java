@@ -1,9 +1,9 @@
 package io.levee.cli.admin;
 
-import io.levee.cli.option.StoreConverter;
 import io.levee.cli.console.Confirmation;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Utf8Reader;
+import io.levee.cli.option.StoreConverter;
 import io.levee.shell.Shell;
 import io.levee.store.MessageStore;
 import java.io.IOException;
@@ -42,7 +42,8 @@ import picocli.CommandLine.Spec;
 public final class ShellCommand implements Callable<Integer> {
 
   @Parameters(
-      paramLabel = "DIR", converter = StoreConverter.class,
+      paramLabel = "DIR",
+      converter = StoreConverter.class,
       description = "Store directory, or the data directory of a stopped broker.")
   private Path directory;
 

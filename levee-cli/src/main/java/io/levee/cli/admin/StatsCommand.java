@@ -1,9 +1,9 @@
 package io.levee.cli.admin;
 
-import io.levee.cli.option.StoreConverter;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.ProgressBar;
+import io.levee.cli.option.StoreConverter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -30,7 +30,8 @@ import picocli.CommandLine.Parameters;
 public final class StatsCommand implements Callable<Integer> {
 
   @Parameters(
-      paramLabel = "DIR", converter = StoreConverter.class,
+      paramLabel = "DIR",
+      converter = StoreConverter.class,
       arity = "0..1",
       defaultValue = "levee-data",
       description = "Broker data directory, store directory or backup (default: ${DEFAULT-VALUE}).")

@@ -7,6 +7,7 @@ import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.archive.write.TimelineKey;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.OpenedEngine;
@@ -206,8 +207,12 @@ public record StorePlace(Path path, Consumer<String> warnings) {
     }
     Path ballast = path.resolve(BALLAST);
     long ballastBytes = Files.exists(ballast) ? Files.size(ballast) : 0;
+    // The next start archives what is written here, and applies its own limit to the backlog.
     EngineOptions options =
-        StoreOptions.DEFAULT.engineOptions().withDiskReserve(OPENING_FLOOR_BYTES, ballastBytes);
+        StoreOptions.DEFAULT
+            .engineOptions()
+            .withDiskReserve(OPENING_FLOOR_BYTES, ballastBytes)
+            .withLogRetention(Optional.of(new TimelineKey.Retention(Long.MAX_VALUE)));
     return reported(LevelDbEngine.openExisting(path, options, this::refuseReplica));
   }
 

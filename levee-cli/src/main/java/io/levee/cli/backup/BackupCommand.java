@@ -1,10 +1,10 @@
 package io.levee.cli.backup;
 
-import io.levee.cli.option.StoreConverter;
 import io.levee.cli.admin.Ownership;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.ProgressBar;
+import io.levee.cli.option.StoreConverter;
 import io.levee.leveldb.StoreArchive;
 import io.levee.leveldb.StoreBackup;
 import java.io.IOException;
@@ -50,7 +50,8 @@ public final class BackupCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       arity = "0..1",
-      paramLabel = "DIR", converter = StoreConverter.class,
+      paramLabel = "DIR",
+      converter = StoreConverter.class,
       description = "Broker data directory or store directory.")
   private Path directory;
 

@@ -82,7 +82,7 @@ public final class RestoreCommand implements Callable<Integer> {
           spec.commandLine(), "--until and --timeline need an archive; a backup holds one state");
     }
     end.announce(output::warn);
-try (Ownership owner = Ownership.of(directory, backup)) {
+    try (Ownership owner = Ownership.of(directory, backup)) {
       return BackupReport.run(
           spec.qualifiedName(),
           output,

@@ -1,6 +1,5 @@
 package io.levee.cli.browse;
 
-import io.levee.cli.option.StoreConverter;
 import io.levee.cli.admin.ArchiveSelection;
 import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.Ownership;
@@ -17,6 +16,7 @@ import io.levee.cli.message.Selection;
 import io.levee.cli.message.Sources;
 import io.levee.cli.option.Counts;
 import io.levee.cli.option.SizeConverter;
+import io.levee.cli.option.StoreConverter;
 import io.levee.store.MessageStore;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
@@ -65,7 +65,8 @@ public final class BrowseCommand implements Callable<Integer> {
   private static final long MAX_SHOWN_BYTES = 1L << 30;
 
   @Parameters(
-      paramLabel = "DIR", converter = StoreConverter.class,
+      paramLabel = "DIR",
+      converter = StoreConverter.class,
       index = "0",
       description = "Broker data directory, store directory, backup or archive.")
   private Path directory;

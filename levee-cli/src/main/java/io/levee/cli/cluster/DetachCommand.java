@@ -1,12 +1,12 @@
 package io.levee.cli.cluster;
 
-import io.levee.cli.option.StoreConverter;
 import io.levee.cli.admin.Ownership;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.Printable;
+import io.levee.cli.option.StoreConverter;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.cluster.Cluster;
 import io.levee.leveldb.engine.directory.BrokerLayout;
@@ -43,7 +43,10 @@ final class DetachCommand implements Callable<Integer> {
 
   record Report(String directory, long appliedEntries) {}
 
-  @Parameters(paramLabel = "DIR", converter = StoreConverter.class, description = "The node's directory, which contains 'store'.")
+  @Parameters(
+      paramLabel = "DIR",
+      converter = StoreConverter.class,
+      description = "The node's directory, which contains 'store'.")
   private Path directory;
 
   @Mixin private Output output;

@@ -1,6 +1,5 @@
 package io.levee.cli.convert;
 
-import io.levee.cli.option.StoreConverter;
 import io.levee.cli.admin.Ownership;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
@@ -8,6 +7,7 @@ import io.levee.cli.console.Output;
 import io.levee.cli.console.Printable;
 import io.levee.cli.console.ProgressBar;
 import io.levee.cli.option.IndexConverter;
+import io.levee.cli.option.StoreConverter;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.IndexConversion;
@@ -42,7 +42,10 @@ public final class ConvertCommand implements Callable<Integer> {
 
   record Report(String store, String from, String to, boolean converted, long entries) {}
 
-  @Parameters(paramLabel = "DIR", converter = StoreConverter.class, description = "Broker data directory or store directory.")
+  @Parameters(
+      paramLabel = "DIR",
+      converter = StoreConverter.class,
+      description = "Broker data directory or store directory.")
   private Path directory;
 
   @Option(

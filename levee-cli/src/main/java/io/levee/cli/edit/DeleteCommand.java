@@ -38,7 +38,7 @@ public final class DeleteCommand extends EditCommand {
   @Mixin private Selection selection;
 
   DeleteCommand() {
-    super(new Verb("delete", "Deleted"));
+    super(Verb.DELETE);
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.levee.cli.edit;
 
-import io.levee.cli.option.StoreConverter;
 import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.OnlineEditor;
 import io.levee.cli.admin.OnlineOption;
@@ -18,12 +17,17 @@ import io.levee.cli.message.DestinationSource;
 import io.levee.cli.message.FoundMessage;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Selection;
+import io.levee.cli.option.StoreConverter;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
+import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.edit.Edit;
+import io.levee.leveldb.edit.EditCodec.Owner;
+import io.levee.leveldb.edit.Editor;
 import io.levee.leveldb.edit.Operation;
 import io.levee.leveldb.edit.Subject;
 import io.levee.leveldb.edit.UnknownOutcomeException;
+import io.levee.leveldb.key.EditMark;
 import io.levee.leveldb.read.DelayedJobs;
 import io.levee.store.Destination.Kind;
 import io.levee.store.DestinationInfo;
@@ -36,6 +40,7 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -64,7 +69,8 @@ abstract class EditCommand implements Callable<Integer> {
       "Remove messages only for this durable subscription (CLIENT_ID:NAME).";
 
   @Parameters(
-      paramLabel = "DIR", converter = StoreConverter.class,
+      paramLabel = "DIR",
+      converter = StoreConverter.class,
       index = "0",
       description = "Broker data directory or store directory.")
   private Path directory;
@@ -87,6 +93,7 @@ abstract class EditCommand implements Callable<Integer> {
   private EditRun writing;
   private Edit purge;
   private Optional<DestinationInfo> planned = Optional.empty();
+  private Optional<Undo> undo = Optional.empty();
   private boolean inOneStep;
   private boolean purgesQueue;
 
@@ -132,13 +139,18 @@ abstract class EditCommand implements Callable<Integer> {
     boolean running;
     EditReport plan;
     try (Inspection inspection = open(place);
-        MessageStore store = inspection.openStore()) {
+        LevelDbMessageStore store = inspection.openStore()) {
       running = inspection.isRunning();
-      if (running && !dryRun) {
-        new OnlineEditor(inspection).requireAccepting();
-      }
+      boolean labels =
+          !dryRun && (!running || new OnlineEditor(inspection).requireAccepting().isPresent());
       inspect(inspection.engine());
       plan = run(store, selection, Optional.empty(), running);
+      if (labels && verb.equals(Verb.DELETE) && store.archiveStatus().isPresent()) {
+        undo = Optional.of(new Undo(inspection, address(source(store)), plan.delayed() > 0));
+        if (!store.archiveStatus().get().restorable()) {
+          output.warn("The archive waits for a base backup, so it may be unable to undo this.");
+        }
+      }
     }
     // A running broker can have messages that are not stored.
     if (dryRun || (plan.changed() == 0 && !(running && purgesQueue))) {
@@ -149,6 +161,12 @@ abstract class EditCommand implements Callable<Integer> {
       return Exit.FAILED;
     }
     return write(place, selection, running);
+  }
+
+  private static String address(MessageSource source) {
+    return source instanceof DestinationSource stored
+        ? stored.info().destination().toString()
+        : source.name();
   }
 
   private Inspection open(StorePlace place) throws IOException {
@@ -167,14 +185,22 @@ abstract class EditCommand implements Callable<Integer> {
     plan.print(verb, err);
     if (running && inOneStep) {
       err.println(
-          "The store is running. Messages that arrive until the purge ends are deleted too.");
+          "The store is running. Messages that arrive before the purge begins are deleted too.");
     }
-    return Confirmation.given("This cannot be undone.", System.in, err);
+    return Confirmation.given(
+        undo.isPresent() ? "Only the archive keeps a copy." : "This cannot be undone.",
+        System.in,
+        err);
   }
 
   private int write(StorePlace place, Selection selection, boolean running) throws IOException {
     try {
-      return print(running ? writeOnline(place, selection) : writeOffline(place, selection));
+      EditReport done = running ? writeOnline(place, selection) : writeOffline(place, selection);
+      long unstored = purge == null ? 0 : purge.unstored();
+      return print(
+          undo.isPresent() && done.changed() > unstored
+              ? done.undoneBy(undo.get().steps(unstored))
+              : done);
     } catch (IOException | UncheckedIOException | StoreException | EngineException e) {
       long done =
           Math.max(writing == null ? 0 : writing.committed(), purge == null ? 0 : purge.changed());
@@ -190,6 +216,7 @@ abstract class EditCommand implements Callable<Integer> {
                   Plural.of(done, "message"),
                   unknown ? ", and perhaps more," : "",
                   ErrorLine.of(e)));
+      undo.ifPresent(it -> it.steps(0).lines().forEach(output::warn));
       return Exit.BAD;
     }
   }
@@ -197,7 +224,11 @@ abstract class EditCommand implements Callable<Integer> {
   private EditReport writeOffline(StorePlace place, Selection selection) throws IOException {
     // What is due was planned as delayed, so it must not join its queue or log topic meanwhile.
     try (MessageStore store = place.open(DelayedJobs::pauseAll)) {
-      return run(store, selection, Optional.of(new EditWriter.Offline(store)), false);
+      Editor.Client client = new Editor.LabelledClient(beginAfter(store), () -> {});
+      EditReport done =
+          run(store, selection, Optional.of(new EditWriter.Offline(store, client)), false);
+      undo.ifPresent(it -> it.end(new Owner(store.status().commitNumber(), Optional.empty())));
+      return done;
     }
   }
 
@@ -205,9 +236,23 @@ abstract class EditCommand implements Callable<Integer> {
   private EditReport writeOnline(StorePlace place, Selection selection) throws IOException {
     try (Inspection inspection = OnlineOption.openRunning(place);
         MessageStore store = inspection.openStore()) {
-      EditWriter writer = new EditWriter.Online(new OnlineEditor(inspection));
-      return run(store, selection, Optional.of(writer), true);
+      OnlineEditor editor = new OnlineEditor(inspection, beginAfter(store));
+      EditReport done = run(store, selection, Optional.of(new EditWriter.Online(editor)), true);
+      try {
+        if (undo.isPresent()) {
+          editor.requireAccepting().ifPresent(undo.get()::end);
+        }
+      } catch (IOException | EngineException e) {
+        output.warn("The edit is complete, but the store no longer answers: " + ErrorLine.of(e));
+      }
+      return done;
     }
+  }
+
+  /** Returns the edit's label. */
+  private long beginAfter(MessageStore state) {
+    undo.ifPresent(it -> it.beginAfter(state.status().commitNumber()));
+    return undo.map(it -> it.label).orElse(EditMark.NO_LABEL);
   }
 
   /** Without a {@code writer} it only plans. */
@@ -241,7 +286,11 @@ abstract class EditCommand implements Callable<Integer> {
         long delayed = all - source.count();
         long retries = source.retries().map(MessageSource::count).orElse(0L);
         long count = planning ? all : purge(shortcut.get(), writer.get());
-        return EditReport.ofPurge(source.name(), planning, count, delayed, retries)
+        Map<String, Long> left =
+            planning
+                ? Map.of()
+                : purge.reasonLeft().map(why -> Map.of(why, purge.left())).orElse(Map.of());
+        return EditReport.ofPurge(source.name(), planning, count, delayed, retries, left)
             .keepingDelayed(kept);
       }
       EditRun run = new EditRun(store, action(store, source), writer);

@@ -1,5 +1,6 @@
 package io.levee.cli.edit;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.Printable;
 import java.io.PrintWriter;
@@ -18,6 +19,7 @@ import java.util.Map;
  * @param left how many selected messages stayed in the source, by reason
  * @param delayedKept how many delayed jobs or messages match, but were not selected without {@code
  *     --delayed}
+ * @param undo null unless an archive can undo the edit
  */
 record EditReport(
     String source,
@@ -29,23 +31,55 @@ record EditReport(
     long duplicates,
     List<String> created,
     Map<String, Long> left,
-    long delayedKept) {
+    long delayedKept,
+    @JsonInclude(JsonInclude.Include.NON_NULL) Undo.Steps undo) {
 
-  static EditReport ofPurge(String source, boolean dryRun, long count, long delayed, long retries) {
+  static EditReport ofPurge(
+      String source,
+      boolean dryRun,
+      long count,
+      long delayed,
+      long retries,
+      Map<String, Long> left) {
     return new EditReport(
-        source, dryRun, count, delayed, retries, Map.of(), 0, List.of(), Map.of(), 0);
+        source, dryRun, count, delayed, retries, Map.of(), 0, List.of(), left, 0, null);
   }
 
   /** The same report, with the delayed messages that were not selected. */
   EditReport keepingDelayed(long kept) {
     return new EditReport(
-        source, dryRun, changed, delayed, retries, targets, duplicates, created, left, kept);
+        source, dryRun, changed, delayed, retries, targets, duplicates, created, left, kept, undo);
   }
 
   /** The same as the result of a real run, for a plan that changes nothing. */
   EditReport asDone() {
     return new EditReport(
-        source, false, changed, delayed, retries, targets, duplicates, created, left, delayedKept);
+        source,
+        false,
+        changed,
+        delayed,
+        retries,
+        targets,
+        duplicates,
+        created,
+        left,
+        delayedKept,
+        undo);
+  }
+
+  EditReport undoneBy(Undo.Steps steps) {
+    return new EditReport(
+        source,
+        dryRun,
+        changed,
+        delayed,
+        retries,
+        targets,
+        duplicates,
+        created,
+        left,
+        delayedKept,
+        steps);
   }
 
   void print(Verb verb, PrintWriter out) {
@@ -84,6 +118,9 @@ record EditReport(
           "%s %s. To select delayed ones, run the command with --delayed."
               .formatted(
                   dryRun ? "Would keep" : "Kept", Plural.of(delayedKept, "delayed message")));
+    }
+    if (undo != null) {
+      undo.lines().forEach(text -> line(out, text));
     }
   }
 

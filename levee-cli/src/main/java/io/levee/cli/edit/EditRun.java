@@ -141,6 +141,7 @@ final class EditRun {
         duplicates,
         List.copyOf(created),
         left,
-        0);
+        0,
+        null);
   }
 }

@@ -5,6 +5,7 @@ import io.levee.cli.admin.OnlineEditor;
 import io.levee.cli.edit.Action.Change;
 import io.levee.cli.message.FoundMessage;
 import io.levee.leveldb.edit.Edit;
+import io.levee.leveldb.edit.Editor;
 import io.levee.leveldb.edit.StoreEditor;
 import io.levee.leveldb.edit.Subject;
 import io.levee.store.MessageStore;
@@ -27,7 +28,7 @@ sealed interface EditWriter {
   void purge(Edit edit) throws IOException;
 
   /** Writes to a store that the command has opened itself. */
-  record Offline(MessageStore store) implements EditWriter {
+  record Offline(MessageStore store, Editor.Client client) implements EditWriter {
     @Override
     public long bytes(Change change, FoundMessage message) {
       return change.bytes();
@@ -35,7 +36,7 @@ sealed interface EditWriter {
 
     @Override
     public void write(Map<Edit, Change> batch) throws IOException {
-      StoreTransaction transaction = store.begin();
+      StoreTransaction transaction = client.labelled(store.begin());
       int[] firstOutcomes = new int[batch.size()];
       int index = 0;
       for (Change change : batch.values()) {
@@ -57,7 +58,7 @@ sealed interface EditWriter {
 
     @Override
     public void purge(Edit edit) throws IOException {
-      new StoreEditor(store).apply(List.of(edit), () -> {});
+      new StoreEditor(store).apply(List.of(edit), client);
     }
   }
 

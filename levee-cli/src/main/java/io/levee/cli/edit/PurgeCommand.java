@@ -37,7 +37,7 @@ public final class PurgeCommand extends EditCommand {
   private Optional<String> subscription = Optional.empty();
 
   PurgeCommand() {
-    super(new Verb("delete", "Deleted"));
+    super(Verb.DELETE);
   }
 
   @Override

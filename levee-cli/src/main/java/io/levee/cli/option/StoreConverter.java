@@ -1,47 +1,66 @@
 package io.levee.cli.option;
+
 import io.levee.cli.console.Printable;
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.TypeConversionException;
-import java.util.List;
-import java.util.stream.Stream;
+import io.levee.leveldb.engine.directory.BrokerLayout;
+import io.levee.leveldb.engine.directory.StoreDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import io.levee.leveldb.engine.directory.BrokerLayout;
-import io.levee.leveldb.engine.directory.StoreDirectory;
-import java.util.Map;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
 
-/** Reads the directory of a store. ActiveMQ's {@code data} directory leads to the one store in it. */
+/**
+ * Reads the directory of a store. ActiveMQ's {@code data} directory leads to the one store in it.
+ */
 public final class StoreConverter implements ITypeConverter<Path> {
 
-/** Without a {@code directory}, the adapter uses this one below the broker's name. */
-private static final String DEFAULT_NAME = "levee";
+  /** Without a {@code directory}, the adapter uses this one below the broker's name. */
+  private static final String DEFAULT_NAME = "levee";
 
-@Override
-public Path convert(String text) throws IOException {
-Path named = DecodedArguments.path(text);
-if (!Files.isDirectory(named) || !Files.isReadable(named) || hasStore(named)) { return named; }
-List<Path> candidates;
-try (Stream<Path> children = Files.list(named)) {
-candidates = children.flatMap(child -> Stream.of(child, child.resolve(DEFAULT_NAME))).filter(StoreConverter::hasStore).sorted().toList();
-}
-Map<Path, Path> found = new LinkedHashMap<>();
-for (Path each : candidates) {
-if (StoreDirectory.holdsStore(BrokerLayout.storeIn(each))) { found.putIfAbsent(each.toRealPath(), each); }
-}
-if (found.isEmpty() || isLevees(named)) { return named; }
-if (found.size() > 1) {
-throw new TypeConversionException(Printable.of("%s holds several stores. Name one of %s".formatted(named, found.values())));
-}
-return found.values().iterator().next();
-}
+  @Override
+  public Path convert(String text) throws IOException {
+    Path named = DecodedArguments.path(text);
+    if (!Files.isDirectory(named) || !Files.isReadable(named) || hasStore(named)) {
+      return named;
+    }
+    List<Path> candidates;
+    try (Stream<Path> children = Files.list(named)) {
+      candidates =
+          children
+              .flatMap(child -> Stream.of(child, child.resolve(DEFAULT_NAME)))
+              .filter(StoreConverter::hasStore)
+              .sorted()
+              .toList();
+    }
+    Map<Path, Path> found = new LinkedHashMap<>();
+    for (Path each : candidates) {
+      if (StoreDirectory.holdsStore(BrokerLayout.storeIn(each))) {
+        found.putIfAbsent(each.toRealPath(), each);
+      }
+    }
+    if (found.isEmpty() || isLevees(named)) {
+      return named;
+    }
+    if (found.size() > 1) {
+      throw new TypeConversionException(
+          Printable.of("%s holds several stores. Name one of %s".formatted(named, found.values())));
+    }
+    return found.values().iterator().next();
+  }
 
-private static boolean hasStore(Path directory) { return Files.isDirectory(directory.resolve(BrokerLayout.STORE)); }
+  private static boolean hasStore(Path directory) {
+    return Files.isDirectory(directory.resolve(BrokerLayout.STORE));
+  }
 
-/** A copy inside such a directory must not stand in for it, even if its own store is missing. */
-private static boolean isLevees(Path directory) throws IOException {
-return StoreDirectory.holdsStore(directory) || StoreDirectory.holdsBackup(directory)
- || Files.isRegularFile(directory.resolve(BrokerLayout.NAME_FILE)) || Files.exists(directory.resolve(BrokerLayout.NODE_FILE));
-}
+  /** A copy inside such a directory must not stand in for it, even if its own store is missing. */
+  private static boolean isLevees(Path directory) throws IOException {
+    return StoreDirectory.holdsStore(directory)
+        || StoreDirectory.holdsBackup(directory)
+        || Files.isRegularFile(directory.resolve(BrokerLayout.NAME_FILE))
+        || Files.exists(directory.resolve(BrokerLayout.NODE_FILE));
+  }
 }

@@ -1,6 +1,5 @@
 package io.levee.cli.repair;
 
-import io.levee.cli.option.StoreConverter;
 import io.levee.activemq.offline.OfflineStore;
 import io.levee.cli.admin.Ownership;
 import io.levee.cli.admin.StorePlace;
@@ -9,6 +8,7 @@ import io.levee.cli.console.Output;
 import io.levee.cli.console.Printable;
 import io.levee.cli.console.ProgressBar;
 import io.levee.cli.option.IndexConverter;
+import io.levee.cli.option.StoreConverter;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.StoreRepair;
@@ -67,7 +67,10 @@ public final class RepairCommand implements Callable<Integer> {
   /** A repair is often short of space, so it may use what a broker would keep in reserve. */
   private static final long RESERVE_BYTES = 128L << 20;
 
-  @Parameters(paramLabel = "DIR", converter = StoreConverter.class, description = "Broker data directory or store directory.")
+  @Parameters(
+      paramLabel = "DIR",
+      converter = StoreConverter.class,
+      description = "Broker data directory or store directory.")
   private Path directory;
 
   @Option(

@@ -1,7 +1,5 @@
 package io.levee.cli.transfer;
 
-import io.levee.cli.option.StoreConverter;
-import io.levee.cli.option.DestinationNames;
 import io.levee.cli.admin.ArchiveSelection;
 import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.Ownership;
@@ -11,6 +9,8 @@ import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Printable;
 import io.levee.cli.console.ProgressBar;
+import io.levee.cli.option.DestinationNames;
+import io.levee.cli.option.StoreConverter;
 import io.levee.cli.transfer.dump.JsonExport;
 import io.levee.cli.transfer.format.Layout;
 import io.levee.cli.transfer.format.RecordWriter;
@@ -66,7 +66,8 @@ public final class ExportCommand implements Callable<Integer> {
 
   @Parameters(
       index = "0",
-      paramLabel = "DIR", converter = StoreConverter.class,
+      paramLabel = "DIR",
+      converter = StoreConverter.class,
       description = "Broker data directory, store directory, backup or archive.")
   private Path directory;
 
@@ -98,7 +99,8 @@ public final class ExportCommand implements Callable<Integer> {
   private InDoubt inDoubt = InDoubt.REFUSE;
 
   @Option(
-      names = "--prioritized-topic", converter = DestinationNames.Topic.class,
+      names = "--prioritized-topic",
+      converter = DestinationNames.Topic.class,
       paramLabel = "NAME",
       description =
           "With --kahadb: a topic or wildcard whose policy has prioritizedMessages. Repeatable.")
@@ -138,7 +140,9 @@ public final class ExportCommand implements Callable<Integer> {
       target = export(source, inspection, piped, totals, progress);
     }
     inspection.warnings().forEach(totals::warn);
-    inspection.snapshot().ifPresent(taken -> totals.warn(taken.staleness()));
+    if (!archive.isOfEdit()) {
+      inspection.snapshot().ifPresent(taken -> totals.warn(taken.staleness()));
+    }
     if (piped) { // standard output carries the records
       spec.commandLine().setOut(spec.commandLine().getErr());
     }

@@ -1,6 +1,5 @@
 package io.levee.cli.transfer;
 
-import io.levee.cli.option.StoreConverter;
 import io.levee.cli.admin.Ownership;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
@@ -8,6 +7,7 @@ import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.Printable;
 import io.levee.cli.console.ProgressBar;
+import io.levee.cli.option.StoreConverter;
 import io.levee.cli.transfer.format.Layout;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.load.ImportInput;
@@ -57,7 +57,8 @@ public final class ImportCommand implements Callable<Integer> {
   @Parameters(
       index = "1",
       arity = "0..1",
-      paramLabel = "DIR", converter = StoreConverter.class,
+      paramLabel = "DIR",
+      converter = StoreConverter.class,
       description = "Broker data directory or store directory. Created if it is missing.")
   private Path directory;
 
@@ -73,7 +74,8 @@ public final class ImportCommand implements Callable<Integer> {
 
   @Option(
       names = "--undo",
-      paramLabel = "DIR", converter = StoreConverter.class,
+      paramLabel = "DIR",
+      converter = StoreConverter.class,
       description = "Only remove what an interrupted import wrote to this store.")
   private Path undo;
 

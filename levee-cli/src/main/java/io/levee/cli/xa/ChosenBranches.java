@@ -1,8 +1,8 @@
 package io.levee.cli.xa;
 
-import io.levee.cli.option.StoreConverter;
 import io.levee.activemq.schema.PartIndex;
 import io.levee.cli.admin.BranchPages;
+import io.levee.cli.option.StoreConverter;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.DtxStore;
@@ -24,7 +24,8 @@ import picocli.CommandLine.TypeConversionException;
 final class ChosenBranches {
 
   @Parameters(
-      paramLabel = "DIR", converter = StoreConverter.class,
+      paramLabel = "DIR",
+      converter = StoreConverter.class,
       index = "0",
       description = "Broker data directory or store directory.")
   private Path directory;

@@ -1,6 +1,5 @@
 package io.levee.cli.xa;
 
-import io.levee.cli.option.StoreConverter;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SequenceWriter;
@@ -14,6 +13,7 @@ import io.levee.cli.console.HeldOutput;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.Printable;
+import io.levee.cli.option.StoreConverter;
 import io.levee.store.BranchInfo.State;
 import io.levee.store.DtxStore;
 import io.levee.store.MessageStore;
@@ -44,7 +44,8 @@ import picocli.CommandLine.Spec;
 final class XaListCommand implements Callable<Integer> {
 
   @Parameters(
-      paramLabel = "DIR", converter = StoreConverter.class,
+      paramLabel = "DIR",
+      converter = StoreConverter.class,
       arity = "0..1",
       defaultValue = "levee-data",
       description = "Broker data directory, store directory or backup (default: ${DEFAULT-VALUE}).")

@@ -1,6 +1,5 @@
 package io.levee.cli.xa;
 
-import io.levee.cli.option.StoreConverter;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.activemq.schema.BranchParts;
 import io.levee.activemq.schema.PartIndex;
@@ -10,6 +9,7 @@ import io.levee.cli.console.Exit;
 import io.levee.cli.console.HeldOutput;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Printable;
+import io.levee.cli.option.StoreConverter;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.BranchInfo.State;
@@ -50,7 +50,8 @@ final class XaShowCommand implements Callable<Integer> {
   private static final int PAGE = 1_000;
 
   @Parameters(
-      paramLabel = "DIR", converter = StoreConverter.class,
+      paramLabel = "DIR",
+      converter = StoreConverter.class,
       index = "0",
       description = "Broker data directory, store directory or backup.")
   private Path directory;

@@ -231,7 +231,8 @@ final class DelayEditTest {
         new StoreEditor(store).add(Operation.of(Operation.Action.RUN_NOW, wait), meanwhile);
       }
       meanwhile.commit();
-      EditRun run = new EditRun(store, Action.DELETE, Optional.of(new EditWriter.Offline(store)));
+      EditRun run =
+          new EditRun(store, Action.DELETE, Optional.of(new EditWriter.Offline(store, () -> {})));
 
       for (FoundMessage message : selected) {
         run.add(message);

@@ -4,6 +4,7 @@ import io.levee.leveldb.key.Beginning;
 import io.levee.leveldb.key.DelayedEntryKeys;
 import io.levee.leveldb.key.DelayedEntryRecord;
 import io.levee.leveldb.key.Due;
+import io.levee.leveldb.key.EditMark;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.PackedMessages;
 import io.levee.store.BranchId;
@@ -223,6 +224,26 @@ public sealed interface Intent {
     @Override
     public long weightBytes() {
       return 8192L + header.size();
+    }
+  }
+
+  /** Do an operator's {@code work}, and leave an {@link EditMark} for what it removes. */
+  record Labelled(long label, List<Intent> work) implements Intent {
+    /** Returns {@code work} itself if there is no label. */
+    public static List<Intent> of(long label, List<Intent> work) {
+      return label == EditMark.NO_LABEL || work.isEmpty()
+          ? work
+          : List.of(new Labelled(label, List.copyOf(work)));
+    }
+
+    @Override
+    public boolean grows() {
+      return anyGrows(work);
+    }
+
+    @Override
+    public long weightBytes() {
+      return Intent.weightBytes(work);
     }
   }
 

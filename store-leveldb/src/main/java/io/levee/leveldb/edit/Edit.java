@@ -10,6 +10,8 @@ public final class Edit {
 
   private final Operation operation;
   private long changed;
+  private long left;
+  private long unstored;
   private String reason;
 
   public Edit(Operation operation) {
@@ -31,7 +33,26 @@ public final class Edit {
 
   /** Records why the subject stays as it is. */
   public void leave(String why) {
+    leave(why, 1);
+  }
+
+  /** Records how many messages of a purge stay, and why. */
+  public void leave(String why, long count) {
     reason = why;
+    left = count;
+  }
+
+  /** Records that {@code count} of the changed messages were not persistent. */
+  public void countUnstored(long count) {
+    unstored += count;
+  }
+
+  public long left() {
+    return left;
+  }
+
+  public long unstored() {
+    return unstored;
   }
 
   public long changed() {

@@ -2,6 +2,7 @@ package io.levee.leveldb.edit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.levee.leveldb.key.EditMark;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.DelayedJob;
@@ -22,12 +23,14 @@ import java.util.Optional;
  * The bytes of a request for edits, and of its result.
  *
  * <pre>
- *   request   = version u8, count u32, operation*
+ *   request   = version u8, in version 2 a label u64, count u32, operation*
  *   operation = action, subject's tag u8, subject's fields, target?
- *   result    = error?, 1 if its outcome is unknown u8, count u32, (changed u64, reason?)*
+ *   result    = error?, 1 if its outcome is unknown u8, count u32, (changed u64, reason?)*,
+ *               (left u64, not persistent u64)*, last commit u64, URL?
  * </pre>
  *
- * <p>A text is its length, a u32, and UTF-8. An optional field starts with 1, or is only 0.
+ * <p>A text is its length, a u32, and UTF-8. An optional field starts with 1, or is only 0. Release
+ * 1.1 knows only version 1, and neither writes nor reads the second line of a result.
  */
 public final class EditCodec {
 
@@ -35,13 +38,29 @@ public final class EditCodec {
   public static final int MAX_OPERATIONS = 1_000;
 
   private static final int VERSION = 1;
+  private static final int LABELLED_VERSION = 2;
+
+  /** The process that has answered: its last commit, and its URL if it is a broker. */
+  public record Owner(long commit, Optional<String> url) {
+    static final Owner UNKNOWN = new Owner(0, Optional.empty());
+  }
 
   private EditCodec() {}
 
   public static byte[] request(List<Edit> edits) throws IOException {
+    return request(edits, EditMark.NO_LABEL);
+  }
+
+  /** Only a store that has named its {@link Owner} accepts a label. */
+  public static byte[] request(List<Edit> edits, long label) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     DataOutputStream out = new DataOutputStream(bytes);
-    out.writeByte(VERSION);
+    if (label == EditMark.NO_LABEL) {
+      out.writeByte(VERSION);
+    } else {
+      out.writeByte(LABELLED_VERSION);
+      out.writeLong(label);
+    }
     out.writeInt(edits.size());
     for (Edit edit : edits) {
       write(out, edit.operation().action().name());
@@ -58,10 +77,7 @@ public final class EditCodec {
   /** Throws {@link IOException} or {@link IllegalArgumentException} if it is malformed. */
   static List<Edit> readRequest(byte[] request) throws IOException {
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(request));
-    int version = in.readUnsignedByte();
-    if (version != VERSION) {
-      throw new IOException("its version is " + version + ", and not " + VERSION);
-    }
+    label(in);
     int count = in.readInt();
     if (count < 0 || count > MAX_OPERATIONS) {
       throw new IOException("it has " + count + " operations, and the limit is " + MAX_OPERATIONS);
@@ -81,7 +97,24 @@ public final class EditCodec {
     return edits;
   }
 
+  static long labelOf(byte[] request) throws IOException {
+    return label(new DataInputStream(new ByteArrayInputStream(request)));
+  }
+
+  private static long label(DataInputStream in) throws IOException {
+    int version = in.readUnsignedByte();
+    if (version != VERSION && version != LABELLED_VERSION) {
+      throw new IOException("its version is " + version + ", and not 1 or 2");
+    }
+    return version == VERSION ? EditMark.NO_LABEL : in.readLong();
+  }
+
   static byte[] result(List<Edit> edits, Optional<String> error, boolean unknown)
+      throws IOException {
+    return result(edits, error, unknown, Owner.UNKNOWN);
+  }
+
+  static byte[] result(List<Edit> edits, Optional<String> error, boolean unknown, Owner owner)
       throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     DataOutputStream out = new DataOutputStream(bytes);
@@ -92,17 +125,25 @@ public final class EditCodec {
       out.writeLong(edit.changed());
       write(out, edit.reasonLeft().map(Bytes::utf8));
     }
+    for (Edit edit : edits) {
+      out.writeLong(edit.left());
+      out.writeLong(edit.unstored());
+    }
+    out.writeLong(owner.commit());
+    write(out, owner.url().map(Bytes::utf8));
     return bytes.toByteArray();
   }
 
   /**
    * Records the outcomes in the {@code edits} that were requested.
    *
+   * @return empty if the store runs release 1.1
    * @throws IOException with the store's error, after the outcomes before it were recorded
    */
-  public static void readResult(byte[] result, List<Edit> edits) throws IOException {
+  public static Optional<Owner> readResult(byte[] result, List<Edit> edits) throws IOException {
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(result));
     Optional<String> error;
+    Optional<Owner> owner = Optional.empty();
     boolean unknown;
     try {
       error = optional(in).map(Bytes::toUtf8);
@@ -115,6 +156,14 @@ public final class EditCodec {
         edit.count(in.readLong());
         optional(in).map(Bytes::toUtf8).ifPresent(edit::leave);
       }
+      if (in.available() > 0) {
+        for (Edit edit : edits.subList(0, count)) {
+          long left = in.readLong();
+          edit.reasonLeft().ifPresent(reason -> edit.leave(reason, left));
+          edit.countUnstored(in.readLong());
+        }
+        owner = Optional.of(new Owner(in.readLong(), optional(in).map(Bytes::toUtf8)));
+      }
     } catch (IOException e) {
       throw new UnknownOutcomeException(
           "The store's answer is malformed: %s. Use the levee command of the release that runs the store."
@@ -123,6 +172,7 @@ public final class EditCodec {
     if (error.isPresent()) {
       throw unknown ? new UnknownOutcomeException(error.get()) : new IOException(error.get());
     }
+    return owner;
   }
 
   private static void write(DataOutputStream out, Subject subject) throws IOException {

@@ -1,5 +1,7 @@
 package io.levee.leveldb.edit;
 
+import io.levee.leveldb.edit.EditCodec.Owner;
+import io.levee.leveldb.key.EditMark;
 import io.levee.leveldb.measure.StoreLog;
 import io.levee.store.PlainText;
 import io.levee.store.StoreException;
@@ -14,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,9 +31,20 @@ public final class EditRequests {
 
   /** Returns the {@linkplain EditCodec result}, which also carries any error. */
   public static byte[] answer(Editor editor, byte[] request, BooleanSupplier wanted) {
+    return answer(editor, request, wanted, () -> 0);
+  }
+
+  /**
+   * Also answers the empty request that ends a labelled edit, with the result of {@code
+   * lastCommit}.
+   */
+  public static byte[] answer(
+      Editor editor, byte[] request, BooleanSupplier wanted, LongSupplier lastCommit) {
     List<Edit> edits;
+    long label;
     try {
       edits = EditCodec.readRequest(request);
+      label = EditCodec.labelOf(request);
     } catch (IOException | IllegalArgumentException e) {
       String detail = Objects.requireNonNullElse(e.getMessage(), "it is cut short");
       return failure(
@@ -44,11 +58,15 @@ public final class EditRequests {
     try {
       editor.apply(
           edits,
-          () -> {
-            requireWanted(wanted);
-            committing.set(true);
-          });
-      return result(edits, Optional.empty(), false);
+          new Editor.LabelledClient(
+              label,
+              () -> {
+                requireWanted(wanted);
+                committing.set(true);
+              }));
+      boolean ends = edits.isEmpty() && label != EditMark.NO_LABEL;
+      Owner owner = ends ? new Owner(lastCommit.getAsLong(), editor.url()) : Owner.UNKNOWN;
+      return EditCodec.result(edits, Optional.empty(), false, owner);
     } catch (IOException | RuntimeException e) {
       log.debug("An operator's edit has failed", e);
       return failure(
@@ -77,12 +95,8 @@ public final class EditRequests {
 
   private static byte[] failure(List<Edit> edits, String error, boolean unknown) {
     log.warn("An operator's edit was not completed: {}", PlainText.of(error));
-    return result(edits, Optional.of(error), unknown);
-  }
-
-  private static byte[] result(List<Edit> edits, Optional<String> error, boolean unknown) {
     try {
-      return EditCodec.result(edits, error, unknown);
+      return EditCodec.result(edits, Optional.of(error), unknown);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -93,7 +107,7 @@ public final class EditRequests {
     for (Edit edit : edits) {
       long[] count = counts.computeIfAbsent(describe(edit.operation()), any -> new long[2]);
       count[0] += edit.changed();
-      count[1] += edit.reasonLeft().isPresent() ? 1 : 0;
+      count[1] += edit.left();
     }
     counts.forEach(
         (what, count) ->

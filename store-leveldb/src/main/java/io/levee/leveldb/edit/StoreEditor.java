@@ -1,6 +1,8 @@
 package io.levee.leveldb.edit;
 
 import io.levee.leveldb.edit.Operation.Action;
+import io.levee.leveldb.topic.StoredTopics;
+import io.levee.leveldb.transaction.BufferedTransaction;
 import io.levee.store.BranchId;
 import io.levee.store.Destination;
 import io.levee.store.Destination.Kind;
@@ -9,14 +11,14 @@ import io.levee.store.DestinationOptions;
 import io.levee.store.MessageStore;
 import io.levee.store.Receipt;
 import io.levee.store.StoreTransaction;
-import io.levee.store.topic.Topic;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
-/** Edits a store through its API, as its application could. */
+/** Edits a store directly, as its application could. */
 public final class StoreEditor implements Editor {
 
   private static final String REASON = "moved by an operator";
@@ -30,16 +32,15 @@ public final class StoreEditor implements Editor {
   /** Changes all single messages and jobs in one transaction. */
   @Override
   public void apply(List<Edit> edits, Client client) throws IOException {
-    StoreTransaction transaction = store.begin();
+    StoreTransaction transaction = client.labelled(store.begin());
     Map<Integer, Edit> byOutcome = new LinkedHashMap<>();
     for (Edit edit : edits) {
       if (edit.subject() instanceof Subject.Whole whole) {
         client.requireWaiting();
-        edit.count(isDeclared(whole) ? store.purge(whole.destination()) : 0);
+        edit.count(isDeclared(whole) ? purge(whole.destination(), client) : 0);
       } else if (edit.subject() instanceof Subject.Log log) {
         client.requireWaiting();
-        Topic topic = store.topics().get(log.topic());
-        edit.count(topic.removeBefore(topic.info().last() + 1));
+        edit.count(((StoredTopics) store.topics()).purge(log.topic(), client.label()));
       } else if (edit.subject() instanceof Subject.Branch branch) {
         client.requireWaiting();
         end(edit.operation().action(), branch.id());
@@ -56,6 +57,14 @@ public final class StoreEditor implements Editor {
       List<Receipt.Outcome> outcomes = transaction.commit().outcomes();
       byOutcome.forEach((index, edit) -> record(edit, outcomes.get(index)));
     }
+  }
+
+  private long purge(Destination destination, Client client) {
+    AtomicLong count = new AtomicLong();
+    BufferedTransaction purge = (BufferedTransaction) client.labelled(store.begin());
+    purge.purge(destination, count::set);
+    purge.commit();
+    return count.get();
   }
 
   /** Records the outcome of the edit's first store operation. */

@@ -77,6 +77,8 @@ public final class Planner {
       DestinationPlanner.remove(remove, draft);
     } else if (intent instanceof Intent.Purge purge) {
       DestinationPlanner.purge(purge, draft);
+    } else if (intent instanceof Intent.Labelled edit) {
+      EditPlanner.plan(edit, draft);
     } else if (intent instanceof Intent.Erase erase) {
       ErasePlanner.erase(erase, draft);
     } else if (intent instanceof Intent.CancelDelayedEntry cancel) {

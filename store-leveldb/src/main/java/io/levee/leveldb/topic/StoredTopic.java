@@ -3,6 +3,7 @@ package io.levee.leveldb.topic;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.key.Due;
+import io.levee.leveldb.key.EditMark;
 import io.levee.leveldb.visible.VisibleTopics.View;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
@@ -137,8 +138,12 @@ final class StoredTopic implements Topic {
 
   @Override
   public long removeBefore(long position) {
+    return removeBefore(position, EditMark.NO_LABEL);
+  }
+
+  long removeBefore(long position, long label) {
     AtomicLong removed = new AtomicLong();
-    topics.removing(name, view -> trim(view, position, removed));
+    topics.removing(name, view -> Intent.Labelled.of(label, trim(view, position, removed)));
     return removed.get();
   }
 

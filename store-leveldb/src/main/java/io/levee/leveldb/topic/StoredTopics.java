@@ -328,4 +328,10 @@ public final class StoredTopics implements Topics {
           }
         });
   }
+
+  /** Removes all retained messages for an operator's edit, and returns their number. */
+  public long purge(String name, long label) {
+    StoredTopic topic = (StoredTopic) get(name);
+    return topic.removeBefore(topic.info().last() + 1, label);
+  }
 }

@@ -5,6 +5,7 @@ import io.levee.leveldb.change.Intent.Settling;
 import io.levee.leveldb.commit.Commit;
 import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.key.Due;
+import io.levee.leveldb.key.EditMark;
 import io.levee.leveldb.lease.Lease;
 import io.levee.leveldb.topic.PendingAppend;
 import io.levee.leveldb.topic.StoredGroup;
@@ -39,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /** Buffers operations until the commit. Holds no locks or other resources of the store. */
 public final class BufferedTransaction implements StoreTransaction {
@@ -56,6 +58,7 @@ public final class BufferedTransaction implements StoreTransaction {
   private final List<Intent> intents = new ArrayList<>();
   private final List<Intent> expectations = new ArrayList<>(0); // most transactions read nothing
   private TransactionReads reads;
+  private long label = EditMark.NO_LABEL;
   private final List<PendingAppend> appends = new ArrayList<>(0);
   private final Set<Acknowledged> acknowledged = new HashSet<>(0);
   private final List<Consumer<Receipt>> beforeVisible = new ArrayList<>();
@@ -381,11 +384,22 @@ public final class BufferedTransaction implements StoreTransaction {
    * transactions committed, and not with this transaction's writes.
    */
   private List<Intent> everything() {
+    List<Intent> work = Intent.Labelled.of(label, intents);
     if (expectations.isEmpty()) {
-      return intents;
+      return work;
     }
-    expectations.addAll(intents);
+    expectations.addAll(work);
     return expectations;
+  }
+
+  /** Makes it part of an operator's edit; see {@link EditMark}. */
+  public void label(long edit) {
+    label = edit;
+  }
+
+  /** Purges a destination. It must be the only operation. */
+  public void purge(Destination destination, LongConsumer counted) {
+    add(new Intent.Purge(destination, counted));
   }
 
   /** Ends the transaction and returns its intents, for {@code owner} to prepare as an XA branch. */

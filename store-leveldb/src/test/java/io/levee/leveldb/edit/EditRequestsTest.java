@@ -136,4 +136,11 @@ final class EditRequestsTest {
     send.enqueue(ORDERS, Message.of(Bytes.EMPTY, Bytes.utf8("order")));
     return send.commit().outcomes().get(0).position().orElseThrow();
   }
+
+  @Test
+  void aResultOfThePreviousReleaseOffersNoLabels() throws IOException {
+    byte[] emptyResult = new byte[6];
+    assertThat(EditCodec.request(List.of())).containsExactly(1, 0, 0, 0, 0);
+    assertThat(EditCodec.readResult(emptyResult, List.of())).isEmpty();
+  }
 }

@@ -1,9 +1,9 @@
 package io.levee.cli.transfer.format;
 
-import java.util.Objects;
 import io.levee.cli.message.RawBody;
 import io.levee.store.Bytes;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /** A parsed record. Reading a field removes it, so that unknown fields remain. Null is absent. */
@@ -89,7 +89,7 @@ public final class Fields {
   }
 
   public void requireAllRead() {
-unread.values().removeIf(Objects::isNull);
+    unread.values().removeIf(Objects::isNull);
     if (!unread.isEmpty()) {
       throw new IllegalArgumentException(
           "Unknown field %s for this type of record. Correct or remove it."

@@ -2,6 +2,8 @@ package io.levee.leveldb.archive.select;
 
 import io.levee.leveldb.key.CountersRecord;
 import io.levee.leveldb.key.DeadLetterRecord;
+import io.levee.leveldb.key.DelayedEntryKeys;
+import io.levee.leveldb.key.DelayedEntryRecord;
 import io.levee.leveldb.key.DestinationRecord;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.Keys;
@@ -24,6 +26,7 @@ final class DestinationCopy {
   private final List<CountersRecord.Lane> lanes = new ArrayList<>();
   private long lastSequence;
   private long redelivered;
+  private QueueSchedule schedule = QueueSchedule.NONE;
 
   DestinationCopy(SelectionCopy copy, int id) {
     this.copy = copy;
@@ -34,6 +37,8 @@ final class DestinationCopy {
   void write(List<DestinationHistory> histories) {
     for (DestinationHistory history : histories) {
       long shift = lastSequence;
+      copy.forEachEdited(
+          DelayedEntryKeys.purged(history.record.id(), Integer.MAX_VALUE), this::addJob);
       for (int lane = 0; lane < history.record.options().lanes(); lane++) {
         if (lane == lanes.size()) {
           lanes.add(new CountersRecord.Lane(1, 0, 0, 0, 0));
@@ -53,8 +58,7 @@ final class DestinationCopy {
     copy.target.accept(
         name, new DestinationRecord(id, options, newest.record.createdAtMillis()).toBytes(name));
     CountersRecord totals =
-        new CountersRecord(
-            false, false, lastSequence, 0, 0, redelivered, 0, lanes, QueueSchedule.NONE);
+        new CountersRecord(false, false, lastSequence, 0, 0, redelivered, 0, lanes, schedule);
     copy.target.accept(Keys.counters(id), totals.toBytes(Keys.counters(id)));
   }
 
@@ -66,13 +70,15 @@ final class DestinationCopy {
     Position to = new Position(id, from.lane(), from.sequence() + shift);
     EntryRecord entry = EntryRecord.fromBytes(key, value);
     if (copy.query.removed()) {
-      RemovalMarks.get(copy.source, key)
-          .or(() -> history.purgedAt(from))
-          .ifPresent(
-              millis -> {
-                RemovalMarks.put(copy.target, Keys.entry(to), millis);
-                add(history, entry, from, to);
-              });
+      Optional<Long> removedAt =
+          copy.query.ofEdit()
+              ? copy.edited.removedAt(copy.source, key)
+              : RemovalMarks.get(copy.source, key).or(() -> history.purgedAt(from));
+      removedAt.ifPresent(
+          millis -> {
+            RemovalMarks.put(copy.target, Keys.entry(to), millis);
+            add(history, entry, from, to);
+          });
     } else if (history.arrivedInRange(from) || copy.takesOlder(arrival(entry, from))) {
       add(history, entry, from, to);
     }
@@ -98,9 +104,7 @@ final class DestinationCopy {
 
   private void add(DestinationHistory history, EntryRecord entry, Position from, Position to) {
     copy.target.accept(Keys.entry(to), entry.toBytes(Keys.entry(to)));
-    for (int ordinal = 0; ordinal < entry.chunkCount(); ordinal++) {
-      copy.unchanged(Keys.chunk(entry.contentId(), ordinal));
-    }
+    copy.needBody(entry);
     byte[] letterKey = deadLetterKey(entry, to);
     deadLetter(entry, from)
         .ifPresent(letter -> copy.target.accept(letterKey, letter.toBytes(letterKey)));
@@ -113,6 +117,17 @@ final class DestinationCopy {
         new CountersRecord.Lane(
             1, to.sequence(), 0, lane.count() + 1, lane.bytes() + entry.countedBytes()));
     lastSequence = Math.max(lastSequence, to.sequence());
+  }
+
+  private void addJob(byte[] from, byte[] value) {
+    DelayedEntryRecord.jobOf(from, value)
+        .ifPresent(
+            job -> {
+              byte[] to = DelayedEntryKeys.key(id, schedule.generation(), Keys.dueOf(from));
+              copy.target.accept(to, job.toBytes(to));
+              copy.needBody(job.entry());
+              schedule = schedule.withJob(Keys.dueOf(from), job.entry().countedBytes());
+            });
   }
 
   /** Only the count: a wait for a retry means nothing here. */

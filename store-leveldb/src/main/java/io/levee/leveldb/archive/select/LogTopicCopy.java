@@ -1,9 +1,12 @@
 package io.levee.leveldb.archive.select;
 
 import io.levee.leveldb.key.Compacted;
+import io.levee.leveldb.key.DelayedRecord;
+import io.levee.leveldb.key.Due;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.MessagePack;
 import io.levee.leveldb.key.PackedMessages;
+import io.levee.leveldb.key.ScheduleRecord;
 import io.levee.leveldb.key.TopicRecord;
 import io.levee.store.topic.StoredTopicMessage;
 import io.levee.store.topic.TopicOptions;
@@ -23,6 +26,7 @@ final class LogTopicCopy {
   private long last;
   private long count;
   private long bytes;
+  private ScheduleRecord schedule = ScheduleRecord.NONE;
 
   LogTopicCopy(SelectionCopy copy, int id) {
     this.copy = copy;
@@ -33,6 +37,7 @@ final class LogTopicCopy {
   void write(String name, List<Map.Entry<Integer, LogTopicHistory>> histories) {
     for (Map.Entry<Integer, LogTopicHistory> each : histories) {
       long shift = last;
+      copy.forEachEdited(Keys.delayedFrom(each.getKey(), Due.FIRST), this::addDelayed);
       long from = each.getValue().first().first();
       copy.source.scan(
           Keys.packs(each.getKey(), from, Long.MAX_VALUE),
@@ -50,6 +55,9 @@ final class LogTopicCopy {
             return true;
           });
     }
+    if (schedule.count() > 0) {
+      copy.target.accept(Keys.schedule(id), schedule.toBytes(Keys.schedule(id)));
+    }
     long skipped = last - first + 1 - count;
     Compacted sparse = new Compacted(last, last + 1, first, last - count, skipped, 0);
     TopicRecord topic =
@@ -63,11 +71,24 @@ final class LogTopicCopy {
     if (!copy.query.removed()) {
       return position > history.first().last() || copy.takesOlder(message.appendedAtMillis());
     }
+
+    byte[] own = Keys.pack(Keys.idOf(pack), position);
+    if (!copy.query.ofEdit() && position < history.last().first()) {
+      return true;
+    }
     // Compaction deletes or rewrites the whole pack, and gives each survivor a pack of its own.
-    return position < history.last().first()
-        || (RemovalMarks.get(copy.source, pack).isPresent()
-            && !RemovalMarks.get(copy.source, Keys.pack(Keys.idOf(pack), position))
-                .equals(Optional.of(RemovalMarks.KEPT)));
+    boolean compacted =
+        RemovalMarks.get(copy.source, pack).isPresent()
+            && !RemovalMarks.get(copy.source, own).equals(Optional.of(RemovalMarks.KEPT));
+    return copy.query.ofEdit() ? copy.edited.isInPurge(own) && !compacted : compacted;
+  }
+
+  private void addDelayed(byte[] from, byte[] value) {
+    byte[] to = Keys.delayed(id, Keys.dueOf(from));
+    PackedMessages pack =
+        PackedMessages.of(List.of(DelayedRecord.fromBytes(from, value).message())).get(0);
+    copy.target.accept(to, DelayedRecord.toBytes(to, pack));
+    schedule = schedule.with(Keys.dueOf(from), pack.bytes());
   }
 
   private void add(StoredTopicMessage message, long position) {

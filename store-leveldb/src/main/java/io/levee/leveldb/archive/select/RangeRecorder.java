@@ -3,6 +3,7 @@ package io.levee.leveldb.archive.select;
 import io.levee.leveldb.archive.read.CommitRange;
 import io.levee.leveldb.key.CountersRecord;
 import io.levee.leveldb.key.DestinationRecord;
+import io.levee.leveldb.key.EditMark;
 import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.TopicRecord;
@@ -14,9 +15,9 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * Replays a range into a store that keeps every message which existed during it. Within the range a
- * delete is not applied, and at most becomes a {@linkplain RemovalMarks mark}. The heap holds only
- * the metadata of destinations and log topics.
+ * Replays a range into a store that keeps every message which existed during it, without the chunks
+ * of its body. Within the range a delete is not applied, and at most becomes a {@linkplain
+ * RemovalMarks mark}. The heap holds only the metadata of destinations and log topics.
  */
 final class RangeRecorder {
 
@@ -24,6 +25,9 @@ final class RangeRecorder {
   final Map<Integer, DestinationHistory> destinations = new TreeMap<>();
 
   final Map<Integer, LogTopicHistory> logs = new TreeMap<>();
+
+  final EditedKeys edited = new EditedKeys();
+  final boolean takesJobs;
 
   private final MessageQuery query;
   private final CommitRange range;
@@ -43,6 +47,7 @@ final class RangeRecorder {
   RangeRecorder(MessageQuery query, CommitRange range) {
     this.query = query;
     this.range = range;
+    takesJobs = query.ofEdit() && query.addresses().test(MessageQuery.JOBS);
   }
 
   void writeTo(BiConsumer<byte[], byte[]> changes) {
@@ -66,7 +71,7 @@ final class RangeRecorder {
 
   private void earlierChange(byte[] key, byte[] value) {
     KeyFamily family = KeyFamily.of(key).orElse(null);
-    if (family == KeyFamily.STORE || family == KeyFamily.CHUNK) { // a move takes chunks anywhere
+    if (family == KeyFamily.STORE) {
       target.accept(key, value);
     } else if (isWantedMessage(family, key)) {
       if (query.removed() || range.startsAtBase()) {
@@ -85,7 +90,11 @@ final class RangeRecorder {
 
   private void change(byte[] key, byte[] value) {
     KeyFamily family = KeyFamily.of(key).orElse(null);
-    if (family != KeyFamily.CHUNK && !isWantedMessage(family, key)) {
+    if (family == KeyFamily.STORE) {
+      EditMark.fromKey(key)
+          .filter(mark -> mark.label() == query.edit())
+          .ifPresent(mark -> edited.note(mark, timeMillis, target));
+    } else if (!isWantedMessage(family, key)) {
       if (value != null) {
         noteMetadata(family, key, value);
       }
@@ -93,6 +102,10 @@ final class RangeRecorder {
       mark(key, value == null ? timeMillis : RemovalMarks.KEPT);
     } else if (value != null) {
       target.accept(key, value);
+    } else if (query.ofEdit()) {
+      if (family == KeyFamily.ENTRY || family == KeyFamily.DELAYED_ENTRY) {
+        mark(key, timeMillis);
+      }
     } else if (family == KeyFamily.ENTRY) {
       DestinationHistory history = destinations.get(Keys.idOf(key));
       if (history != null && history.delete(Keys.positionOf(key))) {
@@ -108,7 +121,7 @@ final class RangeRecorder {
   }
 
   private void mark(byte[] key, long millis) {
-    if (query.removed()) {
+    if (query.removed() && !edited.isAfterPurge()) {
       RemovalMarks.put(target, key, millis);
     }
   }
@@ -117,7 +130,14 @@ final class RangeRecorder {
     if (family == KeyFamily.MESSAGE_PACK) {
       return Keys.lastOfPack(key) != Keys.FENCE && !otherLogs.get(Keys.idOf(key));
     }
+    if (family == KeyFamily.DELAYED) {
+      return query.ofEdit() && !otherLogs.get(Keys.idOf(key));
+    }
+    if (family == KeyFamily.ITEM || family == KeyFamily.COLLECTION) {
+      return takesJobs;
+    }
     return ((family == KeyFamily.ENTRY && Keys.sequenceOf(key) != Keys.FENCE)
+            || (family == KeyFamily.DELAYED_ENTRY && query.ofEdit())
             || family == KeyFamily.REDELIVERY
             || family == KeyFamily.DEAD_LETTER)
         && !otherDestinations.get(Keys.idOf(key));
@@ -146,6 +166,7 @@ final class RangeRecorder {
   }
 
   private void endCommit() {
+    edited.endCommit();
     declared.forEach(
         (name, record) ->
             destinations.putIfAbsent(

@@ -20,9 +20,26 @@ final class RemovalMarks {
   }
 
   static Optional<Long> get(Engine engine, byte[] key) {
+    return read(engine, of(key));
+  }
+
+  private static Optional<Long> read(Engine engine, byte[] mark) {
     return engine
-        .get(of(key))
+        .get(mark)
         .map(value -> Long.valueOf(new String(value, StandardCharsets.US_ASCII)));
+  }
+
+  /** A second mark, beside that of the delete, for a key that the wanted edit removed. */
+  static void putEdited(BiConsumer<byte[], byte[]> target, byte[] key, long millis) {
+    target.accept(edited(key), Long.toString(millis).getBytes(StandardCharsets.US_ASCII));
+  }
+
+  static Optional<Long> getEdited(Engine engine, byte[] key) {
+    return read(engine, edited(key));
+  }
+
+  private static byte[] edited(byte[] key) {
+    return Keys.store("deleted " + HexFormat.of().formatHex(key));
   }
 
   private static byte[] of(byte[] key) {

@@ -1,25 +1,32 @@
 package io.levee.leveldb.archive.select;
 
 import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
+import io.levee.leveldb.archive.RestorePoint;
 import io.levee.leveldb.archive.read.CommitRange;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.StoreCopier;
 import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.Keys;
 import io.levee.store.Position;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /**
  * A temporary, read-only store that holds a selection from an archive and nothing else: no
- * subscriptions, readers, delayed messages, XA branches or indexes.
+ * subscriptions, readers, XA branches or indexes. Only an edit's selection has delayed messages and
+ * scheduled jobs.
  *
  * <p>It takes two steps, so that neither reads what it writes. {@link RangeRecorder} replays the
  * archive into a first store, and {@link SelectionCopy} copies the selection from there.
@@ -36,7 +43,11 @@ public final class SelectedMessages implements AutoCloseable {
   private final Engine engine;
 
   private SelectedMessages(
-      ScratchDirectory scratch, MessageQuery query, CommitRange range, ProgressListener progress)
+      Path archive,
+      ScratchDirectory scratch,
+      MessageQuery query,
+      CommitRange range,
+      ProgressListener progress)
       throws IOException {
     this.scratch = scratch;
     this.range = range;
@@ -45,20 +56,78 @@ public final class SelectedMessages implements AutoCloseable {
     EngineOptions options = StoreCopier.withLibraryIn(scratch.resolve(""), OPTIONS);
     RangeRecorder recorder = new RangeRecorder(query, range);
     StoreCopier.writeReserved(all, options, recorder::writeTo);
+    if (query.ofEdit()) {
+      requireWholeEdit(query, recorder.edited);
+    }
     try (Engine source = LevelDbEngine.openReadOnly(all, options).engine()) {
       StoreCopier.writeReserved(
           selection,
           options,
-          target -> new SelectionCopy(query, range, source, target, progress).write(recorder));
+          target -> {
+            long[] bodies =
+                new SelectionCopy(query, range, recorder, source, target, progress).write();
+            if (bodies.length > 0) {
+              copyBodies(archive, bodies, target, progress);
+            }
+          });
     }
     DurableFiles.deleteTree(all);
     recorder.destinations.values().forEach(each -> addresses.add(each.destination.toString()));
     recorder.logs.values().forEach(each -> addresses.add(MessageQuery.LOG + each.first().name()));
+    if (recorder.takesJobs) {
+      addresses.add(MessageQuery.JOBS);
+    }
     warnings = new ArrayList<>(range.warnings());
-    if (query.removed()) {
+    if (query.removed() && !query.ofEdit()) {
       recorder.destinations.values().forEach(this::warnOfPurgedJobs);
     }
     engine = LevelDbEngine.openReadOnly(selection, options).engine();
+  }
+
+  private void requireWholeEdit(MessageQuery query, EditedKeys edited) {
+    if (!edited.isFound()) {
+      throw new EngineException(
+          EngineException.Code.DIRECTORY,
+          "Commits %d to %d of timeline %s hold nothing of the edit %x. Check the archive, the range and the timeline."
+              .formatted(range.firstCommit(), range.lastCommit(), range.timeline(), query.edit()));
+    }
+    if (range.startsAtBase()
+        && query.since().filter(since -> since.commit().isPresent()).isPresent()) {
+      throw new EngineException(
+          EngineException.Code.DIRECTORY,
+          "The archive begins after commit %d, so it may lack a part of the edit. Start with commit %d to get the rest."
+              .formatted(range.firstCommit(), range.firstCommit() + 1));
+    }
+  }
+
+  /**
+   * Reads the range again, because a chunk does not name its destination, and a move can take it to
+   * any.
+   */
+  private void copyBodies(
+      Path archive, long[] ids, BiConsumer<byte[], byte[]> target, ProgressListener progress) {
+    BiConsumer<byte[], byte[]> chunks =
+        (key, value) -> {
+          if (value != null
+              && KeyFamily.of(key).orElse(null) == KeyFamily.CHUNK
+              && Arrays.binarySearch(ids, Keys.contentOf(key)) >= 0) {
+            target.accept(key, value);
+          }
+        };
+    try {
+      CommitRange.read(
+          archive,
+          Optional.of(RestorePoint.ofCommit(range.firstCommit())),
+          RestorePoint.ofCommit(range.lastCommit()).onTimeline(range.timeline()),
+          progress,
+          again -> {
+            again.forEachEarlierChange(chunks);
+            again.forEachCommit(commit -> {}, chunks);
+            return again;
+          });
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private void warnOfPurgedJobs(DestinationHistory history) {
@@ -94,7 +163,7 @@ public final class SelectedMessages implements AutoCloseable {
           query.since(),
           query.until(),
           interruptible,
-          range -> new SelectedMessages(scratch, query, range, interruptible));
+          range -> new SelectedMessages(archive, scratch, query, range, interruptible));
     } catch (IOException | RuntimeException | Error e) {
       scratch.close();
       throw e;

@@ -51,10 +51,18 @@ final class ArchiveCommandsTest extends ArchivedStoreCase {
       assertThat(browse(directory, "orders")).containsExactly("one");
     }
     Path none = root.resolve("none");
-    assertThat(fail(Exit.USAGE, "restore", archive, none, "--until", "2026-03-01T12:00:00"))
+    assertThat(fail(Exit.USAGE, "restore", archive, none, "--until", "2026-03-01 12:00:00 CET"))
         .contains("has an offset");
-    assertThat(fail(Exit.FAILED, "restore", archive, none, "--until", first.getEpochSecond()))
-        .contains("append 000");
+    Levee.Result seconds = Levee.run("restore", archive, none, "--until", first.getEpochSecond());
+    assertThat(seconds.status()).isEqualTo(Exit.FAILED);
+    assertThat(seconds.err())
+        .hasSize(2)
+        .first()
+        .asString()
+        .contains("append 000", first.toString());
+    assertThat(succeed("browse", archive, "orders", "--since", "2020-01-01", "--until", "1s").err())
+        .anyMatch(line -> line.startsWith("--since 2020-01-01 is 20"))
+        .anyMatch(line -> line.startsWith("--until 1s is 20"));
     assertThat(none).doesNotExist();
 
     Path backup = root.resolve("backup");

@@ -3,6 +3,7 @@ package io.levee.cli.archive;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.BrokerSetups;
+import io.levee.cli.Levee;
 import io.levee.system.TestBroker;
 import io.levee.system.TestBroker.Store;
 import jakarta.jms.Connection;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.activemq.command.ActiveMQQueue;
 
 /** The steps that the tests of a broker's archive share. */
@@ -59,5 +61,18 @@ final class Archiving {
       texts.add(message.getBody(String.class));
     }
     return texts;
+  }
+
+  /** The arguments of each command that an edit has printed, with its file in {@code directory}. */
+  static List<Object[]> undoCommands(Levee.Result edit, Path directory) {
+    return edit.out().stream()
+        .filter(line -> line.startsWith("  levee "))
+        .map(
+            line ->
+                Stream.of(line.strip().split(" "))
+                    .skip(1)
+                    .map(word -> word.endsWith(".jsonl") ? directory.resolve(word) : word)
+                    .toArray())
+        .toList();
   }
 }

@@ -1,0 +1,182 @@
+package io.levee.cli.archive;
+
+import static io.levee.cli.archive.ArchivedStoreCase.succeed;
+import static io.levee.cli.archive.Archiving.archivingTo;
+import static io.levee.cli.archive.Archiving.awaitArchived;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.levee.cli.Levee;
+import io.levee.cli.console.Exit;
+import io.levee.system.TestBroker;
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.activemq.broker.region.policy.PolicyEntry;
+import org.apache.activemq.broker.region.policy.PolicyMap;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Undoes a broker's edits with their printed commands. {@code -Dlevee.undo.rounds=30} runs more.
+ */
+@Tag("slow")
+final class UndoBrokerEditTest {
+
+  private static final ActiveMQQueue ORDERS = new ActiveMQQueue("orders");
+  private static final int MESSAGES = 2_500;
+
+  @TempDir private Path root;
+
+  private final Queue<Integer> processed = new ConcurrentLinkedQueue<>();
+  private final Queue<JMSException> failures = new ConcurrentLinkedQueue<>();
+
+  /** Slows the consumers down, so that the edit finds a backlog. */
+  private volatile boolean editing;
+
+  private TestBroker broker() {
+    return archivingTo(root.resolve("archive"), root.resolve("data/levee"))
+        .with(service -> service.setTmpDataDirectory(root.resolve("tmp").toFile()));
+  }
+
+  private Levee.Result edit(String verb, Object... options) {
+    return Levee.run(
+        ArchivedStoreCase.line(
+            Stream.of(verb, root.resolve("data"), "--online", "--yes"), options));
+  }
+
+  private static void send(Session session, int count, int mode) throws JMSException {
+    try (MessageProducer producer = session.createProducer(ORDERS)) {
+      for (int number = 0; number < count; number++) {
+        Message message = session.createMessage();
+        message.setIntProperty("n", number);
+        producer.send(message, mode, 4, 0);
+      }
+    }
+    session.commit();
+  }
+
+  private static long size(TestBroker broker) throws Exception {
+    return broker
+        .service()
+        .getDestination(ORDERS)
+        .getDestinationStatistics()
+        .getMessages()
+        .getCount();
+  }
+
+  private void consume(TestBroker broker, int mode, int prefetch) throws JMSException {
+    Session session = broker.connect("jms.prefetchPolicy.all=" + prefetch).createSession(mode);
+    session
+        .createConsumer(ORDERS)
+        .setMessageListener(
+            message -> {
+              try {
+                if (editing) {
+                  LockSupport.parkNanos(processed.size() < 500 ? 5_000_000 : 500_000_000);
+                }
+                processed.add(message.getIntProperty("n"));
+                if (session.getTransacted()) {
+                  session.commit();
+                } else {
+                  message.acknowledge();
+                }
+              } catch (JMSException e) {
+                failures.add(e);
+              }
+            });
+  }
+
+  @Test
+  void workingConsumersProcessEveryMessageOnce() throws Exception {
+    try (TestBroker broker = broker().start()) {
+      awaitArchived(broker);
+      Session session = broker.connect("").createSession(Session.SESSION_TRANSACTED);
+      consume(broker, Session.AUTO_ACKNOWLEDGE, 300);
+      consume(broker, Session.CLIENT_ACKNOWLEDGE, 10);
+      consume(broker, Session.SESSION_TRANSACTED, 1);
+      for (int round = 0; round < Integer.getInteger("levee.undo.rounds", 2); round++) {
+        processed.clear();
+        editing = true;
+        send(session, MESSAGES, DeliveryMode.PERSISTENT);
+        Levee.Result result =
+            round % 2 == 0
+                ? edit("purge", "orders")
+                : edit("delete", "orders", "--selector", "n % 4 > 0");
+        editing = false;
+        List<Object[]> undo = Archiving.undoCommands(result, root);
+        assertThat(undo).as("%s", result).hasSize(2);
+        assertThat(undo.get(1)).contains("--url");
+        undo.forEach(ArchivedStoreCase::succeed);
+
+        await().until(() -> size(broker) == 0 && processed.size() >= MESSAGES);
+        assertThat(processed.stream().sorted().toList())
+            .as("%s", result)
+            .isEqualTo(IntStream.range(0, MESSAGES).boxed().toList());
+        assertThat(failures).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void aPurgeReportsDispatchedAndNonPersistentMessages() throws Exception {
+    PolicyEntry spilling = new PolicyEntry();
+    spilling.setMemoryLimit(200_000);
+    spilling.setProducerFlowControl(false);
+    PolicyMap policies = new PolicyMap();
+    policies.setDefaultEntry(spilling);
+    try (TestBroker broker =
+        broker().with(service -> service.setDestinationPolicy(policies)).start()) {
+      awaitArchived(broker);
+      Session session = broker.connect("").createSession(Session.SESSION_TRANSACTED);
+      send(session, 5, DeliveryMode.PERSISTENT);
+      Session working =
+          broker.connect("jms.prefetchPolicy.all=0").createSession(Session.SESSION_TRANSACTED);
+      var consumer = working.createConsumer(ORDERS);
+      assertThat(consumer.receive(60_000)).isNotNull();
+      assertThat(consumer.receive(60_000)).isNotNull();
+      send(session, 1_000, DeliveryMode.NON_PERSISTENT);
+
+      Levee.Result result = edit("purge", "orders");
+
+      assertThat(result.text())
+          .contains("Deleted 1,003 ", "Left 2 messages: dispatched", "1,000 non-persistent");
+      assertThat(result.status()).isEqualTo(Exit.BAD);
+      working.commit();
+      assertThat(size(broker)).isZero();
+      send(session, 1, DeliveryMode.NON_PERSISTENT);
+      assertThat(consumer.receive(60_000)).isNotNull();
+    }
+  }
+
+  @Test
+  void scheduledJobsComeBack() throws Exception {
+    List<Object[]> undo;
+    try (TestBroker broker = broker().with(service -> service.setSchedulerSupport(true)).start()) {
+      awaitArchived(broker);
+      Session session = broker.connect("").createSession();
+      for (int number = 0; number < 3; number++) {
+        Message later = session.createTextMessage("job " + number);
+        later.setIntProperty("n", number);
+        later.setLongProperty("AMQ_SCHEDULED_DELAY", 3_600_000L * (number + 1));
+        session.createProducer(ORDERS).send(later);
+      }
+      undo = Archiving.undoCommands(edit("delete", "scheduler://JMS", "--selector", "n > 0"), root);
+    }
+    assertThat(succeed(undo.get(0)).text()).contains("2 scheduled jobs");
+    succeed(undo.get(1));
+    assertThat(ArchivedStoreCase.browse(root.resolve("data"), "scheduler://JMS"))
+        .containsExactly("job 0", "job 1", "job 2");
+  }
+}

@@ -1,0 +1,177 @@
+package io.levee.cli.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.levee.cli.BranchStore;
+import io.levee.cli.Levee;
+import io.levee.cli.console.Exit;
+import io.levee.leveldb.archive.RestorePoint;
+import io.levee.leveldb.archive.select.MessageQuery;
+import io.levee.leveldb.archive.select.SelectedMessages;
+import io.levee.leveldb.edit.StoreEditor;
+import io.levee.store.Bytes;
+import io.levee.store.Destination;
+import io.levee.store.Position;
+import io.levee.store.Subscriptions.Start;
+import io.levee.store.topic.Topic;
+import io.levee.store.topic.TopicMessage;
+import io.levee.store.topic.TopicOptions;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The commands that {@code purge} and {@code delete} print for an application's store. */
+@Tag("slow")
+final class UndoEditTest extends ArchivedStoreCase {
+
+  private static final long YEARS = 1L << 40;
+
+  private List<Object[]> edit(String verb, Object... options) {
+    return Archiving.undoCommands(
+        succeed(line(Stream.of(verb, live, "--yes", "--online"), options)), root);
+  }
+
+  private static List<String> exported(List<Object[]> undo) throws IOException {
+    succeed(undo.get(0));
+    List<String> bodies = new ArrayList<>();
+    for (String record : Files.readAllLines((Path) undo.get(0)[2])) {
+      bodies.addAll(new ObjectMapper().readTree(record).findValuesAsText("body"));
+    }
+    return bodies;
+  }
+
+  @Test
+  void editsOfAStoppedStoreReachTheArchiveWithoutAGap() throws Exception {
+    start(live);
+    String large = "j".repeat(300_000);
+    Stream.of("a", "b", "c").forEach(body -> send(ORDERS, body));
+    commit(tx -> tx.enqueueAfter(ORDERS, BranchStore.message(large), YEARS));
+    store.close();
+    List<Object[]> delete = edit("delete", "orders", "--id", 2);
+    List<Object[]> purge = edit("purge", "orders");
+    assertThat(fail(Exit.FAILED, purge.get(0))).contains("does not have the whole edit yet");
+
+    start(live);
+    store.runHousekeeping();
+    assertThat(exported(delete)).containsExactly("b");
+    assertThat(exported(purge)).containsExactly("a", "c", large);
+    store.close();
+    succeed(purge.get(1));
+    start(live);
+    assertThat(browse(live, "orders")).containsExactly("a", "c");
+    assertThat(store.find(ORDERS).orElseThrow().delayedCount()).isOne();
+    assertThat(store.archiveStatus().orElseThrow().gaps()).isZero();
+    succeed("restore", archive, root.resolve("copy"));
+    succeed("check", root.resolve("copy"));
+    assertThat(fail(Exit.FAILED, "browse", archive, "orders", "--edit", "abc"))
+        .contains("nothing of the edit abc");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void whatOthersRemoveDuringAnEditIsNotSelected(boolean purge) throws Exception {
+    start(live);
+    send(ORDERS, "first");
+    Position consumed = send(ORDERS, "consumed");
+    send(ORDERS, "last");
+    store.acceptEdits(
+        (edits, client) -> {
+          if (!edits.isEmpty()) {
+            commit(tx -> tx.acknowledge(consumed));
+            new StoreEditor(store).apply(edits, client);
+            send(ORDERS, "purged by the application");
+            store.purge(ORDERS);
+            store.runHousekeeping();
+          }
+        });
+    Levee.Result result =
+        purge
+            ? Levee.run("purge", live, "orders", "--online", "--yes")
+            : Levee.run("delete", live, "orders", "--selector", "true", "--online", "--yes");
+
+    assertThat(exported(Archiving.undoCommands(result, root))).containsExactly("first", "last");
+  }
+
+  @Test
+  void subscriptionsLogTopicsAndDelayedMessagesAreSelected() throws Exception {
+    start(live);
+    Destination events = Destination.topic("events");
+    store.declare(events);
+    for (String name : List.of("a", "b")) {
+      store.subscriptions().subscribe(events, Bytes.utf8(name), Bytes.EMPTY, Start.AFTER_LAST);
+    }
+    long processed = send(events, "processed").sequence();
+    send(events, "pending");
+    commit(tx -> tx.settle(events, Bytes.utf8("a"), processed));
+    Topic log = store.topics().create("log", TopicOptions.KEEP_ALL);
+    Stream.of("trimmed", "kept").forEach(text -> log.append(TopicMessage.of(Bytes.utf8(text))));
+    log.removeBefore(2);
+    commit(tx -> tx.appendAt("log", TopicMessage.of(Bytes.utf8("later")), clock.millis() + YEARS));
+    commit(tx -> tx.enqueueAfter(ORDERS, BranchStore.message("job"), YEARS));
+
+    assertThat(exported(edit("purge", "events", "--subscription", "a"))).containsExactly("pending");
+    assertThat(exported(edit("purge", "log"))).containsExactly("kept");
+    assertThat(exported(edit("purge", "log", "--delayed"))).containsExactly("later");
+    assertThat(exported(edit("purge", "orders", "--delayed"))).containsExactly("job");
+    assertThat(json("purge", live, "events", "--online", "--yes").at("/undo/commands")).hasSize(1);
+
+    startWithoutArchive();
+    send(ORDERS, "not archived");
+    assertThat(edit("purge", "orders")).isEmpty();
+  }
+
+  @Test
+  void theBodiesOfOtherQueuesAreNotCopied() throws Exception {
+    start(live);
+    Destination other = Destination.queue("other");
+    store.declare(other);
+    send(other, "FOREIGN".repeat(100_000));
+    send(ORDERS, "WANTED".repeat(100_000));
+    archived();
+    Path temporary = Files.createDirectory(root.resolve("tmp"));
+    MessageQuery query =
+        new MessageQuery(Optional.empty(), RestorePoint.NEWEST, false, "queue://orders"::equals);
+    List<Boolean> foreign = new ArrayList<>();
+
+    try (SelectedMessages selected =
+        SelectedMessages.read(
+            archive,
+            query,
+            temporary,
+            (phase, done, total) -> {
+              if (phase.startsWith("Selecting")) {
+                foreign.add(holds(temporary, "FOREIGN"));
+              }
+            })) {
+      assertThat(selected.addresses()).containsExactly("queue://orders");
+      assertThat(foreign).containsOnly(false);
+      assertThat(holds(temporary, "WANTED")).isTrue();
+      assertThat(holds(temporary, "FOREIGN")).isFalse();
+    }
+  }
+
+  private static boolean holds(Path directory, String text) {
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file :
+          files.filter(it -> it.getFileName().toString().startsWith("segment-")).toList()) {
+        if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+          return true;
+        }
+      }
+      return false;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
