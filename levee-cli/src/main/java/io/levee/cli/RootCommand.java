@@ -74,6 +74,15 @@ class RootCommand implements Callable<Integer> {
       System.setProperty("org.slf4j.simpleLogger.log." + RATIS, "warn");
     }
     GRPC_LOG.setLevel(verbose ? Level.WARNING : Level.OFF);
+    if (parsed.hasSubcommand() && parsed.subcommand().commandSpec().helpCommand()) {
+      // picocli's help command reads only one name, and 'xa list' has two.
+      CommandLine group = spec.subcommands().get(parsed.subcommand().matchedPositionalValue(0, ""));
+      List<String> rest = parsed.subcommand().unmatched();
+      if (group != null && !rest.isEmpty() && group.getSubcommands().containsKey(rest.get(0))) {
+        group.getSubcommands().get(rest.get(0)).usage(group.getOut());
+        return Exit.DONE;
+      }
+    }
     return new RunLast().execute(parsed);
   }
 

@@ -74,7 +74,7 @@ final class TypedInputTest {
   void helpAndSuggestions() {
     assertThat(succeed("help")).isEqualTo(succeed("--help"));
     assertThat(succeed("help", "purge")).isEqualTo(succeed("purge", "--help"));
-    assertThat(succeed("help", "xa", "list")).contains("levee xa");
+    assertThat(succeed("help", "xa", "list")).isEqualTo(succeed("xa", "list", "--help"));
     assertThat(refuse("brwose")).contains("Did you mean browse");
     assertThat(refuse("xa", "rolback")).contains("Did you mean rollback");
     assertThat(refuse("stats", root, "--jsn")).contains("Did you mean --json?");
