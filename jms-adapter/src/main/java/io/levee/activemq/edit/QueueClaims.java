@@ -158,9 +158,46 @@ final class QueueClaims {
       store.endClaim(position(message), false);
     }
     if (reference == null || reference.dropIfLive()) { // or it has expired meanwhile
-      queue.getDestinationStatistics().getDequeues().increment();
-      queue.getDestinationStatistics().getMessages().decrement();
+      countRemoval();
     }
+  }
+
+  private void countRemoval() {
+    queue.getDestinationStatistics().getDequeues().increment();
+    queue.getDestinationStatistics().getMessages().decrement();
+  }
+
+  boolean isPagedIn(Message message) {
+    return pagedIn(message) != null;
+  }
+
+  private QueueMessageReference pagedIn(Message message) {
+    Lock lock = CursorMembers.pagedInLock(queue);
+    lock.lock();
+    try {
+      return (QueueMessageReference) CursorMembers.pagedIn(queue).get(message.getMessageId());
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Drops an unclaimed message that the store no longer has. False if its consumer was first. */
+  boolean dropDispatched(Message message) {
+    QueueMessageReference reference = pagedIn(message);
+    if (reference == null || !reference.dropIfLive()) {
+      return false;
+    }
+    countRemoval();
+    locked(
+        () -> {
+          CursorMembers.undispatched(queue).remove(reference); // its consumer may have closed
+          locked(
+              CursorMembers.pagedInLock(queue),
+              () -> CursorMembers.pagedIn(queue).remove(reference));
+          cursor.rollback(message.getMessageId());
+        });
+    queue.wakeup();
+    return true;
   }
 
   /**

@@ -7,6 +7,7 @@ import io.levee.leveldb.edit.Edit;
 import io.levee.leveldb.edit.Editor;
 import io.levee.leveldb.edit.Operation;
 import io.levee.leveldb.edit.Subject;
+import io.levee.leveldb.key.EditMark;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.PageRequest;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.region.DestinationStatistics;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.Message;
 
@@ -101,8 +103,7 @@ final class QueueEditor {
 
   /**
    * Removes the stored messages in batches, which needs no room in the broker's memory and lets
-   * producers go on. It leaves the dispatched ones: their consumer would still process them, and
-   * again after an undo.
+   * producers go on. Like the queue's own purge, it also takes non-persistent and dispatched ones.
    */
   void purge(Edit purge) throws Exception {
     Optional<DestinationInfo> info = store.read(open -> open.find(store.storeDestination()));
@@ -110,9 +111,57 @@ final class QueueEditor {
       purgeLane(new LaneScan(store::page, lane, 0), info.get().lastSequence(), purge);
     }
     client.requireWaiting();
-    int unstored = queue.removeMatchingMessages((context, message) -> !message.isPersistent(), -1);
-    purge.count(unstored);
-    purge.countUnstored(unstored);
+    if (isUndoable()) { // the queue's own purge would take new arrivals without the label
+      int unstored =
+          queue.removeMatchingMessages((context, message) -> !message.isPersistent(), -1);
+      purge.count(unstored);
+      purge.countUnstored(unstored);
+    } else {
+      purgeRest(purge);
+    }
+  }
+
+  private boolean isUndoable() {
+    return client.label() != EditMark.NO_LABEL;
+  }
+
+  private void purgeRest(Edit purge) throws Exception {
+    DestinationStatistics statistics = queue.getDestinationStatistics();
+    long rest = statistics.getMessages().getCount();
+    long dequeued = statistics.getDequeues().getCount();
+    queue.purge();
+    store.read(
+        open -> {
+          open.flush();
+          return open;
+        });
+    // Consumers may have taken some of them meanwhile.
+    purge.count(Math.max(0, Math.min(rest, statistics.getDequeues().getCount() - dequeued)));
+  }
+
+  /** Uses a label of their own, because their consumers may still process them. */
+  private void purgeDispatched(List<Item> items, Edit purge) throws Exception {
+    QueueClaims claims = new QueueClaims(queue, store);
+    List<Item> dispatched =
+        items.stream()
+            .filter(item -> item.edit().changed() == 0 && claims.isPagedIn(item.message()))
+            .toList();
+    if (dispatched.isEmpty()) {
+      return;
+    }
+    try (EditTransaction transaction = new EditTransaction(broker, stores)) {
+      for (Item item : dispatched) {
+        transaction.remove(queue, item.message());
+      }
+      client.requireWaiting();
+      transaction.commit(new Editor.LabelledClient(EditMark.dispatched(client.label()), client));
+    }
+    for (Item item : dispatched) {
+      if (!isStored(item) && claims.dropDispatched(item.message())) {
+        purge.count(1);
+        purge.countDispatched(1);
+      }
+    }
   }
 
   private void purgeLane(LaneScan scan, long lastSequence, Edit purge) throws Exception {
@@ -130,13 +179,10 @@ final class QueueEditor {
         try {
           change(items);
         } finally {
-          for (Item item : items) {
-            purge.count(item.edit().changed());
-            item.edit()
-                .reasonLeft()
-                .filter(BrokerEditor.DISPATCHED::equals)
-                .ifPresent(reason -> purge.leave(reason, purge.left() + 1));
-          }
+          items.forEach(item -> purge.count(item.edit().changed()));
+        }
+        if (isUndoable()) {
+          purgeDispatched(items, purge);
         }
         items.clear();
         bytes = 0;

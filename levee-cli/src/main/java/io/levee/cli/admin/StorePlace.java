@@ -134,12 +134,17 @@ public record StorePlace(Path path, Consumer<String> warnings) {
    */
   public void requireSingleStore() throws IOException {
     requireNoBackup();
-    Path real = Files.exists(path) ? path.toRealPath() : path;
-    if (Files.exists(real.resolve(NODE_FILE))
-        || (path.endsWith(BrokerLayout.STORE) && Files.exists(path.resolveSibling(NODE_FILE)))
-        || (real.endsWith(BrokerLayout.STORE) && Files.exists(real.resolveSibling(NODE_FILE)))) {
+    if (isOfNode()) {
       throw replicaRefused();
     }
+  }
+
+  /** Whether the store is in the directory of a cluster's node. */
+  public boolean isOfNode() throws IOException {
+    Path real = Files.exists(path) ? path.toRealPath() : path;
+    return Files.exists(real.resolve(NODE_FILE))
+        || (path.endsWith(BrokerLayout.STORE) && Files.exists(path.resolveSibling(NODE_FILE)))
+        || (real.endsWith(BrokerLayout.STORE) && Files.exists(real.resolveSibling(NODE_FILE)));
   }
 
   private StoreException replicaRefused() {

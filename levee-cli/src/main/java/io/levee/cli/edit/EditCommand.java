@@ -40,7 +40,6 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -185,7 +184,7 @@ abstract class EditCommand implements Callable<Integer> {
     plan.print(verb, err);
     if (running && inOneStep) {
       err.println(
-          "The store is running. Messages that arrive before the purge begins are deleted too.");
+          "The store is running. Messages that arrive until the purge ends may be deleted too.");
     }
     return Confirmation.given(
         undo.isPresent() ? "Only the archive keeps a copy." : "This cannot be undone.",
@@ -197,9 +196,11 @@ abstract class EditCommand implements Callable<Integer> {
     try {
       EditReport done = running ? writeOnline(place, selection) : writeOffline(place, selection);
       long unstored = purge == null ? 0 : purge.unstored();
+      long dispatched = purge == null ? 0 : purge.dispatched();
       return print(
           undo.isPresent() && done.changed() > unstored
-              ? done.undoneBy(undo.get().steps(unstored))
+              ? done.undoneBy(
+                  undo.get().steps(done.changed() > unstored + dispatched, dispatched, unstored))
               : done);
     } catch (IOException | UncheckedIOException | StoreException | EngineException e) {
       long done =
@@ -216,7 +217,7 @@ abstract class EditCommand implements Callable<Integer> {
                   Plural.of(done, "message"),
                   unknown ? ", and perhaps more," : "",
                   ErrorLine.of(e)));
-      undo.ifPresent(it -> it.steps(0).lines().forEach(output::warn));
+      undo.ifPresent(it -> it.steps(true, 0, 0).lines().forEach(output::warn));
       return Exit.BAD;
     }
   }
@@ -252,6 +253,11 @@ abstract class EditCommand implements Callable<Integer> {
   /** Returns the edit's label. */
   private long beginAfter(MessageStore state) {
     undo.ifPresent(it -> it.beginAfter(state.status().commitNumber()));
+    // Now, because a killed command prints nothing more.
+    undo.ifPresent(
+        it ->
+            output.warn(
+                "If this is interrupted, export what it deleted with: " + it.export(it.label)));
     return undo.map(it -> it.label).orElse(EditMark.NO_LABEL);
   }
 
@@ -286,11 +292,7 @@ abstract class EditCommand implements Callable<Integer> {
         long delayed = all - source.count();
         long retries = source.retries().map(MessageSource::count).orElse(0L);
         long count = planning ? all : purge(shortcut.get(), writer.get());
-        Map<String, Long> left =
-            planning
-                ? Map.of()
-                : purge.reasonLeft().map(why -> Map.of(why, purge.left())).orElse(Map.of());
-        return EditReport.ofPurge(source.name(), planning, count, delayed, retries, left)
+        return EditReport.ofPurge(source.name(), planning, count, delayed, retries)
             .keepingDelayed(kept);
       }
       EditRun run = new EditRun(store, action(store, source), writer);

@@ -34,15 +34,9 @@ record EditReport(
     long delayedKept,
     @JsonInclude(JsonInclude.Include.NON_NULL) Undo.Steps undo) {
 
-  static EditReport ofPurge(
-      String source,
-      boolean dryRun,
-      long count,
-      long delayed,
-      long retries,
-      Map<String, Long> left) {
+  static EditReport ofPurge(String source, boolean dryRun, long count, long delayed, long retries) {
     return new EditReport(
-        source, dryRun, count, delayed, retries, Map.of(), 0, List.of(), left, 0, null);
+        source, dryRun, count, delayed, retries, Map.of(), 0, List.of(), Map.of(), 0, null);
   }
 
   /** The same report, with the delayed messages that were not selected. */

@@ -2,13 +2,17 @@ package io.levee.cli.edit;
 
 import io.levee.cli.admin.Inspection;
 import io.levee.cli.console.Plural;
+import io.levee.cli.console.Printable;
 import io.levee.leveldb.edit.ArchiveHint;
 import io.levee.leveldb.edit.EditCodec.Owner;
+import io.levee.leveldb.key.EditMark;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,14 +22,17 @@ final class Undo {
   /**
    * The JSON field {@code undo}.
    *
-   * @param commands for a shell, in this order
+   * @param commands for a shell, in this order, each only if the one before has succeeded
    * @param notes what to know before running them
    */
   record Steps(List<String> commands, List<String> notes) {
     List<String> lines() {
       List<String> lines = new ArrayList<>();
-      lines.add(commands.size() > 1 ? "To undo it, run:" : "To get these messages back, run:");
-      commands.forEach(command -> lines.add("  " + command));
+      if (!commands.isEmpty()) {
+        lines.add(commands.size() > 1 ? "To undo it, run:" : "To get these messages back, run:");
+        // A second run ends at the export, whose file exists, and so sends nothing twice.
+        lines.add("  " + String.join(" && ", commands));
+      }
       lines.addAll(notes);
       return lines;
     }
@@ -37,6 +44,7 @@ final class Undo {
   private final String source;
   private final boolean running;
   private final boolean resends;
+  private final boolean replicated;
   private long firstCommit;
   private Optional<Owner> end = Optional.empty();
 
@@ -45,6 +53,7 @@ final class Undo {
     this.source = source;
     store = inspection.place().path().toAbsolutePath();
     running = inspection.isRunning();
+    replicated = inspection.place().isOfNode();
     resends = inspection.isBrokers() && source.startsWith("queue://") && !delayed;
   }
 
@@ -56,26 +65,32 @@ final class Undo {
     end = Optional.of(owner);
   }
 
-  Steps steps(long nonPersistent) {
-    Optional<String> archive = ArchiveHint.read(store);
+  String export(long edit) {
+    return "levee export %s %s --destination %s --edit %x --since commit:%d%s"
+        .formatted(
+            quote(ArchiveHint.read(store).orElse("ARCHIVE")),
+            file(edit),
+            quote(source),
+            edit,
+            firstCommit,
+            end.map(owner -> " --until commit:" + owner.commit()).orElse(""));
+  }
+
+  private static String file(long edit) {
+    return "undo-%x.jsonl".formatted(edit);
+  }
+
+  /** {@code others} is whether it deleted any message that is in neither count. */
+  Steps steps(boolean others, long dispatched, long nonPersistent) {
     Optional<String> url = end.flatMap(Owner::url);
-    String file = "undo-%x.jsonl".formatted(label);
-    List<String> commands = new ArrayList<>();
+    String file = file(label);
+    List<String> commands = new ArrayList<>(List.of(export(label)));
     List<String> notes = new ArrayList<>();
-    commands.add(
-        "levee export %s %s --destination %s --edit %x --since commit:%d%s"
-            .formatted(
-                quote(archive.orElse("ARCHIVE")),
-                file,
-                quote(source),
-                label,
-                firstCommit,
-                end.map(owner -> " --until commit:" + owner.commit()).orElse("")));
-    if (archive.isEmpty()) {
+    if (ArchiveHint.read(store).isEmpty()) {
       notes.add("Replace ARCHIVE with the archive's directory.");
     }
     if (!running) {
-      notes.add("The archive gets this edit when the broker or application next starts.");
+      notes.add("First start the broker or application once, so that the archive gets this edit.");
     }
     if (end.isEmpty()) {
       notes.add(
@@ -90,20 +105,43 @@ final class Undo {
       }
     } else if (source.startsWith("topic://") || source.startsWith("log://")) {
       notes.add("Publishing them again would also reach the subscribers that have processed them.");
+    } else if (replicated) {
+      notes.add("A cluster accepts no import, so the application must send them again.");
     } else {
       commands.add("levee import %s %s".formatted(file, quote(store.toString())));
-      notes.add("Stop the broker or application for the import.");
+      notes.add("Stop the broker or application before you run it.");
+    }
+    if (dispatched > 0) {
+      notes.add(
+          "Consumers had already received %s, which an undo leaves out. If they were not processed, export them with: %s"
+              .formatted(
+                  Plural.of(dispatched, "deleted message"), export(EditMark.dispatched(label))));
     }
     if (nonPersistent > 0) {
       notes.add("No archive has the " + Plural.of(nonPersistent, "non-persistent message") + ".");
     }
-    return new Steps(commands, notes);
+    return new Steps(others ? commands : List.of(), notes);
   }
 
   private static String quote(String word) {
+    return quote(word, File.separatorChar == '\\');
+  }
+
+  /** Any client can name a queue, so no name may become a command or reach the terminal raw. */
+  static String quote(String word, boolean windows) {
     if (word.matches("[\\w./:-]+")) {
       return word;
     }
-    return File.separatorChar == '\\' ? '"' + word + '"' : "'" + word.replace("'", "'\\''") + "'";
+    boolean printable = Printable.of(word).equals(word);
+    if (windows) { // cmd and PowerShell share no escape for these
+      return printable && word.matches("[^\"%!$`\\u201c-\\u201e]*[^\"%!$`\\u201c-\\u201e\\\\]")
+          ? '"' + word + '"'
+          : "TYPE_THE_NAME_HERE";
+    }
+    return printable
+        ? "'" + word.replace("'", "'\\''") + "'"
+        : "$'"
+            + HexFormat.of().withPrefix("\\x").formatHex(word.getBytes(StandardCharsets.UTF_8))
+            + "'";
   }
 }

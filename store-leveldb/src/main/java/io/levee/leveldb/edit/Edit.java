@@ -10,7 +10,7 @@ public final class Edit {
 
   private final Operation operation;
   private long changed;
-  private long left;
+  private long dispatched;
   private long unstored;
   private String reason;
 
@@ -33,13 +33,12 @@ public final class Edit {
 
   /** Records why the subject stays as it is. */
   public void leave(String why) {
-    leave(why, 1);
+    reason = why;
   }
 
-  /** Records how many messages of a purge stay, and why. */
-  public void leave(String why, long count) {
-    reason = why;
-    left = count;
+  /** Records that consumers had {@code count} of the purged, stored messages. */
+  public void countDispatched(long count) {
+    dispatched += count;
   }
 
   /** Records that {@code count} of the changed messages were not persistent. */
@@ -47,8 +46,8 @@ public final class Edit {
     unstored += count;
   }
 
-  public long left() {
-    return left;
+  public long dispatched() {
+    return dispatched;
   }
 
   public long unstored() {

@@ -26,7 +26,7 @@ import java.util.Optional;
  *   request   = version u8, in version 2 a label u64, count u32, operation*
  *   operation = action, subject's tag u8, subject's fields, target?
  *   result    = error?, 1 if its outcome is unknown u8, count u32, (changed u64, reason?)*,
- *               (left u64, not persistent u64)*, last commit u64, URL?
+ *               (dispatched u64, not persistent u64)*, last commit u64, URL?
  * </pre>
  *
  * <p>A text is its length, a u32, and UTF-8. An optional field starts with 1, or is only 0. Release
@@ -126,7 +126,7 @@ public final class EditCodec {
       write(out, edit.reasonLeft().map(Bytes::utf8));
     }
     for (Edit edit : edits) {
-      out.writeLong(edit.left());
+      out.writeLong(edit.dispatched());
       out.writeLong(edit.unstored());
     }
     out.writeLong(owner.commit());
@@ -158,8 +158,7 @@ public final class EditCodec {
       }
       if (in.available() > 0) {
         for (Edit edit : edits.subList(0, count)) {
-          long left = in.readLong();
-          edit.reasonLeft().ifPresent(reason -> edit.leave(reason, left));
+          edit.countDispatched(in.readLong());
           edit.countUnstored(in.readLong());
         }
         owner = Optional.of(new Owner(in.readLong(), optional(in).map(Bytes::toUtf8)));

@@ -107,7 +107,7 @@ public final class EditRequests {
     for (Edit edit : edits) {
       long[] count = counts.computeIfAbsent(describe(edit.operation()), any -> new long[2]);
       count[0] += edit.changed();
-      count[1] += edit.left();
+      count[1] += edit.reasonLeft().isPresent() ? 1 : 0;
     }
     counts.forEach(
         (what, count) ->

@@ -14,7 +14,8 @@ import java.util.Optional;
  *   STORE "edit", label u64, purge u8 (0, 1), first key, last key of the same length
  * </pre>
  *
- * @param label names the edit; never {@link #NO_LABEL}
+ * @param label names the edit in 48 bits, plus any {@link #dispatched} prefix; never {@link
+ *     #NO_LABEL}
  * @param purge whether it took whatever the range still held, and not each key of the range
  * @param last differs from {@code first} only for a purge, and for consecutive messages of a lane
  */
@@ -23,8 +24,18 @@ public record EditMark(long label, boolean purge, Bytes first, Bytes last) {
   /** The label of an edit that leaves no marks. */
   public static final long NO_LABEL = 0;
 
+  private static final long DISPATCHED = 0xdL << 48;
   private static final byte[] PREFIX = Keys.store("edit");
   private static final int HEAD_BYTES = PREFIX.length + 9;
+
+  /** The label for what the purge {@code label} took although a consumer had it. */
+  public static long dispatched(long label) {
+    return label | DISPATCHED;
+  }
+
+  public boolean isDispatched() {
+    return label == dispatched(label);
+  }
 
   public byte[] toKey() {
     return ByteBuffer.allocate(HEAD_BYTES + 2 * first.size())

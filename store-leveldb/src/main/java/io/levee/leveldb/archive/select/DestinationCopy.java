@@ -73,7 +73,12 @@ final class DestinationCopy {
       Optional<Long> removedAt =
           copy.query.ofEdit()
               ? copy.edited.removedAt(copy.source, key)
-              : RemovalMarks.get(copy.source, key).or(() -> history.purgedAt(from));
+              : RemovalMarks.get(copy.source, key)
+                  .or(() -> history.purgedAt(from))
+                  .filter(
+                      any ->
+                          !copy.edited.isFound()
+                              || copy.edited.removedAt(copy.source, key).isEmpty());
       removedAt.ifPresent(
           millis -> {
             RemovalMarks.put(copy.target, Keys.entry(to), millis);

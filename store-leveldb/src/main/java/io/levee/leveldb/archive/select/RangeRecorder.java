@@ -11,7 +11,9 @@ import io.levee.store.Destination;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /**
@@ -26,8 +28,13 @@ final class RangeRecorder {
 
   final Map<Integer, LogTopicHistory> logs = new TreeMap<>();
 
+  /** What the wanted edit removed. Without one, what purges took from consumers. */
   final EditedKeys edited = new EditedKeys();
+
   final boolean takesJobs;
+
+  /** The labels of the purged messages that are left out because consumers had them. */
+  final Set<Long> dispatched = new TreeSet<>();
 
   private final MessageQuery query;
   private final CommitRange range;
@@ -91,9 +98,7 @@ final class RangeRecorder {
   private void change(byte[] key, byte[] value) {
     KeyFamily family = KeyFamily.of(key).orElse(null);
     if (family == KeyFamily.STORE) {
-      EditMark.fromKey(key)
-          .filter(mark -> mark.label() == query.edit())
-          .ifPresent(mark -> edited.note(mark, timeMillis, target));
+      EditMark.fromKey(key).ifPresent(this::note);
     } else if (!isWantedMessage(family, key)) {
       if (value != null) {
         noteMetadata(family, key, value);
@@ -110,6 +115,19 @@ final class RangeRecorder {
       DestinationHistory history = destinations.get(Keys.idOf(key));
       if (history != null && history.delete(Keys.positionOf(key))) {
         mark(key, timeMillis);
+      }
+    }
+  }
+
+  private void note(EditMark mark) {
+    if (mark.label() == query.edit()) {
+      edited.note(mark, timeMillis, target);
+    } else if (mark.isDispatched() && isWantedMessage(KeyFamily.ENTRY, mark.first().toArray())) {
+      if (query.removed() && !query.ofEdit()) {
+        dispatched.add(mark.label());
+        edited.note(mark, timeMillis, target);
+      } else if (mark.label() == EditMark.dispatched(query.edit())) {
+        dispatched.add(mark.label());
       }
     }
   }

@@ -3,6 +3,8 @@ package io.levee.leveldb.archive.select;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.archive.RestorePoint;
+import io.levee.leveldb.archive.files.Catalog;
+import io.levee.leveldb.archive.files.Timeline;
 import io.levee.leveldb.archive.read.CommitRange;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
@@ -19,8 +21,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
@@ -78,6 +82,11 @@ public final class SelectedMessages implements AutoCloseable {
       addresses.add(MessageQuery.JOBS);
     }
     warnings = new ArrayList<>(range.warnings());
+    for (long label : recorder.dispatched) {
+      warnings.add(
+          "A purge also deleted messages that consumers had already received. They are left out. If they were not processed, select them with --edit %x."
+              .formatted(label));
+    }
     if (query.removed() && !query.ofEdit()) {
       recorder.destinations.values().forEach(this::warnOfPurgedJobs);
     }
@@ -130,6 +139,21 @@ public final class SelectedMessages implements AutoCloseable {
     }
   }
 
+  /**
+   * After a restore, an abandoned timeline has the same commit numbers, but not the edit's label.
+   */
+  private static RestorePoint end(Path archive, MessageQuery query) throws IOException {
+    RestorePoint until = query.until();
+    if (!query.ofEdit() || until.timeline().isPresent() || until.commit().isEmpty()) {
+      return until;
+    }
+    return Catalog.read(archive, Set.of()).stream()
+        .filter(line -> line.firstCommit() <= until.commit().getAsLong())
+        .max(Comparator.comparingLong(Timeline::lastTimeMillis))
+        .map(line -> until.onTimeline(line.id()))
+        .orElse(until);
+  }
+
   private void warnOfPurgedJobs(DestinationHistory history) {
     if (history.purgedJobs() > 0) {
       warnings.add(
@@ -161,7 +185,7 @@ public final class SelectedMessages implements AutoCloseable {
       return CommitRange.read(
           archive,
           query.since(),
-          query.until(),
+          end(archive, query),
           interruptible,
           range -> new SelectedMessages(archive, scratch, query, range, interruptible));
     } catch (IOException | RuntimeException | Error e) {

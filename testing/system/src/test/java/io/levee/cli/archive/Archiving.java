@@ -67,12 +67,16 @@ final class Archiving {
   static List<Object[]> undoCommands(Levee.Result edit, Path directory) {
     return edit.out().stream()
         .filter(line -> line.startsWith("  levee "))
-        .map(
-            line ->
-                Stream.of(line.strip().split(" "))
-                    .skip(1)
-                    .map(word -> word.endsWith(".jsonl") ? directory.resolve(word) : word)
-                    .toArray())
+        .flatMap(line -> Stream.of(line.split(" && ")))
+        .map(line -> command(line, directory))
         .toList();
+  }
+
+  /** The arguments of the command with which {@code line} ends. */
+  static Object[] command(String line, Path directory) {
+    return Stream.of(line.substring(line.indexOf("levee ")).split(" "))
+        .skip(1)
+        .map(word -> word.endsWith(".jsonl") ? directory.resolve(word) : word)
+        .toArray();
   }
 }

@@ -6,15 +6,18 @@ import static io.levee.cli.archive.Archiving.awaitArchived;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.BrokerSetups;
 import io.levee.cli.Levee;
 import io.levee.cli.console.Exit;
 import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -27,6 +30,8 @@ import org.apache.activemq.command.ActiveMQQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Undoes a broker's edits with their printed commands. {@code -Dlevee.undo.rounds=30} runs more.
@@ -46,8 +51,7 @@ final class UndoBrokerEditTest {
   private volatile boolean editing;
 
   private TestBroker broker() {
-    return archivingTo(root.resolve("archive"), root.resolve("data/levee"))
-        .with(service -> service.setTmpDataDirectory(root.resolve("tmp").toFile()));
+    return archivingTo(root.resolve("archive"), root.resolve("data/levee"));
   }
 
   private Levee.Result edit(String verb, Object... options) {
@@ -129,16 +133,29 @@ final class UndoBrokerEditTest {
     }
   }
 
-  @Test
-  void aPurgeReportsDispatchedAndNonPersistentMessages() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPurgeEmptiesTheQueueOfAStuckConsumer(boolean archived) throws Exception {
     PolicyEntry spilling = new PolicyEntry();
     spilling.setMemoryLimit(200_000);
     spilling.setProducerFlowControl(false);
     PolicyMap policies = new PolicyMap();
     policies.setDefaultEntry(spilling);
+    TestBroker setup =
+        archived
+            ? broker()
+            : BrokerSetups.forCommands(TestBroker.Store.LEVEE, root.resolve("data/levee"));
     try (TestBroker broker =
-        broker().with(service -> service.setDestinationPolicy(policies)).start()) {
-      awaitArchived(broker);
+        setup
+            .with(
+                service -> {
+                  service.setDestinationPolicy(policies);
+                  service.setTmpDataDirectory(root.resolve("tmp").toFile());
+                })
+            .start()) {
+      if (archived) {
+        awaitArchived(broker);
+      }
       Session session = broker.connect("").createSession(Session.SESSION_TRANSACTED);
       send(session, 5, DeliveryMode.PERSISTENT);
       Session working =
@@ -150,13 +167,75 @@ final class UndoBrokerEditTest {
 
       Levee.Result result = edit("purge", "orders");
 
-      assertThat(result.text())
-          .contains("Deleted 1,003 ", "Left 2 messages: dispatched", "1,000 non-persistent");
-      assertThat(result.status()).isEqualTo(Exit.BAD);
-      working.commit();
+      assertThat(result.text()).contains("Deleted 1,005 ").doesNotContain("Left");
+      assertThat(result.status()).isZero();
       assertThat(size(broker)).isZero();
-      send(session, 1, DeliveryMode.NON_PERSISTENT);
-      assertThat(consumer.receive(60_000)).isNotNull();
+      working.close();
+      assertThat(ArchivedStoreCase.browse(root.resolve("data"), "orders")).isEmpty();
+      await().until(() -> broker.service().getDestination(ORDERS).getMemoryUsage().getUsage() == 0);
+      send(session, 1, DeliveryMode.PERSISTENT);
+      assertThat(drain(broker)).containsExactly(0);
+      if (archived) {
+        assertThat(result.text()).contains("1,000 non-persistent", " && levee resend");
+        List<Object[]> undo = Archiving.undoCommands(result, root);
+        Levee.Result byRange =
+            succeed(
+                "export",
+                root.resolve("archive"),
+                root.resolve("range"),
+                "--removed",
+                "--until",
+                undo.get(0)[undo.get(0).length - 1]);
+        assertThat(byRange.text()).contains("3 messages");
+        assertThat(byRange.err()).anyMatch(line -> line.contains("--edit d"));
+        undo.forEach(ArchivedStoreCase::succeed);
+        assertThat(Levee.run(undo.get(0)).status()).as("a second run").isEqualTo(Exit.FAILED);
+        assertThat(drain(broker)).containsExactly(2, 3, 4);
+
+        Object[] held = Archiving.command(result.out().get(3), root);
+        succeed(held);
+        succeed("resend", held[2], "--queue", "orders", "--url", broker.url());
+        assertThat(drain(broker)).containsExactly(0, 1);
+      }
+    }
+  }
+
+  private static List<Integer> drain(TestBroker broker) throws Exception {
+    List<Integer> numbers = new ArrayList<>();
+    for (Message message : Archiving.drain(broker, "orders")) {
+      numbers.add(message.getIntProperty("n"));
+    }
+    return numbers;
+  }
+
+  @Test
+  void aClustersPurgeIsUndone() throws Exception {
+    String archive = root.resolve("archive").toString();
+    try (TestCluster cluster =
+        new TestCluster(root, "a", "b", "c")
+            .each(
+                node ->
+                    node.with(service -> service.setSchedulerSupport(true))
+                        .withLevee(adapter -> adapter.setArchiveDirectory(archive)))
+            .start()) {
+      TestBroker leader = cluster.awaitLeader();
+      awaitArchived(leader);
+      Session session = leader.connect("").createSession(Session.SESSION_TRANSACTED);
+      Message later = session.createMessage();
+      later.setLongProperty("AMQ_SCHEDULED_DELAY", 3_600_000L);
+      session.createProducer(ORDERS).send(later);
+      send(session, 3, DeliveryMode.PERSISTENT);
+
+      Levee.Result purge = succeed("purge", leader.storeDirectory(), "orders", "--online", "--yes");
+      assertThat(size(leader)).isZero();
+      assertThat(purge.text()).contains("--url tcp://");
+      Archiving.undoCommands(purge, root).forEach(ArchivedStoreCase::succeed);
+      assertThat(drain(leader)).containsExactly(0, 1, 2);
+      assertThat(
+              succeed("purge", leader.storeDirectory(), "scheduler://JMS", "--online", "--yes")
+                  .text())
+          .contains("levee export", "A cluster accepts no import")
+          .doesNotContain("levee import");
     }
   }
 

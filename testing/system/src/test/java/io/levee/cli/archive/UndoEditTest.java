@@ -104,6 +104,63 @@ final class UndoEditTest extends ArchivedStoreCase {
   }
 
   @Test
+  void theFirstLineSufficesAfterAnInterruption() throws Exception {
+    start(live);
+    send(ORDERS, "deleted");
+    send(ORDERS, "kept");
+    store.acceptEdits(
+        (edits, client) -> {
+          if (!edits.isEmpty()) {
+            new StoreEditor(store).apply(edits.subList(0, 1), client);
+            throw new IOException("Interrupted.");
+          }
+        });
+    Levee.Result result =
+        Levee.run("delete", live, "orders", "--selector", "true", "--online", "--yes");
+    archived();
+
+    assertThat(result.status()).isEqualTo(Exit.BAD);
+    String first =
+        result.err().stream()
+            .filter(line -> line.startsWith("If this is interrupted"))
+            .findFirst()
+            .orElseThrow();
+    assertThat(exported(List.<Object[]>of(Archiving.command(first, root))))
+        .containsExactly("deleted");
+  }
+
+  @Test
+  void anAbandonedTimelineWithTheSameCommitsIsNoObstacle() throws Exception {
+    start(live);
+    send(ORDERS, "restored");
+    long commit = archived();
+    for (int i = 0; i < 10; i++) {
+      send(ORDERS, "abandoned");
+    }
+    archived();
+    live = root.resolve("restored");
+    succeed("restore", archive, live, "--until", commit);
+    start(live);
+
+    assertThat(exported(edit("purge", "orders"))).containsExactly("restored");
+  }
+
+  @Test
+  void aToolDoesNotHideCommitsThatWereMadeWithoutTheArchive() throws Exception {
+    start(live);
+    send(ORDERS, "archived");
+    store.close();
+    assertThat(edit("purge", "orders")).isNotEmpty();
+    startWithoutArchive();
+    send(ORDERS, "not archived");
+    store.close();
+    assertThat(edit("purge", "orders")).isEmpty();
+
+    start(live);
+    assertThat(store.archiveStatus().orElseThrow().gaps()).isOne();
+  }
+
+  @Test
   void subscriptionsLogTopicsAndDelayedMessagesAreSelected() throws Exception {
     start(live);
     Destination events = Destination.topic("events");
