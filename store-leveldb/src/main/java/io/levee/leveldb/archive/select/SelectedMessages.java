@@ -6,6 +6,7 @@ import io.levee.leveldb.archive.RestorePoint;
 import io.levee.leveldb.archive.files.Catalog;
 import io.levee.leveldb.archive.files.Timeline;
 import io.levee.leveldb.archive.read.CommitRange;
+import io.levee.leveldb.archive.read.LatestTimeline;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.StoreCopier;
@@ -185,7 +186,8 @@ public final class SelectedMessages implements AutoCloseable {
       return CommitRange.read(
           archive,
           query.since(),
-          end(archive, query),
+          // A guess is safe for an edit, because no other timeline has its label.
+          query.ofEdit() ? LatestTimeline.of(archive, query.until()) : query.until(),
           interruptible,
           range -> new SelectedMessages(archive, scratch, query, range, interruptible));
     } catch (IOException | RuntimeException | Error e) {
