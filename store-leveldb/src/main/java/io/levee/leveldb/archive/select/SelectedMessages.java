@@ -3,8 +3,6 @@ package io.levee.leveldb.archive.select;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.archive.RestorePoint;
-import io.levee.leveldb.archive.files.Catalog;
-import io.levee.leveldb.archive.files.Timeline;
 import io.levee.leveldb.archive.read.CommitRange;
 import io.levee.leveldb.archive.read.LatestTimeline;
 import io.levee.leveldb.engine.EngineOptions;
@@ -22,10 +20,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
@@ -138,21 +134,6 @@ public final class SelectedMessages implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  /**
-   * After a restore, an abandoned timeline has the same commit numbers, but not the edit's label.
-   */
-  private static RestorePoint end(Path archive, MessageQuery query) throws IOException {
-    RestorePoint until = query.until();
-    if (!query.ofEdit() || until.timeline().isPresent() || until.commit().isEmpty()) {
-      return until;
-    }
-    return Catalog.read(archive, Set.of()).stream()
-        .filter(line -> line.firstCommit() <= until.commit().getAsLong())
-        .max(Comparator.comparingLong(Timeline::lastTimeMillis))
-        .map(line -> until.onTimeline(line.id()))
-        .orElse(until);
   }
 
   private void warnOfPurgedJobs(DestinationHistory history) {
