@@ -7,6 +7,7 @@ import io.levee.leveldb.edit.Edit;
 import io.levee.leveldb.edit.Editor;
 import io.levee.leveldb.edit.Operation;
 import io.levee.leveldb.edit.Subject;
+import io.levee.leveldb.key.EditMark;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.PageRequest;
@@ -102,7 +103,7 @@ final class QueueEditor {
 
   /**
    * Removes the stored messages in batches, which needs no room in the broker's memory and lets
-   * producers go on. The queue's own purge then takes the non-persistent and dispatched ones.
+   * producers go on. Like the queue's own purge, it also takes non-persistent and dispatched ones.
    */
   void purge(Edit purge) throws Exception {
     Optional<DestinationInfo> info = store.read(open -> open.find(store.storeDestination()));
@@ -110,6 +111,21 @@ final class QueueEditor {
       purgeLane(new LaneScan(store::page, lane, 0), info.get().lastSequence(), purge);
     }
     client.requireWaiting();
+    if (isUndoable()) { // the queue's own purge would take new arrivals without the label
+      int unstored =
+          queue.removeMatchingMessages((context, message) -> !message.isPersistent(), -1);
+      purge.count(unstored);
+      purge.countUnstored(unstored);
+    } else {
+      purgeRest(purge);
+    }
+  }
+
+  private boolean isUndoable() {
+    return client.label() != EditMark.NO_LABEL;
+  }
+
+  private void purgeRest(Edit purge) throws Exception {
     DestinationStatistics statistics = queue.getDestinationStatistics();
     long rest = statistics.getMessages().getCount();
     long dequeued = statistics.getDequeues().getCount();
@@ -121,6 +137,31 @@ final class QueueEditor {
         });
     // Consumers may have taken some of them meanwhile.
     purge.count(Math.max(0, Math.min(rest, statistics.getDequeues().getCount() - dequeued)));
+  }
+
+  /** Uses a label of their own, because their consumers may still process them. */
+  private void purgeDispatched(List<Item> items, Edit purge) throws Exception {
+    QueueClaims claims = new QueueClaims(queue, store);
+    List<Item> dispatched =
+        items.stream()
+            .filter(item -> item.edit().changed() == 0 && claims.isPagedIn(item.message()))
+            .toList();
+    if (dispatched.isEmpty()) {
+      return;
+    }
+    try (EditTransaction transaction = new EditTransaction(broker, stores)) {
+      for (Item item : dispatched) {
+        transaction.remove(queue, item.message());
+      }
+      client.requireWaiting();
+      transaction.commit(new Editor.LabelledClient(EditMark.dispatched(client.label()), client));
+    }
+    for (Item item : dispatched) {
+      if (!isStored(item) && claims.dropDispatched(item.message())) {
+        purge.count(1);
+        purge.countDispatched(1);
+      }
+    }
   }
 
   private void purgeLane(LaneScan scan, long lastSequence, Edit purge) throws Exception {
@@ -139,6 +180,9 @@ final class QueueEditor {
           change(items);
         } finally {
           items.forEach(item -> purge.count(item.edit().changed()));
+        }
+        if (isUndoable()) {
+          purgeDispatched(items, purge);
         }
         items.clear();
         bytes = 0;
@@ -216,7 +260,7 @@ final class QueueEditor {
     }
     client.requireWaiting();
     try {
-      transaction.commit();
+      transaction.commit(client);
     } catch (Exception e) {
       if (!isStored(items.get(0))) { // only a step after the commit has failed
         items.forEach(item -> removed(item, claims));

@@ -6,6 +6,7 @@ import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.Printable;
 import io.levee.cli.console.ProgressBar;
+import io.levee.cli.option.StoreConverter;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.LevelDbMessageStore;
@@ -59,6 +60,7 @@ public final class CheckCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "DIR",
+      converter = StoreConverter.class,
       arity = "0..1",
       defaultValue = "levee-data",
       description = "Broker data directory, store directory or backup (default: ${DEFAULT-VALUE}).")

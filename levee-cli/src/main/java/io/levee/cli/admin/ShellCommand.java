@@ -3,6 +3,7 @@ package io.levee.cli.admin;
 import io.levee.cli.console.Confirmation;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Utf8Reader;
+import io.levee.cli.option.StoreConverter;
 import io.levee.shell.Shell;
 import io.levee.store.MessageStore;
 import java.io.IOException;
@@ -42,6 +43,7 @@ public final class ShellCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "DIR",
+      converter = StoreConverter.class,
       description = "Store directory, or the data directory of a stopped broker.")
   private Path directory;
 

@@ -81,6 +81,7 @@ public final class RestoreCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--until and --timeline need an archive; a backup holds one state");
     }
+    end.announce(output::warn);
     try (Ownership owner = Ownership.of(directory, backup)) {
       return BackupReport.run(
           spec.qualifiedName(),

@@ -16,6 +16,7 @@ import io.levee.cli.message.Selection;
 import io.levee.cli.message.Sources;
 import io.levee.cli.option.Counts;
 import io.levee.cli.option.SizeConverter;
+import io.levee.cli.option.StoreConverter;
 import io.levee.store.MessageStore;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
@@ -65,6 +66,7 @@ public final class BrowseCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "DIR",
+      converter = StoreConverter.class,
       index = "0",
       description = "Broker data directory, store directory, backup or archive.")
   private Path directory;

@@ -17,12 +17,17 @@ import io.levee.cli.message.DestinationSource;
 import io.levee.cli.message.FoundMessage;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Selection;
+import io.levee.cli.option.StoreConverter;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
+import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.edit.Edit;
+import io.levee.leveldb.edit.EditCodec.Owner;
+import io.levee.leveldb.edit.Editor;
 import io.levee.leveldb.edit.Operation;
 import io.levee.leveldb.edit.Subject;
 import io.levee.leveldb.edit.UnknownOutcomeException;
+import io.levee.leveldb.key.EditMark;
 import io.levee.leveldb.read.DelayedJobs;
 import io.levee.store.Destination.Kind;
 import io.levee.store.DestinationInfo;
@@ -64,6 +69,7 @@ abstract class EditCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "DIR",
+      converter = StoreConverter.class,
       index = "0",
       description = "Broker data directory or store directory.")
   private Path directory;
@@ -86,6 +92,7 @@ abstract class EditCommand implements Callable<Integer> {
   private EditRun writing;
   private Edit purge;
   private Optional<DestinationInfo> planned = Optional.empty();
+  private Optional<Undo> undo = Optional.empty();
   private boolean inOneStep;
   private boolean purgesQueue;
 
@@ -131,13 +138,18 @@ abstract class EditCommand implements Callable<Integer> {
     boolean running;
     EditReport plan;
     try (Inspection inspection = open(place);
-        MessageStore store = inspection.openStore()) {
+        LevelDbMessageStore store = inspection.openStore()) {
       running = inspection.isRunning();
-      if (running && !dryRun) {
-        new OnlineEditor(inspection).requireAccepting();
-      }
+      boolean labels =
+          !dryRun && (!running || new OnlineEditor(inspection).requireAccepting().isPresent());
       inspect(inspection.engine());
       plan = run(store, selection, Optional.empty(), running);
+      if (labels && verb.equals(Verb.DELETE) && store.archiveStatus().isPresent()) {
+        undo = Optional.of(new Undo(inspection, address(source(store)), plan.delayed() > 0));
+        if (!store.archiveStatus().get().restorable()) {
+          output.warn("The archive waits for a base backup, so it may be unable to undo this.");
+        }
+      }
     }
     // A running broker can have messages that are not stored.
     if (dryRun || (plan.changed() == 0 && !(running && purgesQueue))) {
@@ -148,6 +160,12 @@ abstract class EditCommand implements Callable<Integer> {
       return Exit.FAILED;
     }
     return write(place, selection, running);
+  }
+
+  private static String address(MessageSource source) {
+    return source instanceof DestinationSource stored
+        ? stored.info().destination().toString()
+        : source.name();
   }
 
   private Inspection open(StorePlace place) throws IOException {
@@ -166,14 +184,24 @@ abstract class EditCommand implements Callable<Integer> {
     plan.print(verb, err);
     if (running && inOneStep) {
       err.println(
-          "The store is running. Messages that arrive until the purge ends are deleted too.");
+          "The store is running. Messages that arrive until the purge ends may be deleted too.");
     }
-    return Confirmation.given("This cannot be undone.", System.in, err);
+    return Confirmation.given(
+        undo.isPresent() ? "Only the archive keeps a copy." : "This cannot be undone.",
+        System.in,
+        err);
   }
 
   private int write(StorePlace place, Selection selection, boolean running) throws IOException {
     try {
-      return print(running ? writeOnline(place, selection) : writeOffline(place, selection));
+      EditReport done = running ? writeOnline(place, selection) : writeOffline(place, selection);
+      long unstored = purge == null ? 0 : purge.unstored();
+      long dispatched = purge == null ? 0 : purge.dispatched();
+      return print(
+          undo.isPresent() && done.changed() > unstored
+              ? done.undoneBy(
+                  undo.get().steps(done.changed() > unstored + dispatched, dispatched, unstored))
+              : done);
     } catch (IOException | UncheckedIOException | StoreException | EngineException e) {
       long done =
           Math.max(writing == null ? 0 : writing.committed(), purge == null ? 0 : purge.changed());
@@ -189,6 +217,7 @@ abstract class EditCommand implements Callable<Integer> {
                   Plural.of(done, "message"),
                   unknown ? ", and perhaps more," : "",
                   ErrorLine.of(e)));
+      undo.ifPresent(it -> it.steps(true, 0, 0).lines().forEach(output::warn));
       return Exit.BAD;
     }
   }
@@ -196,7 +225,11 @@ abstract class EditCommand implements Callable<Integer> {
   private EditReport writeOffline(StorePlace place, Selection selection) throws IOException {
     // What is due was planned as delayed, so it must not join its queue or log topic meanwhile.
     try (MessageStore store = place.open(DelayedJobs::pauseAll)) {
-      return run(store, selection, Optional.of(new EditWriter.Offline(store)), false);
+      Editor.Client client = new Editor.LabelledClient(beginAfter(store), () -> {});
+      EditReport done =
+          run(store, selection, Optional.of(new EditWriter.Offline(store, client)), false);
+      undo.ifPresent(it -> it.end(new Owner(store.status().commitNumber(), Optional.empty())));
+      return done;
     }
   }
 
@@ -204,9 +237,28 @@ abstract class EditCommand implements Callable<Integer> {
   private EditReport writeOnline(StorePlace place, Selection selection) throws IOException {
     try (Inspection inspection = OnlineOption.openRunning(place);
         MessageStore store = inspection.openStore()) {
-      EditWriter writer = new EditWriter.Online(new OnlineEditor(inspection));
-      return run(store, selection, Optional.of(writer), true);
+      OnlineEditor editor = new OnlineEditor(inspection, beginAfter(store));
+      EditReport done = run(store, selection, Optional.of(new EditWriter.Online(editor)), true);
+      try {
+        if (undo.isPresent()) {
+          editor.requireAccepting().ifPresent(undo.get()::end);
+        }
+      } catch (IOException | EngineException e) {
+        output.warn("The edit is complete, but the store no longer answers: " + ErrorLine.of(e));
+      }
+      return done;
     }
+  }
+
+  /** Returns the edit's label. */
+  private long beginAfter(MessageStore state) {
+    undo.ifPresent(it -> it.beginAfter(state.status().commitNumber()));
+    // Now, because a killed command prints nothing more.
+    undo.ifPresent(
+        it ->
+            output.warn(
+                "If this is interrupted, export what it deleted with: " + it.export(it.label)));
+    return undo.map(it -> it.label).orElse(EditMark.NO_LABEL);
   }
 
   /** Without a {@code writer} it only plans. */

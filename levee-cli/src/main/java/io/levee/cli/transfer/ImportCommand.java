@@ -7,6 +7,7 @@ import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.Printable;
 import io.levee.cli.console.ProgressBar;
+import io.levee.cli.option.StoreConverter;
 import io.levee.cli.transfer.format.Layout;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.load.ImportInput;
@@ -57,6 +58,7 @@ public final class ImportCommand implements Callable<Integer> {
       index = "1",
       arity = "0..1",
       paramLabel = "DIR",
+      converter = StoreConverter.class,
       description = "Broker data directory or store directory. Created if it is missing.")
   private Path directory;
 
@@ -73,6 +75,7 @@ public final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--undo",
       paramLabel = "DIR",
+      converter = StoreConverter.class,
       description = "Only remove what an interrupted import wrote to this store.")
   private Path undo;
 

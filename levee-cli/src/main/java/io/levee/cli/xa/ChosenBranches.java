@@ -2,6 +2,7 @@ package io.levee.cli.xa;
 
 import io.levee.activemq.schema.PartIndex;
 import io.levee.cli.admin.BranchPages;
+import io.levee.cli.option.StoreConverter;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.DtxStore;
@@ -24,6 +25,7 @@ final class ChosenBranches {
 
   @Parameters(
       paramLabel = "DIR",
+      converter = StoreConverter.class,
       index = "0",
       description = "Broker data directory or store directory.")
   private Path directory;

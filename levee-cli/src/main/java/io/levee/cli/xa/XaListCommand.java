@@ -13,6 +13,7 @@ import io.levee.cli.console.HeldOutput;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.Printable;
+import io.levee.cli.option.StoreConverter;
 import io.levee.store.BranchInfo.State;
 import io.levee.store.DtxStore;
 import io.levee.store.MessageStore;
@@ -44,6 +45,7 @@ final class XaListCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "DIR",
+      converter = StoreConverter.class,
       arity = "0..1",
       defaultValue = "levee-data",
       description = "Broker data directory, store directory or backup (default: ${DEFAULT-VALUE}).")

@@ -9,6 +9,7 @@ import io.levee.cli.console.Exit;
 import io.levee.cli.console.HeldOutput;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Printable;
+import io.levee.cli.option.StoreConverter;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.BranchInfo.State;
@@ -50,6 +51,7 @@ final class XaShowCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "DIR",
+      converter = StoreConverter.class,
       index = "0",
       description = "Broker data directory, store directory or backup.")
   private Path directory;

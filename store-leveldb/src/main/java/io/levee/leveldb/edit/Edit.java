@@ -10,6 +10,8 @@ public final class Edit {
 
   private final Operation operation;
   private long changed;
+  private long dispatched;
+  private long unstored;
   private String reason;
 
   public Edit(Operation operation) {
@@ -32,6 +34,24 @@ public final class Edit {
   /** Records why the subject stays as it is. */
   public void leave(String why) {
     reason = why;
+  }
+
+  /** Records that consumers had {@code count} of the purged, stored messages. */
+  public void countDispatched(long count) {
+    dispatched += count;
+  }
+
+  /** Records that {@code count} of the changed messages were not persistent. */
+  public void countUnstored(long count) {
+    unstored += count;
+  }
+
+  public long dispatched() {
+    return dispatched;
+  }
+
+  public long unstored() {
+    return unstored;
   }
 
   public long changed() {
