@@ -63,6 +63,7 @@ final class ArchiveTest {
             "conf/activemq-levee.xml",
             "levee/INSTALL.md",
             "levee/LICENSE",
+            "levee/completion.bash",
             "levee/NOTICE",
             "levee/NOTICE-monitor",
             "levee/OPERATIONS.md",

@@ -168,7 +168,7 @@ public final class BrokerEditor implements Editor {
             : idleSchedulers.get();
     Set<String> removed =
         schedulers.removeJobs(
-            scheduler, edits.stream().map(BrokerEditor::jobId).toList());
+            scheduler, edits.stream().map(BrokerEditor::jobId).toList(), client::labelled);
     for (Edit edit : edits) {
       if (removed.contains(jobId(edit))) {
         edit.count(1);

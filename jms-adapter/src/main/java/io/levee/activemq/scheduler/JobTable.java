@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
  * The jobs of one scheduler in a collection of the store, which is made with the first of them.
@@ -194,13 +195,19 @@ public final class JobTable {
   }
 
   /** Removes the jobs with these ids in one durable commit, and returns the ids that had any. */
-  synchronized Set<String> remove(List<String> ids) throws IOException {
+  synchronized Set<String> remove(List<String> ids, Consumer<StoreTransaction> label)
+      throws IOException {
     Map<JobKey, String> found = new HashMap<>();
     for (String id : ids) {
       keys(id).forEach(key -> found.put(key, id));
     }
     if (!found.isEmpty()) {
-      commit(tx -> found.forEach((key, id) -> delete(tx, key, id)), CommitDurability.SYNC);
+      commit(
+          tx -> {
+            label.accept(tx);
+            found.forEach((key, id) -> delete(tx, key, id));
+          },
+          CommitDurability.SYNC);
     }
     return Set.copyOf(found.values());
   }

@@ -4,12 +4,14 @@ import io.levee.activemq.schema.DueJob;
 import io.levee.activemq.schema.StoredJob;
 import io.levee.activemq.schema.codec.Payload;
 import io.levee.store.CommitDurability;
+import io.levee.store.StoreTransaction;
 import jakarta.jms.MessageFormatException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.activemq.broker.scheduler.Job;
@@ -176,11 +178,11 @@ final class StoredJobScheduler implements JobScheduler {
 
   @Override
   public void remove(String id) throws IOException {
-    table.remove(List.of(id));
+    table.remove(List.of(id), unlabelled -> {});
   }
 
-  Set<String> remove(List<String> ids) throws IOException {
-    return table.remove(ids);
+  Set<String> remove(List<String> ids, Consumer<StoreTransaction> label) throws IOException {
+    return table.remove(ids, label);
   }
 
   @Override

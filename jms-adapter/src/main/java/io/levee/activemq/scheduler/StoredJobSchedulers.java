@@ -7,6 +7,7 @@ import io.levee.activemq.schema.BrokerCollections;
 import io.levee.activemq.schema.codec.Payload;
 import io.levee.store.CollectionInfo;
 import io.levee.store.MessageStore;
+import io.levee.store.StoreTransaction;
 import java.io.File;
 import java.io.IOException;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -131,8 +133,9 @@ public final class StoredJobSchedulers implements JobSchedulerStore {
   }
 
   /** Removes the jobs with these ids durably, and returns the ids that had any. */
-  public Set<String> removeJobs(String scheduler, List<String> ids) throws IOException {
-    return getJobScheduler(scheduler).remove(ids);
+  public Set<String> removeJobs(
+      String scheduler, List<String> ids, Consumer<StoreTransaction> label) throws IOException {
+    return getJobScheduler(scheduler).remove(ids, label);
   }
 
   /** Removes a scheduler with all its jobs, durably. */
