@@ -34,7 +34,18 @@ final class StoreOpener {
   private StoreOpener() {}
 
   static StoreComponents open(Path directory, StoreOptions options) {
-    return open(directory, options, LevelDbEngine::open);
+    if (options.createIfMissing().orElse(true)) {
+      return open(directory, options, LevelDbEngine::open);
+    }
+    String[] files = directory.toFile().list();
+    if (files == null ? Files.notExists(directory) : files.length == 0) {
+      throw new StoreException(
+          StoreException.Code.DIRECTORY_UNUSABLE,
+          ("There is no store in %s, and createIfMissing is false. Check the path, and that its disk"
+                  + " is mounted. To begin with an empty store, set createIfMissing=true.")
+              .formatted(directory));
+    }
+    return openExisting(directory, options);
   }
 
   static StoreComponents open(Engine engine, StoreOptions options) {

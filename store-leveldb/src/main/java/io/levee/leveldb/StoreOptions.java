@@ -70,6 +70,9 @@ import java.util.function.Function;
  * @param scrubBytesPerSecond the scrubber's maximum read rate. 64 KiB to 1 TiB; default 4 MiB
  * @param archive where the store keeps a base backup and every commit, so that {@link StoreArchive}
  *     can restore any moment. Empty, the default, for no archive
+ * @param createIfMissing with false, {@link LevelDbMessageStore#open(Path, StoreOptions)} refuses a
+ *     directory without a store, such as a bare mount point, and a node does not found an empty
+ *     cluster. If true or empty, the default, they do
  */
 public record StoreOptions(
     long writeBufferBytes,
@@ -94,7 +97,8 @@ public record StoreOptions(
     Optional<IndexType> index,
     long scrubIntervalMillis,
     long scrubBytesPerSecond,
-    Optional<ArchiveOptions> archive) {
+    Optional<ArchiveOptions> archive,
+    Optional<Boolean> createIfMissing) {
 
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
@@ -132,6 +136,7 @@ public record StoreOptions(
     Objects.requireNonNull(clock, "clock");
     Objects.requireNonNull(index, "index");
     Objects.requireNonNull(archive, "archive");
+    Objects.requireNonNull(createIfMissing, "createIfMissing");
     within("writeBufferBytes", writeBufferBytes, 64 * KIB, 1 << 30);
     within("blockCacheBytes", blockCacheBytes, 64 * KIB, 64L << 30);
     within("maxOpenFiles", maxOpenFiles, 74, 50_000);
@@ -169,6 +174,58 @@ public record StoreOptions(
       throw new IllegalArgumentException(
           "inlineBytes " + inlineBytes + " exceeds maxBodyBytes " + maxBodyBytes);
     }
+  }
+
+  /** Creates options that leave {@link #createIfMissing} unset. */
+  public StoreOptions(
+      long writeBufferBytes,
+      long blockCacheBytes,
+      int maxOpenFiles,
+      int inlineBytes,
+      int chunkBytes,
+      int maxHeaderBytes,
+      long maxBodyBytes,
+      int maxNameBytes,
+      int maxRetainedBytes,
+      int maxValueBytes,
+      long maxTransactionBytes,
+      int maxProducers,
+      long diskReserveBytes,
+      long housekeepingIntervalMillis,
+      int flushCommits,
+      long flushIntervalMillis,
+      boolean skipDamagedMessages,
+      InstantSource clock,
+      int logValueBytes,
+      Optional<IndexType> index,
+      long scrubIntervalMillis,
+      long scrubBytesPerSecond,
+      Optional<ArchiveOptions> archive) {
+    this(
+        writeBufferBytes,
+        blockCacheBytes,
+        maxOpenFiles,
+        inlineBytes,
+        chunkBytes,
+        maxHeaderBytes,
+        maxBodyBytes,
+        maxNameBytes,
+        maxRetainedBytes,
+        maxValueBytes,
+        maxTransactionBytes,
+        maxProducers,
+        diskReserveBytes,
+        housekeepingIntervalMillis,
+        flushCommits,
+        flushIntervalMillis,
+        skipDamagedMessages,
+        clock,
+        logValueBytes,
+        index,
+        scrubIntervalMillis,
+        scrubBytesPerSecond,
+        archive,
+        Optional.empty());
   }
 
   /** Creates options without an {@link #archive}. */
@@ -544,6 +601,11 @@ public record StoreOptions(
     return with(changed -> changed.archive = Optional.empty());
   }
 
+  /** Returns a copy with the given {@link #createIfMissing}. */
+  public StoreOptions withCreateIfMissing(boolean createIfMissing) {
+    return with(changed -> changed.createIfMissing = Optional.of(createIfMissing));
+  }
+
   /** Checked when all of it is together, so that no setting is named twice for each other one. */
   private StoreOptions with(Consumer<Settings> change) {
     Settings changed = new Settings(this);
@@ -576,6 +638,7 @@ public record StoreOptions(
     private long scrubIntervalMillis;
     private long scrubBytesPerSecond;
     private Optional<ArchiveOptions> archive;
+    private Optional<Boolean> createIfMissing;
 
     Settings(StoreOptions from) {
       writeBufferBytes = from.writeBufferBytes;
@@ -601,6 +664,7 @@ public record StoreOptions(
       scrubIntervalMillis = from.scrubIntervalMillis;
       scrubBytesPerSecond = from.scrubBytesPerSecond;
       archive = from.archive;
+      createIfMissing = from.createIfMissing;
     }
 
     StoreOptions toOptions() {
@@ -627,7 +691,8 @@ public record StoreOptions(
           index,
           scrubIntervalMillis,
           scrubBytesPerSecond,
-          archive);
+          archive,
+          createIfMissing);
     }
   }
 }

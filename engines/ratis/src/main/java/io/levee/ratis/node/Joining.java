@@ -70,7 +70,7 @@ final class Joining {
     admission.requireFit();
     firstSurvey = admission.others();
     if (identity.founding().isEmpty()) {
-      admission.findCluster(hasSingleStore, node.options().rejoinEmpty()); // for its refusals
+      findCluster(admission); // for its refusals
     }
     if (!stored.equals(Optional.of(identity))) {
       directory.writeIdentity(identity);
@@ -78,6 +78,23 @@ final class Joining {
     if (identity.founding().isPresent() && !identity.formatted()) {
       directory.clearSetUp();
     }
+  }
+
+  private Optional<InitialMembership> findCluster(Admission admission) {
+    Optional<InitialMembership> cluster =
+        admission.findCluster(hasSingleStore, node.options().rejoinEmpty());
+    if (!node.storeOptions().createIfMissing().orElse(true)
+        && cluster.filter(found -> !found.isSeeded()).isPresent()
+        && admission.others().reports().values().stream()
+            .allMatch(peer -> peer.identity().founding().isEmpty())) {
+      throw refusal(
+          ("Node %s has no store in %s, and no peer has one, but createIfMissing is false or the"
+                  + " broker's archive shows that there was one. Check that the disks are mounted, or"
+                  + " restore the store. For a deliberate new start with an empty cluster, set"
+                  + " createIfMissing=true.")
+              .formatted(node.self().id(), directory.store()));
+    }
+    return cluster;
   }
 
   /** Returns whether the directory has a single store. */
@@ -137,8 +154,7 @@ final class Joining {
     Admission admission = ask();
     admission.requireFit();
     if (identity.founding().isEmpty()) {
-      Optional<InitialMembership> cluster =
-          admission.findCluster(hasSingleStore, node.options().rejoinEmpty());
+      Optional<InitialMembership> cluster = findCluster(admission);
       if (cluster.isEmpty()) {
         waitFor(admission);
         return;

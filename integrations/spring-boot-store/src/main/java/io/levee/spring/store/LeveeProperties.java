@@ -15,6 +15,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 record LeveeProperties(
     String directory,
     String diskReserve,
+    Boolean createIfMissing,
     @DefaultValue Pool datasource,
     @DefaultValue Listener listener) {
 
@@ -38,10 +39,14 @@ record LeveeProperties(
   }
 
   StoreOptions storeOptions() {
+    StoreOptions options =
+        createIfMissing == null
+            ? StoreOptions.DEFAULT
+            : StoreOptions.DEFAULT.withCreateIfMissing(createIfMissing);
     try {
       return diskReserve == null
-          ? StoreOptions.DEFAULT
-          : StoreOptions.DEFAULT.withDiskReserveBytes(ByteSizes.parse(diskReserve));
+          ? options
+          : options.withDiskReserveBytes(ByteSizes.parse(diskReserve));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("Invalid levee.disk-reserve: " + e.getMessage(), e);
     }

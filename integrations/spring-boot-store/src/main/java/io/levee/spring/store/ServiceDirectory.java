@@ -76,7 +76,8 @@ final class ServiceDirectory implements AutoCloseable {
   LevelDbMessageStore openStore(StoreOptions options) {
     try {
       return LevelDbMessageStore.open(
-          path.resolve(BrokerLayout.STORE), temporary ? options.withoutArchive() : options);
+          path.resolve(BrokerLayout.STORE),
+          temporary ? options.withoutArchive().withCreateIfMissing(true) : options);
     } catch (StoreException e) {
       if (e.code() != StoreException.Code.DIRECTORY_LOCKED) {
         throw e;

@@ -9,11 +9,14 @@ import io.levee.store.MessageStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.test.context.support.TestPropertySourceUtils;
 
@@ -83,5 +86,21 @@ final class ServiceDirectoryTest {
       named.nodeId();
     }
     assertThat(path.resolve("node-id")).exists();
+  }
+
+  @Test
+  void createIfMissingFalseOpensOnlyAnExistingStore() throws IOException {
+    StoreOptions options =
+        new Binder(new MapConfigurationPropertySource(Map.of("levee.create-if-missing", "false")))
+            .bind("levee", LeveeProperties.class)
+            .get()
+            .storeOptions();
+
+    assertThatThrownBy(() -> at(path).openStore(options))
+        .hasMessageContainingAll("DIRECTORY_UNUSABLE", "createIfMissing=true");
+    assertThat(path).isEmptyDirectory();
+
+    at(path).openStore(options.withCreateIfMissing(true)).close();
+    at(path).openStore(options).close();
   }
 }
