@@ -12,6 +12,13 @@ if exist "%~dp0..\levee\lib" set "LEVEE_LIB=%~dp0..\levee\lib"
 if exist "%~dp0..\levee\lib" set "LEVEE_EXTRA=;%~dp0..\lib\extra\*"
 if not exist "%LEVEE_LIB%\levee-cli*.jar" goto noJars
 
+rem Names the jars of other versions. Java cannot do it, because it may load the old command.
+pushd "%LEVEE_LIB%"
+for %%j in (levee-cli*.jar) do set "LEVEE_VERSION=%%~nj"
+set "LEVEE_VERSION=%LEVEE_VERSION:levee-cli-=%"
+for %%m in (cli shell dtx jms-adapter monitor store-api store-engine store-leveldb store-ratis store-rocksdb) do call :otherVersions %%m
+popd
+
 set "LEVEE_JAVA=java"
 if defined JAVA_HOME set "LEVEE_JAVA=%JAVA_HOME%\bin\java.exe"
 if defined JAVACMD set "LEVEE_JAVA=%JAVACMD%"
@@ -27,6 +34,10 @@ rem LEVEE_LIB must come first: on ActiveMQ 5.19, it has the command's own adapte
 rem With the default DNS cache, a node would find a peer at a new address only after 30 s.
 "%LEVEE_JAVA%" -Dsun.net.inetaddr.ttl=5 --enable-native-access=ALL-UNNAMED %LEVEE_JAVA_OPTS% -Dlevee.answers=%LEVEE_ANSWERS% -cp "%LEVEE_LIB%\*%LEVEE_EXTRA%" io.levee.cli.Main %*
 exit /b %ERRORLEVEL%
+
+:otherVersions
+for %%j in (levee-%1-*.jar ..\..\lib\extra\levee-%1-*.jar) do if not "%%~nj"=="levee-%1-%LEVEE_VERSION%" echo levee: Warning: the jars have mixed versions. To run %LEVEE_VERSION%, delete "%%~fj". 1>&2
+exit /b 0
 
 :perf
 echo levee: The benchmarks are not in this zip. Run ./levee perf in Levee's source tree. 1>&2

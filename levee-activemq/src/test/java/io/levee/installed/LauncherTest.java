@@ -93,6 +93,23 @@ final class LauncherTest {
     assertFails("cp \"$LEVEE\" copy; ./copy stats", "link to bin/levee instead of copying it");
   }
 
+  @Test
+  void olderJarsAreNamedButNotTheSecondAdapterForActiveMq5() throws Exception {
+    java("jdk", "17");
+    terminal.output(
+        "cd 'the broker'; cp lib/extra/levee-jms-adapter-* levee/lib; touch lib/extra/levee-orders-0.1.jar");
+    assertThat(terminal.run("export JAVA_HOME=jdk; levee").err()).isEmpty();
+
+    Path command = Files.createFile(home.resolve("levee/lib/levee-cli-1.1.0.jar"));
+    Path index = Files.createFile(home.resolve("lib/extra/levee-store-rocksdb-1.0.0.jar"));
+    Terminal.Result result = terminal.run("export JAVA_HOME=jdk; levee");
+
+    assertThat(result.status()).isZero();
+    assertThat(result.err())
+        .contains("mixed versions")
+        .endsWith(":\n  " + command + "\n  " + index + "\n");
+  }
+
   private void assertFails(String line, String message) throws Exception {
     Terminal.Result result = terminal.run(line);
     assertThat(result.status()).isEqualTo(3);
