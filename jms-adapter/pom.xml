@@ -49,6 +49,13 @@
       <artifactId>activemq-client</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- Only for the classes that Spring itself loads -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-beans</artifactId>
+      <scope>provided</scope>
+      <optional>true</optional>
+    </dependency>
     <!-- Needed at run time only while copyFrom names such a store -->
     <dependency>
       <groupId>org.apache.activemq</groupId>

@@ -13,6 +13,9 @@
          http://www.springframework.org/schema/beans http://www.springframework.org/schema/beans/spring-beans.xsd
          http://activemq.apache.org/schema/core http://activemq.apache.org/schema/core/activemq-core.xsd">
 
+  <!-- Names a misspelled property of Levee in the log's first ERROR line. -->
+  <import resource="classpath*:META-INF/levee-property-check.xml"/>
+
   <!-- Resolves system properties such as ${activemq.data}, and the entries of credentials.properties. -->
   <bean class="org.springframework.context.support.PropertySourcesPlaceholderConfigurer">
     <property name="location" value="file:${activemq.conf}/credentials.properties"/>

@@ -12,6 +12,9 @@
          http://www.springframework.org/schema/beans http://www.springframework.org/schema/beans/spring-beans.xsd
          http://activemq.apache.org/schema/core http://activemq.apache.org/schema/core/activemq-core.xsd">
 
+  <!-- Names a misspelled property of Levee in the log's first ERROR line. -->
+  <import resource="classpath*:META-INF/levee-property-check.xml"/>
+
   <!-- Resolves system properties such as ${activemq.data}, and the entries of credentials.properties. -->
   <bean class="org.springframework.context.support.PropertySourcesPlaceholderConfigurer">
     <property name="location" value="file:${activemq.conf}/credentials.properties"/>
@@ -29,11 +32,18 @@
         <!-- The store's directory, on a local ext4 or XFS disk. No other program may write to it. -->
         <property name="directory" value="${activemq.data}/levee"/>
 
+        <!-- Uncomment this after the first start, so that an unmounted disk cannot start an empty broker.
+             Unset, a missing store is created, unless the archive shows that this broker had one. -->
+        <!-- <property name="createIfMissing" value="false"/> -->
+
         <!-- The previous store. Its contents are copied at the first start, and it keeps them.
              Put your own kahaDB or mKahaDB element here, with this xmlns. -->
         <property name="copyFrom">
           <kahaDB xmlns="http://activemq.apache.org/schema/core" directory="${activemq.data}/kahadb"/>
         </property>
+
+        <!-- Directories in or beside the previous store whose journals need no copy, with commas between them. -->
+        <!-- <property name="copyFromIgnores" value=""/> -->
 
         <!-- Makes brokers refuse the previous store once it is copied. Set it to true when this broker works. -->
         <!-- <property name="retireCopyFrom" value="false"/> -->
@@ -70,7 +80,7 @@
              you put a directory after the colon, or in the environment variable LEVEE_ARCHIVE_DIRECTORY. It keeps a
              week, without a size limit. While it is behind, the store keeps up to the backlog for it. -->
         <property name="archiveDirectory" value="${LEVEE_ARCHIVE_DIRECTORY:}"/>
-        <!-- <property name="archiveRetentionMillis" value="604800000"/> -->
+        <!-- <property name="archiveRetentionMillis" value="7d"/> -->
         <!-- <property name="archiveLimit" value="0"/> -->
         <!-- <property name="archiveBacklog" value="1gb"/> -->
 
@@ -94,7 +104,7 @@
 
         <!-- The time between two background checks of all checksums (a week; 0 turns them off), and how much
              they read per second. -->
-        <!-- <property name="scrubIntervalMillis" value="604800000"/> -->
+        <!-- <property name="scrubIntervalMillis" value="7d"/> -->
         <!-- <property name="scrubRate" value="4mb"/> -->
 
         <!-- Skip and log unreadable messages instead of stopping the broker. They stay in the store.

@@ -1,7 +1,9 @@
 package io.levee.activemq;
 
+import io.levee.activemq.config.BadProperty;
 import io.levee.activemq.config.ByteSize;
 import io.levee.activemq.config.Choice;
+import io.levee.activemq.config.Millis;
 import io.levee.activemq.lifecycle.OtherBroker;
 import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.monitor.MonitorAddress;
@@ -14,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.util.DefaultIOExceptionHandler;
@@ -37,6 +40,8 @@ abstract class AdapterSettings extends ArchiveSettings {
 
   private Optional<PersistenceAdapter> copyFrom = Optional.empty();
   private boolean retireCopyFrom;
+  private List<Path> copyFromIgnores = List.of();
+  private Optional<Boolean> createIfMissing = Optional.empty();
   private InDoubt inDoubt = InDoubt.KEEP;
   private OtherBroker otherBroker = OtherBroker.ADOPT;
   private boolean subscriptionStatistics = true;
@@ -59,7 +64,10 @@ abstract class AdapterSettings extends ArchiveSettings {
 
   @Override
   final void trackAtLeast(int producers) {
-    options = options.withMaxProducers(Math.max(options.maxProducers(), producers));
+    options =
+        BadProperty.check(
+            "maxFailoverProducersToTrack",
+            () -> options.withMaxProducers(Math.max(options.maxProducers(), producers)));
   }
 
   final TransactionLimits limits() {
@@ -131,8 +139,38 @@ abstract class AdapterSettings extends ArchiveSettings {
     retireCopyFrom = retire;
   }
 
+  /**
+   * Sets directories, with commas between them, whose KahaDB journals the migration may leave
+   * unread, such as those of another broker. Any others in or beside {@code copyFrom} stop it.
+   */
+  public void setCopyFromIgnores(String directories) {
+    copyFromIgnores =
+        Stream.of(directories.split(",", -1))
+            .map(String::strip)
+            .filter(name -> !name.isEmpty())
+            .map(Path::of)
+            .toList();
+  }
+
+  final List<Path> copyFromIgnores() {
+    return copyFromIgnores;
+  }
+
   final boolean retiresCopyFrom() {
     return retireCopyFrom;
+  }
+
+  /**
+   * Sets whether the broker creates a store if it finds none. Set it to false after the first
+   * start, so that an unmounted disk stops the broker. Unset, it creates one unless the archive
+   * shows that a broker of this name had one. A node may always copy the store of its cluster.
+   */
+  public void setCreateIfMissing(boolean create) {
+    createIfMissing = Optional.of(create);
+  }
+
+  final Optional<Boolean> createIfMissing() {
+    return createIfMissing;
   }
 
   /**
@@ -140,7 +178,8 @@ abstract class AdapterSettings extends ArchiveSettings {
    * refused, while acknowledgements still work.
    */
   public void setDiskReserve(String size) {
-    options = options.withDiskReserveBytes(ByteSize.parse("diskReserve", size));
+    long bytes = ByteSize.parse("diskReserve", size);
+    options = BadProperty.check("diskReserve", () -> options.withDiskReserveBytes(bytes));
   }
 
   /**
@@ -167,7 +206,8 @@ abstract class AdapterSettings extends ArchiveSettings {
 
   /** How much commit log is written between two checkpoints. A segment is half of it. */
   public void setWriteBufferSize(String size) {
-    options = options.withWriteBufferBytes(ByteSize.parse("writeBufferSize", size));
+    long bytes = ByteSize.parse("writeBufferSize", size);
+    options = BadProperty.check("writeBufferSize", () -> options.withWriteBufferBytes(bytes));
   }
 
   /**
@@ -176,7 +216,10 @@ abstract class AdapterSettings extends ArchiveSettings {
    */
   public void setLogValueSize(String size) {
     long bytes = ByteSize.parse("logValueSize", size);
-    options = options.withLogValueBytes((int) Math.min(Integer.MAX_VALUE, bytes));
+    options =
+        BadProperty.check(
+            "logValueSize",
+            () -> options.withLogValueBytes((int) Math.min(Integer.MAX_VALUE, bytes)));
   }
 
   /**
@@ -184,7 +227,7 @@ abstract class AdapterSettings extends ArchiveSettings {
    * its library loads, and RocksDB elsewhere. An existing store keeps its index.
    */
   public void setIndex(String index) {
-    options = options.withIndex(IndexType.parse(index));
+    options = BadProperty.check("index", () -> options.withIndex(IndexType.parse(index)));
   }
 
   /**
@@ -192,14 +235,15 @@ abstract class AdapterSettings extends ArchiveSettings {
    * Default: a week. With 0, it runs only on request.
    */
   public void setScrubIntervalMillis(long millis) {
-    options = options.withScrubIntervalMillis(millis);
+    options =
+        BadProperty.check("scrubIntervalMillis", () -> options.withScrubIntervalMillis(millis));
   }
 
   /** How much the scrubber reads per second, at least {@code 64kb}. Default: {@code 4mb}. */
   public void setScrubRate(String size) {
     long bytes = ByteSize.parse("scrubRate", size);
     if (bytes < ScrubOptions.MIN_BYTES_PER_SECOND || bytes > ScrubOptions.MAX_BYTES_PER_SECOND) {
-      throw new IllegalArgumentException("scrubRate must be between 64kb and 1tb, not " + size);
+      throw BadProperty.of("scrubRate must be between 64kb and 1tb, not " + size);
     }
     options = options.withScrubBytesPerSecond(bytes);
   }
@@ -211,7 +255,9 @@ abstract class AdapterSettings extends ArchiveSettings {
    */
   public void setMonitorAddress(String address) {
     monitorAddress =
-        Optional.ofNullable(address).filter(text -> !text.isBlank()).map(MonitorAddress::parse);
+        Optional.ofNullable(address)
+            .filter(text -> !text.isBlank())
+            .map(text -> BadProperty.check("monitorAddress", () -> MonitorAddress.parse(text)));
   }
 
   /**
@@ -220,15 +266,15 @@ abstract class AdapterSettings extends ArchiveSettings {
    */
   public void setMonitorMaxDestinations(int count) {
     if (count < 0 || count > 10_000) {
-      throw new IllegalArgumentException(
-          "monitorMaxDestinations must be between 0 and 10000, not " + count);
+      throw BadProperty.of("monitorMaxDestinations must be between 0 and 10000, not " + count);
     }
     monitorMaxDestinations = count;
   }
 
   /** Sets the size of the index's read cache. */
   public void setBlockCacheSize(String size) {
-    options = options.withBlockCacheBytes(ByteSize.parse("blockCacheSize", size));
+    long bytes = ByteSize.parse("blockCacheSize", size);
+    options = BadProperty.check("blockCacheSize", () -> options.withBlockCacheBytes(bytes));
   }
 
   /**
@@ -236,13 +282,14 @@ abstract class AdapterSettings extends ArchiveSettings {
    * read in chunks.
    */
   public void setInlineLimit(String size) {
-    options = options.withInlineBytes(Math.toIntExact(ByteSize.parse("inlineLimit", size)));
+    int bytes = (int) Math.min(Integer.MAX_VALUE, ByteSize.parse("inlineLimit", size));
+    options = BadProperty.check("inlineLimit", () -> options.withInlineBytes(bytes));
   }
 
   /** Sets the size of the largest message body. The send of a larger one is refused. */
   public void setMaxMessageSize(String size) {
     maxMessageBytes = ByteSize.parse("maxMessageSize", size);
-    options = options.withMaxBodyBytes(maxMessageBytes);
+    options = BadProperty.check("maxMessageSize", () -> options.withMaxBodyBytes(maxMessageBytes));
   }
 
   /**
@@ -253,10 +300,9 @@ abstract class AdapterSettings extends ArchiveSettings {
   public void setMaxTransactionSize(String size) {
     long bytes = ByteSize.parse("maxTransactionSize", size);
     if (bytes < MIN_TRANSACTION_BYTES || bytes > MAX_TRANSACTION_BYTES) {
-      throw new IllegalArgumentException(
-          "maxTransactionSize must be between 8mb and 512mb, not " + size);
+      throw BadProperty.of("maxTransactionSize must be between 8mb and 512mb, not " + size);
     }
-    options = options.withMaxTransactionBytes(bytes);
+    options = BadProperty.check("maxTransactionSize", () -> options.withMaxTransactionBytes(bytes));
   }
 
   /**
@@ -315,5 +361,19 @@ abstract class AdapterSettings extends ArchiveSettings {
    */
   public void setEnableSubscriptionStatistics(boolean enable) {
     subscriptionStatistics = enable;
+  }
+
+  // For DurationBeanInfo.
+
+  void scrubIntervalMillisFromXml(Object value) {
+    setScrubIntervalMillis(Millis.parse("scrubIntervalMillis", value));
+  }
+
+  void lockKeepAlivePeriodFromXml(Object value) {
+    setLockKeepAlivePeriod(Millis.parse("lockKeepAlivePeriod", value));
+  }
+
+  Object lockKeepAlivePeriodToXml() {
+    return getLockKeepAlivePeriod();
   }
 }

@@ -1,7 +1,9 @@
 package io.levee.activemq;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.config.BadProperty;
 import io.levee.activemq.config.ByteSize;
+import io.levee.activemq.config.Millis;
 import io.levee.leveldb.archive.ArchiveOptions;
 import io.levee.leveldb.engine.directory.BrokerLayout;
 import java.io.IOException;
@@ -80,16 +82,12 @@ abstract class ArchiveSettings extends ReplicationSettings {
           .filter(given -> !given.isBlank())
           .map(given -> Path.of(given).toAbsolutePath());
     } catch (InvalidPathException e) {
-      throw new IllegalArgumentException(property + " is not a path: " + e.getReason(), e);
+      throw BadProperty.of(property + " is not a path: " + e.getReason());
     }
   }
 
   private void change(String property, UnaryOperator<ArchiveOptions> change) {
-    try {
-      limits = change.apply(limits);
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(property + ": " + e.getMessage(), e);
-    }
+    limits = BadProperty.check(property, () -> change.apply(limits));
   }
 
   /** The archive of an adapter whose absolute directory is {@code home}; empty if it is off. */
@@ -145,5 +143,11 @@ abstract class ArchiveSettings extends ReplicationSettings {
 
   private static void warn(String message) {
     LoggerFactory.getLogger(AdapterLog.NAME).warn(message);
+  }
+
+  // For DurationBeanInfo.
+
+  void archiveRetentionMillisFromXml(Object value) {
+    setArchiveRetentionMillis(Millis.parse("archiveRetentionMillis", value));
   }
 }

@@ -1,7 +1,10 @@
 package io.levee.activemq;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.config.BadProperty;
+import io.levee.activemq.config.Millis;
 import io.levee.activemq.reflect.ActiveMqVersion;
+import io.levee.activemq.reflect.MixedVersions;
 import java.io.IOException;
 import java.util.Locale;
 import org.apache.activemq.broker.LockableServiceSupport;
@@ -38,6 +41,7 @@ abstract class KahaDbAttributes extends LockableServiceSupport {
       "Levee detects a duplicate of any stored message. Use maxFailoverProducersToTrack for the number of producers.";
 
   KahaDbAttributes() {
+    MixedVersions.warnOnce();
     ActiveMqVersion.check(); // before the fields of the subclasses load JMS classes
   }
 
@@ -54,7 +58,7 @@ abstract class KahaDbAttributes extends LockableServiceSupport {
           case "COMMIT" -> "commit";
           case "ROLLBACK" -> "rollback";
           default ->
-              throw new IllegalArgumentException(
+              throw BadProperty.of(
                   "purgeRecoveredXATransactionStrategy must be NEVER, COMMIT or ROLLBACK, not '"
                       + strategy
                       + "'");
@@ -69,6 +73,11 @@ abstract class KahaDbAttributes extends LockableServiceSupport {
   /** Sets the {@code lockAcquireSleepInterval} of the current locker, in milliseconds. */
   public void setDatabaseLockedWaitDelay(int millis) throws IOException {
     getLocker().setLockAcquireSleepInterval(millis);
+  }
+
+  /** For DurationBeanInfo. */
+  void databaseLockedWaitDelayFromXml(Object value) throws IOException {
+    getLocker().setLockAcquireSleepInterval(Millis.parse("databaseLockedWaitDelay", value));
   }
 
   /** Always refuses: the factory may encrypt or relocate KahaDB's files. */
@@ -262,7 +271,7 @@ abstract class KahaDbAttributes extends LockableServiceSupport {
   }
 
   private static IllegalArgumentException refusal(String attribute, String advice) {
-    return new IllegalArgumentException(
+    return BadProperty.of(
         "Levee does not support the KahaDB attribute " + attribute + "; remove it. " + advice);
   }
 }

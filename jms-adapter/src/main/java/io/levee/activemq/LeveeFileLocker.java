@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import io.levee.activemq.config.Millis;
 import io.levee.activemq.lifecycle.JvmExit;
 import io.levee.activemq.lock.BrokerLock;
 import java.io.File;
@@ -117,5 +118,15 @@ public class LeveeFileLocker extends SharedFileLocker {
       held.close();
       held = null;
     }
+  }
+
+  // For DurationBeanInfo.
+
+  void lockAcquireSleepIntervalFromXml(Object value) {
+    setLockAcquireSleepInterval(Millis.parse("lockAcquireSleepInterval", value));
+  }
+
+  Object lockAcquireSleepIntervalToXml() {
+    return lockAcquireSleepInterval;
   }
 }

@@ -1,9 +1,11 @@
 package io.levee.activemq;
 
+import io.levee.activemq.config.BadProperty;
 import io.levee.activemq.destination.BrokerSequence;
 import io.levee.activemq.edit.BrokerEditor;
 import io.levee.activemq.jmx.AdapterMBean;
 import io.levee.activemq.jmx.BranchControl;
+import io.levee.activemq.lifecycle.ExpectedStore;
 import io.levee.activemq.lifecycle.FailureReporter;
 import io.levee.activemq.lifecycle.StartSettings;
 import io.levee.activemq.lifecycle.StoreLifecycle;
@@ -183,6 +185,16 @@ public final class LeveePersistenceAdapter extends AdapterSettings
    */
   @Override
   public void init() throws IOException {
+    try {
+      checkAndPrepare();
+    } catch (IOException | IllegalArgumentException e) {
+      BadProperty.log(
+          "Levee cannot start. " + e.getMessage()); // the broker's own line has no cause
+      throw e;
+    }
+  }
+
+  private void checkAndPrepare() throws IOException {
     PrivateMembers.requireAll();
     if (!quotaRules().isEmpty()) {
       QuotaCallers.requireAll();
@@ -229,15 +241,24 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     }
     ReplicationRules.checkSingle(home());
     StoreOpening.requireNotAStore(storeDirectory());
-    StoreOpening.requireWritable(home());
+    // A standby that locks elsewhere may get its disk only together with the lock.
+    if (!isUseLock() || getLocker() instanceof SharedFileLocker || !expectedStore().isMissing()) {
+      expectedStore().require();
+      StoreOpening.requireWritable(home());
+    }
     if (isUseLock()) {
       getLocker().configure(this);
     }
   }
 
+  private ExpectedStore expectedStore() {
+    return new ExpectedStore(startSettings(), createIfMissing(), lifecycle.deletesAtStart());
+  }
+
   private void startNode() throws IOException {
     NodeSettings settings =
-        new NodeSettings(home().normalize(), replication().options(), options(home()));
+        new NodeSettings(
+            home().normalize(), replication().options(), expectedStore().nodeOptions());
     Locker locker = getLocker();
     boolean customLocker = !locker.equals(defaultLocker) && !(locker instanceof LeaderLocker);
     ReplicationRules.checkReplicated(startSettings(), customLocker, lifecycle.deletesAtStart());
@@ -289,6 +310,9 @@ public final class LeveePersistenceAdapter extends AdapterSettings
       LeaderLocker leader = node.locker();
       lifecycle.openReplicated(startSettings(), leader.store(), leader::report);
     } else {
+      if (isUseLock() && (!(getLocker() instanceof LeveeFileLocker own) || own.hasWaited())) {
+        expectedStore().require(); // the disk may have gone during the wait
+      }
       lifecycle.open(
           startSettings(),
           brokerService,
@@ -322,6 +346,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
         limits(),
         earlyBodyBytes(),
         copyFrom(),
+        copyFromIgnores(),
         retiresCopyFrom(),
         usage);
   }

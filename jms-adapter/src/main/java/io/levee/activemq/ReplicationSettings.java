@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import io.levee.activemq.config.Millis;
 import io.levee.activemq.replication.ReplicationProperties;
 
 /**
@@ -96,5 +97,19 @@ abstract class ReplicationSettings extends KahaDbAttributes {
   /** The password of the trust store. */
   public void setTrustStorePassword(String password) {
     replication.set("trustStorePassword", password);
+  }
+
+  // For DurationBeanInfo.
+
+  void electionTimeoutMillisFromXml(Object value) {
+    setElectionTimeoutMillis(Millis.parse("electionTimeoutMillis", value));
+  }
+
+  void clientInactivityTimeoutMillisFromXml(Object value) {
+    setClientInactivityTimeoutMillis(Millis.parse("clientInactivityTimeoutMillis", value));
+  }
+
+  void stallTimeoutMillisFromXml(Object value) {
+    setStallTimeoutMillis(Millis.parse("stallTimeoutMillis", value));
   }
 }

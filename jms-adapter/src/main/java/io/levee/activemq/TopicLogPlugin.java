@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import io.levee.activemq.config.Millis;
 import io.levee.activemq.fanout.FanOutFilter;
 import io.levee.activemq.logtopic.AppendLimits;
 import io.levee.activemq.logtopic.StoredTopicLog;
@@ -98,5 +99,11 @@ public final class TopicLogPlugin implements BrokerPlugin {
         .filter(bytes -> bytes > 0)
         .min()
         .orElse(Long.MAX_VALUE);
+  }
+
+  // For DurationBeanInfo.
+
+  void reconnectMillisFromXml(Object value) {
+    setReconnectMillis(Millis.parse("reconnectMillis", value));
   }
 }

@@ -1,6 +1,8 @@
 package io.levee.activemq;
 
+import io.levee.activemq.config.BadProperty;
 import io.levee.activemq.config.ByteSize;
+import io.levee.activemq.config.Millis;
 import io.levee.store.Bytes;
 import io.levee.store.topic.Compaction;
 import io.levee.store.topic.TopicOptions;
@@ -8,6 +10,7 @@ import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.filter.DestinationMapEntry;
 import org.apache.activemq.filter.PropertyExpression;
@@ -30,9 +33,15 @@ public final class TopicLogPolicy extends DestinationMapEntry<TopicLogPolicy> {
   /** Creates a policy without limits. Configure it before the broker starts. */
   public TopicLogPolicy() {}
 
+  /** Sets the name or wildcard, with or without {@code topic://}. */
+  @Override
+  public void setTopic(String name) {
+    setDestination(ActiveMQDestination.createDestination(name, ActiveMQDestination.TOPIC_TYPE));
+  }
+
   /** Sets how long a message is kept after it was sent. */
   public void setRetainMillis(long millis) {
-    options = options.retainingMillis(millis);
+    options = BadProperty.check("retainMillis", () -> options.retainingMillis(millis));
   }
 
   /**
@@ -40,14 +49,15 @@ public final class TopicLogPolicy extends DestinationMapEntry<TopicLogPolicy> {
    * 2gb}. A message or transaction that exceeds it by itself is refused.
    */
   public void setRetainBytes(String size) {
-    options = options.retainingBytes(ByteSize.parse("retainBytes", size));
+    long bytes = ByteSize.parse("retainBytes", size);
+    options = BadProperty.check("retainBytes", () -> options.retainingBytes(bytes));
   }
 
   /**
    * Sets the maximum number of messages in each topic. A transaction that sends more is refused.
    */
   public void setRetainMessages(long messages) {
-    options = options.retainingMessages(messages);
+    options = BadProperty.check("retainMessages", () -> options.retainingMessages(messages));
   }
 
   /**
@@ -65,7 +75,7 @@ public final class TopicLogPolicy extends DestinationMapEntry<TopicLogPolicy> {
    * is 0.
    */
   public void setCompactLagMillis(long millis) {
-    compaction = compaction.laggingMillis(millis);
+    compaction = BadProperty.check("compactLagMillis", () -> compaction.laggingMillis(millis));
   }
 
   /**
@@ -73,12 +83,13 @@ public final class TopicLogPolicy extends DestinationMapEntry<TopicLogPolicy> {
    * is one day.
    */
   public void setTombstoneMillis(long millis) {
-    compaction = compaction.keepingTombstonesMillis(millis);
+    compaction =
+        BadProperty.check("tombstoneMillis", () -> compaction.keepingTombstonesMillis(millis));
   }
 
   void requireTopic() {
     if (destination == null || !destination.isTopic()) {
-      throw new IllegalArgumentException(
+      throw BadProperty.of(
           "A TopicLogPolicy needs a topic, such as news or news.>, but its destination is "
               + destination);
     }
@@ -98,5 +109,19 @@ public final class TopicLogPolicy extends DestinationMapEntry<TopicLogPolicy> {
     } catch (JMSException e) {
       throw new IOException("Cannot read the compactBy property " + key.get() + " of a message", e);
     }
+  }
+
+  // For DurationBeanInfo.
+
+  void retainMillisFromXml(Object value) {
+    setRetainMillis(Millis.parse("retainMillis", value));
+  }
+
+  void compactLagMillisFromXml(Object value) {
+    setCompactLagMillis(Millis.parse("compactLagMillis", value));
+  }
+
+  void tombstoneMillisFromXml(Object value) {
+    setTombstoneMillis(Millis.parse("tombstoneMillis", value));
   }
 }

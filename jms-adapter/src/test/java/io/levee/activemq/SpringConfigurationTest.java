@@ -3,11 +3,15 @@ package io.levee.activemq;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.beans.Introspector;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.context.support.GenericXmlApplicationContext;
 import org.springframework.core.io.ByteArrayResource;
@@ -16,16 +20,21 @@ import org.springframework.core.io.ByteArrayResource;
 final class SpringConfigurationTest {
 
   private static GenericXmlApplicationContext context(String properties) {
+    return context("LeveePersistenceAdapter", properties, "");
+  }
+
+  private static GenericXmlApplicationContext context(
+      String bean, String properties, String others) {
     String xml =
         """
         <beans xmlns="http://www.springframework.org/schema/beans"
                xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
                xsi:schemaLocation="http://www.springframework.org/schema/beans
                                    http://www.springframework.org/schema/beans/spring-beans.xsd">
-          <bean id="adapter" class="io.levee.activemq.LeveePersistenceAdapter">%s</bean>
+          <bean id="adapter" class="io.levee.activemq.%s">%s</bean>%s
         </beans>
         """
-            .formatted(properties);
+            .formatted(bean, properties, others);
     return new GenericXmlApplicationContext(
         new ByteArrayResource(xml.getBytes(StandardCharsets.UTF_8)));
   }
@@ -96,5 +105,101 @@ final class SpringConfigurationTest {
                 assertThat(policy.options().retainMessages()).isEqualTo(1_000);
               });
     }
+  }
+
+  private static String property(String name, String value) {
+    return "<property name='%s' value='%s'/>".formatted(name, value);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "7d",
+        "168h",
+        "10080 m",
+        "604800s",
+        "604800000ms",
+        "604800000",
+        "0x240C8400",
+        "#{7 * 86400000}"
+      })
+  void durationsMayHaveUnits(String week) {
+    try (GenericXmlApplicationContext context =
+        context(
+            "TopicLogPolicy",
+            property("topic", "topic://news") + property("retainMillis", week),
+            "")) {
+      TopicLogPolicy policy = context.getBean(TopicLogPolicy.class);
+      assertThat(policy.options().retainMillis()).isEqualTo(604_800_000);
+      assertThat(policy.getDestination()).isEqualTo(new ActiveMQTopic("news"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      classes = {
+        LeveePersistenceAdapter.class,
+        LeveeFileLocker.class,
+        TopicLogPlugin.class,
+        TopicLogPolicy.class
+      })
+  void everyDurationTakesAUnit(Class<?> bean) throws Exception {
+    assertThat(Introspector.getBeanInfo(bean).getPropertyDescriptors())
+        .filteredOn(each -> each.getName().matches(".*(Millis|Period|SleepInterval|Delay)"))
+        .isNotEmpty()
+        .allSatisfy(
+            each -> {
+              context(bean.getSimpleName(), property(each.getName(), "5s"), "").close();
+              assertThat(firstError(bean.getSimpleName(), each.getName(), "1M", ""))
+                  .contains(each.getName() + ": '1M' is not a duration");
+            });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "diskReserve, plenty, is not a size",
+    "writeBufferSize, 1, must be",
+    "inlineLimit, 8gb, must be",
+    "index, btree, btree",
+    "otherBroker, ask, must be one of",
+    "monitorAddress, a:b:c, a:b:c",
+    "archiveRetentionMillis, 1ms, not 1",
+    "scrubIntervalMillis, 999999999999999d, is not a duration"
+  })
+  void badValueIsInTheFirstErrorLine(String name, String value, String cause) {
+    assertThat(firstError("LeveePersistenceAdapter", name, value, "")).contains(name, cause);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "diskReserv, 1gb, Did you mean 'diskReserve'?",
+    "createIfMissing, never, is not true or false",
+    "monitorMaxDestinations, many, is not a whole number"
+  })
+  void importedCheckReportsWhatReachesNoSetter(String name, String value, String cause) {
+    String check = "<import resource='classpath*:META-INF/levee-property-check.xml'/>";
+    assertThat(firstError("LeveePersistenceAdapter", name, value, check)).contains(name, cause);
+    context(
+            "LeveePersistenceAdapter",
+            property("useLock", "#{1 == 1}") + property("locker.lockAcquireSleepInterval", "1s"),
+            check)
+        .close();
+  }
+
+  @Test
+  void propertiesThatAreCheckedAtTheStartAreReportedToo() {
+    String start =
+        "<bean class='org.springframework.beans.factory.config.MethodInvokingBean'>"
+            + property("targetObject", "#{adapter}")
+            + property("targetMethod", "start")
+            + "</bean>";
+    assertThat(firstError("LeveePersistenceAdapter", "nodeId", "a", start)).contains("Set peers");
+  }
+
+  private static String firstError(String bean, String name, String value, String others) {
+    Logged log = Logged.fromNowOn();
+    assertThatThrownBy(() -> context(bean, property(name, value), others))
+        .isInstanceOf(BeanCreationException.class);
+    return log.lines().stream().filter(line -> line.contains(" ERROR ")).findFirst().orElseThrow();
   }
 }

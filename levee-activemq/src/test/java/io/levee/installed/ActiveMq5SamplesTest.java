@@ -26,7 +26,8 @@ final class ActiveMq5SamplesTest {
     Path home = installation.home();
     Terminal terminal = new Terminal(installation.data(), home.resolve("bin/levee"));
     int monitorPort = Ports.free();
-    Configuration all = sample().withOnlyOpenWire().withEverythingOn().withMonitorPort(monitorPort);
+    Configuration all =
+        sample().withOnlyOpenWire().withEverythingOn().forFirstStart().withMonitorPort(monitorPort);
     installation.configure(new Configuration(all.text().replace("\"leveldb\"", "\"rocksdb\"")));
 
     try (InstalledBroker broker =

@@ -68,6 +68,11 @@ record Configuration(String text) {
     return new Configuration(SWITCHED_OFF.matcher(text).replaceAll("$1"));
   }
 
+  Configuration forFirstStart() {
+    return new Configuration(
+        text.replace("createIfMissing\" value=\"false", "createIfMissing\" value=\"true"));
+  }
+
   Configuration withOnlyOpenWire() {
     return new Configuration(CONNECTOR_OFF.matcher(text).replaceAll(""));
   }

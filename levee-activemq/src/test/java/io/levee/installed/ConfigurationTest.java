@@ -159,6 +159,8 @@ final class ConfigurationTest {
     assertThat(listed.keySet()).containsExactlyInAnyOrderElementsOf(defaults.keySet());
     defaults.keySet().removeAll(settings(Configuration.released()).keySet());
     defaults.remove("index"); // depends on the platform
+    defaults.remove("createIfMissing"); // depends on the archive
+    defaults.replace("copyFromIgnores", "", "none");
     defaults.remove("locker"); // a bean, which has no value to compare
     defaults.remove("storeQuotas"); // a list of beans
     assertThat(listed).containsAllEntriesOf(defaults);

@@ -5,8 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.levee.testkit.process.Ports;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import javax.management.MBeanServerConnection;
@@ -86,12 +88,38 @@ final class InstalledBrokerTest {
 
     installation.configure(levee);
     try (InstalledBroker broker = InstalledBroker.start(installation)) {
-      assertThat(broker.console()).contains("Copied 50 messages");
+      assertThat(broker.console()).contains("Copied 50 messages").doesNotContain("mixed versions");
       JmsClient client = JmsClient.overOpenWire(broker.address("tcp"));
       for (String order : orders) {
         assertThat(client.awaitMessage()).isEqualTo(order);
       }
       client.close();
+    }
+  }
+
+  @Test
+  void leftoverJarsAreNamedAlthoughTheirClassesRun(@TempDir Path directory) throws Exception {
+    Installation installation = Installation.make(directory);
+    Path extra = Files.createDirectories(installation.home().resolve("lib/extra"));
+    List<String> leftovers = new ArrayList<>();
+    for (String module :
+        List.of("dtx", "jms-adapter", "store-api", "store-engine", "store-leveldb")) {
+      Path jar =
+          Path.of(
+              "../testing/compatibility/src/test/resources/jars/bf85793",
+              "levee-" + module + "-1.1.0.jar");
+      leftovers.add(Files.copy(jar, extra.resolve(jar.getFileName())).toString());
+    }
+    installation.addLevee();
+    String withoutProperties =
+        Configuration.released()
+            .text()
+            .replaceFirst(
+                "(?s)(LeveePersistenceAdapter\">).*(</persistenceAdapter>)", "$1</bean>$2");
+    installation.configure(new Configuration(withoutProperties).onFreeLocalPorts());
+
+    try (InstalledBroker broker = InstalledBroker.start(installation)) {
+      assertThat(broker.console()).contains("mixed versions", "Levee: 1.1.0").contains(leftovers);
     }
   }
 

@@ -67,10 +67,9 @@ final class ManualTest {
             .map(Method::getName)
             .filter(name -> name.startsWith("set"))
             .map(name -> Character.toLowerCase(name.charAt(3)) + name.substring(4));
-    Stream<String> inherited = Stream.of("topic");
 
     assertThat(matches(PROPERTY_ROW, "levee/docs/broker-log-topics.md"))
-        .containsExactlyInAnyOrderElementsOf(Stream.concat(declared, inherited).toList());
+        .containsExactlyInAnyOrderElementsOf(declared.toList());
   }
 
   private static Stream<String> files(String extension) {

@@ -276,4 +276,16 @@ final class LeveeAutoConfigurationTest {
               assertThat(health(context).getStatus()).isEqualTo(Status.UP);
             });
   }
+
+  @Test
+  @Tag("slow")
+  void createIfMissingFalseLeavesAnEmptyDirectoryEmpty() {
+    application("levee.create-if-missing=false", "levee.broker.scheduler=true")
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasStackTraceContaining("createIfMissing is false"));
+    assertThat(directory).isEmptyDirectory();
+  }
 }

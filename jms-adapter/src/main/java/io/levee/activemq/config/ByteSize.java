@@ -13,10 +13,6 @@ public final class ByteSize {
    * @param property what it was given for, for the error message
    */
   public static long parse(String property, String text) {
-    try {
-      return ByteSizes.parse(text);
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(property + ": " + e.getMessage(), e);
-    }
+    return BadProperty.check(property, () -> ByteSizes.parse(text));
   }
 }

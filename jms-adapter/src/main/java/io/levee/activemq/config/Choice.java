@@ -17,7 +17,7 @@ public final class Choice {
         .findFirst()
         .orElseThrow(
             () ->
-                new IllegalArgumentException(
+                BadProperty.of(
                     "%s must be one of %s, not '%s'".formatted(property, words(choices), text)));
   }
 

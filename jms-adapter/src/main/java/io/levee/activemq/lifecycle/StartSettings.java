@@ -4,6 +4,7 @@ import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.xa.InDoubt;
 import io.levee.leveldb.StoreOptions;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.usage.SystemUsage;
@@ -20,6 +21,7 @@ import org.apache.activemq.usage.SystemUsage;
  * @param limits the size limits of messages and transactions
  * @param earlyBodyBytes the largest body for concurrent store and dispatch; negative for none
  * @param copyFrom the store to migrate from
+ * @param copyFromIgnores directories whose journals the migration may leave unread
  * @param retireCopyFrom whether to retire that store once it is copied
  * @param usage the broker's limits, or null
  */
@@ -33,6 +35,7 @@ public record StartSettings(
     TransactionLimits limits,
     long earlyBodyBytes,
     Optional<PersistenceAdapter> copyFrom,
+    List<Path> copyFromIgnores,
     boolean retireCopyFrom,
     SystemUsage usage) {
 

@@ -15,6 +15,8 @@ import io.levee.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -90,7 +92,9 @@ public final class StoreLifecycle {
     lostCommits = false;
     handle.attach(stores);
     if (settings.copyFrom().isPresent()) {
-      migration = new StoreCopy(stores, jobs, broker, stopping);
+      List<Path> ignored = new ArrayList<>(settings.copyFromIgnores());
+      settings.options().archive().ifPresent(archive -> ignored.add(archive.directory()));
+      migration = new StoreCopy(stores, jobs, broker, ignored, stopping);
       migration.run(settings.copyFrom().get(), storeDirectory, !wiped, settings.retireCopyFrom());
     }
     if (!brokerName.isEmpty()) {

@@ -74,7 +74,7 @@ public final class StoreOpening {
   public static void awaitReturn(Path storeDirectory, BooleanSupplier givenUp) {
     LOG.error(
         "Waiting for the store in {}, which vanished while the broker ran. Mount its disk, or"
-            + " restart the process to begin with an empty store.",
+            + " restart the process with createIfMissing=true to begin with an empty store.",
         storeDirectory);
     while (hasVanished(storeDirectory)) {
       if (givenUp.getAsBoolean() || JvmExit.hasBegun() || Thread.currentThread().isInterrupted()) {

@@ -8,7 +8,6 @@ import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import java.io.File;
 import java.io.IOException;
-import java.util.function.BooleanSupplier;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.LockableServiceSupport;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
@@ -31,31 +30,33 @@ final class ContentCopy {
   private final CopyProgress progress;
 
   ContentCopy(
-      BrokerStores stores, StoredJobSchedulers jobs, BrokerService broker, BooleanSupplier givenUp)
+      BrokerStores stores, StoredJobSchedulers jobs, BrokerService broker, CopyProgress progress)
       throws IOException {
     this.stores = stores;
     this.jobs = jobs;
     this.broker = broker;
     this.batch = new CopyBatch(stores.gate());
-    this.progress = new CopyProgress(givenUp);
+    this.progress = progress;
   }
 
-  /** Returns the counts. Without {@code withMessages}, copies only the scheduled messages. */
-  CopyProgress run(FormerStore former, boolean withMessages) throws Exception {
+  /** Without {@code withMessages}, copies only the scheduled messages. */
+  void run(FormerStore former, boolean withMessages) throws Exception {
     if (withMessages) {
       copyMessages(former);
     }
     copyJobs(former);
     former.requireUnchanged();
-    return progress;
   }
 
   private void copyMessages(FormerStore former) throws Exception {
     for (ActiveMQDestination destination : former.destinations()) {
+      progress.begin(destination);
       if (destination instanceof ActiveMQQueue queue && !queue.isTemporary()) {
         copy(former, queue);
+        progress.end(queue);
       } else if (destination instanceof ActiveMQTopic topic && !topic.isTemporary()) {
         new TopicCopy(former.topic(topic), stores.topic(topic), batch, progress).run();
+        progress.end(topic);
       }
     }
   }
@@ -82,10 +83,11 @@ final class ContentCopy {
   }
 
   private void copyJobs(FormerStore former) throws Exception {
-    File directory = broker == null ? null : broker.getSchedulerDirectoryFile();
-    if (directory == null || !new FormerDirectory(directory.toPath()).isUsed()) {
+    if (UnreadJournals.scheduler(broker).isEmpty()) {
       return;
     }
+    File directory = broker.getSchedulerDirectoryFile();
+    progress.begin("the scheduled messages");
     JobSchedulerStore from = former.newJobSchedulerStore();
     from.setDirectory(directory);
     if (from instanceof LockableServiceSupport lockable) {

@@ -2,23 +2,41 @@ package io.levee.activemq.migration;
 
 import io.levee.activemq.access.AdapterLog;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Timer;
+import java.util.TimerTask;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import org.apache.activemq.command.ActiveMQDestination;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts what is copied, tells the log of it now and then, and ends it when it is given up. */
-final class CopyProgress {
+/** Counts and logs what is copied, and ends the copy when it is given up. */
+final class CopyProgress implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
-  private static final long TELL_EVERY = 500_000;
 
   private final BooleanSupplier givenUp;
-  private long messages;
+  private final Timer timer = new Timer("levee-migration-progress", true);
+  private final AtomicLong messages = new AtomicLong();
+  private volatile String step = "opening the old store";
   private long subscriptions;
   private long jobs;
+  private long loggedMessages;
+  private long loggedSubscriptions;
 
-  CopyProgress(BooleanSupplier givenUp) {
+  /** Logs from its own thread until it is closed, because the old store can block for minutes. */
+  CopyProgress(BooleanSupplier givenUp, Duration interval) {
     this.givenUp = givenUp;
+    timer.schedule(
+        new TimerTask() {
+          @Override
+          public void run() {
+            LOG.info("Migrating: {} messages so far, now {}", messages.get(), step);
+          }
+        },
+        interval.toMillis(),
+        interval.toMillis());
   }
 
   void requireGoingOn() throws IOException {
@@ -27,12 +45,26 @@ final class CopyProgress {
     }
   }
 
+  void begin(Object part) {
+    step = "copying " + AdapterLog.printable(part);
+  }
+
+  /** Logs what was counted since the previous destination. */
+  void end(ActiveMQDestination destination) {
+    LOG.info(
+        "Copied {}: {} messages{}",
+        AdapterLog.printable(destination),
+        messages.get() - loggedMessages,
+        destination.isTopic()
+            ? ", " + (subscriptions - loggedSubscriptions) + " durable subscriptions"
+            : "");
+    loggedMessages = messages.get();
+    loggedSubscriptions = subscriptions;
+  }
+
   void message() throws IOException {
     requireGoingOn();
-    messages++;
-    if (messages % TELL_EVERY == 0) {
-      LOG.info("Copied {} messages so far", messages);
-    }
+    messages.incrementAndGet();
   }
 
   void subscription() {
@@ -43,9 +75,18 @@ final class CopyProgress {
     jobs += count;
   }
 
+  boolean isEmpty() {
+    return messages.get() + subscriptions + jobs == 0;
+  }
+
+  @Override
+  public void close() {
+    timer.cancel();
+  }
+
   @Override
   public String toString() {
     return "%d messages, %d durable subscriptions and %d scheduled messages"
-        .formatted(messages, subscriptions, jobs);
+        .formatted(messages.get(), subscriptions, jobs);
   }
 }

@@ -140,11 +140,17 @@ record FormerDirectory(Path path, List<Path> outside) {
   }
 
   private String changedAtMillis() throws IOException {
+    return String.valueOf(
+        changedAtMillis(Stream.concat(inside().stream(), outside.stream()).toList()));
+  }
+
+  /** When a journal in {@code directories} was last written; 0 if there is none. */
+  static long changedAtMillis(List<Path> directories) throws IOException {
     long newest = 0;
-    for (Path journal : newestJournals()) {
+    for (Path journal : newestJournals(directories)) {
       newest = Math.max(newest, Files.getLastModifiedTime(journal).toMillis());
     }
-    return String.valueOf(newest);
+    return newest;
   }
 
   private Properties mark() throws IOException {

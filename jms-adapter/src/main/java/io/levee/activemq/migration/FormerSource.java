@@ -2,6 +2,7 @@ package io.levee.activemq.migration;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -22,6 +23,21 @@ interface FormerSource extends AutoCloseable {
 
   /** Throws if the contents suggest that this is the wrong store to copy. */
   void requirePlausible() throws IOException;
+
+  /** The directories in and beside which to look for unread journals. */
+  default List<Path> roots() throws IOException {
+    return List.of();
+  }
+
+  /** The directories whose journals a copy reads, or that archive consumed ones. */
+  default List<Path> covered() throws IOException {
+    return List.of();
+  }
+
+  /** Whether the store was last opened with the wrong element, which found no messages. */
+  default boolean wasMisread() throws IOException {
+    return false;
+  }
 
   /** Identifies the contents, wherever the store is. */
   String checksum() throws IOException;

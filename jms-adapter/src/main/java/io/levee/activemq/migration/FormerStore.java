@@ -1,6 +1,7 @@
 package io.levee.activemq.migration;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import org.apache.activemq.broker.scheduler.JobSchedulerStore;
@@ -13,6 +14,14 @@ import org.apache.activemq.util.ByteSequence;
 interface FormerStore extends AutoCloseable {
 
   Collection<ActiveMQDestination> destinations() throws Exception;
+
+  /**
+   * The directories with messages that are not read, because their destination is looked up
+   * elsewhere.
+   */
+  default Collection<Path> bypassed() throws Exception {
+    return List.of();
+  }
 
   /** Passes the messages of {@code queue} to {@code taker} in their order. */
   void readQueue(ActiveMQQueue queue, CopyListener.Taker taker) throws Exception;

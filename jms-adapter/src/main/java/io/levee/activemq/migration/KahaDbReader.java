@@ -1,10 +1,13 @@
 package io.levee.activemq.migration;
 
+import io.levee.activemq.reflect.FormerStoreMembers;
 import io.levee.activemq.schema.codec.ScheduledPayload;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.BrokerServiceAware;
@@ -17,6 +20,8 @@ import org.apache.activemq.store.MessageStore;
 import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.store.TopicMessageStore;
 import org.apache.activemq.store.TransactionStore;
+import org.apache.activemq.store.kahadb.FilteredKahaDBPersistenceAdapter;
+import org.apache.activemq.store.kahadb.MultiKahaDBPersistenceAdapter;
 import org.apache.activemq.util.ByteSequence;
 
 /** Reads KahaDB or mKahaDB through its adapter. */
@@ -99,6 +104,39 @@ final class KahaDbReader implements FormerStore {
   @Override
   public Set<ActiveMQDestination> destinations() {
     return adapter.getDestinations();
+  }
+
+  @Override
+  public Set<Path> bypassed() throws Exception {
+    Set<Path> bypassed = new TreeSet<>();
+    if (adapter instanceof MultiKahaDBPersistenceAdapter multi) {
+      for (PersistenceAdapter store : List.copyOf(multi.getAdapters())) {
+        for (ActiveMQDestination name : store.getDestinations()) {
+          boolean chosen =
+              FormerStoreMembers.filters(multi).chooseValue(name)
+                      instanceof FilteredKahaDBPersistenceAdapter filter
+                  && store.equals(filter.getPersistenceAdapter());
+          // A wildcard subscription moves between stores, but each of its topics has it too.
+          if (!chosen
+              && !name.isTemporary()
+              && !(name.isTopic() && name.isPattern())
+              && hasContents(store, name)) {
+            bypassed.add(store.getDirectory().toPath());
+          }
+        }
+      }
+    }
+    return bypassed;
+  }
+
+  private static boolean hasContents(PersistenceAdapter store, ActiveMQDestination name)
+      throws Exception {
+    if (name instanceof ActiveMQTopic topic) {
+      return store.createTopicMessageStore(topic).getAllSubscriptions().length > 0;
+    }
+    MessageStore queue = store.createQueueMessageStore((ActiveMQQueue) name);
+    queue.start(); // loads the count
+    return queue.getMessageCount() > 0;
   }
 
   @Override

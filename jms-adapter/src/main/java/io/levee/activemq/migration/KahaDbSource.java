@@ -2,7 +2,9 @@ package io.levee.activemq.migration;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.store.PersistenceAdapter;
 
@@ -34,6 +36,32 @@ final class KahaDbSource implements FormerSource {
   @Override
   public void requirePlausible() throws IOException {
     OutsideStores.requireAllFound(adapter);
+  }
+
+  @Override
+  public List<Path> roots() throws IOException {
+    return Stream.concat(Stream.of(root), OutsideStores.of(adapter).stream()).toList();
+  }
+
+  @Override
+  public List<Path> covered() throws IOException {
+    return Stream.concat(
+            OutsideStores.opened(adapter).stream(), OutsideStores.archives(adapter).stream())
+        .toList();
+  }
+
+  /** Each opening writes to the journals, and the wrong element leaves blank ones of its own. */
+  @Override
+  public boolean wasMisread() throws IOException {
+    long opened = FormerDirectory.changedAtMillis(OutsideStores.opened(adapter));
+    for (Path other : List.of(root, root.resolve("txStore"))) {
+      if (opened > 0
+          && FormerDirectory.changedAtMillis(List.of(other)) > opened
+          && BlankJournals.in(other)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override

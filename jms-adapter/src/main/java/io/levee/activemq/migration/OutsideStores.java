@@ -1,6 +1,7 @@
 package io.levee.activemq.migration;
 
 import io.levee.activemq.reflect.FormerStoreMembers;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,14 +16,18 @@ import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.filter.AnyDestination;
 import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.store.kahadb.FilteredKahaDBPersistenceAdapter;
+import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
 import org.apache.activemq.store.kahadb.MultiKahaDBPersistenceAdapter;
 
-/** Finds the stores of an mKahaDB that have their own {@code directory}, without opening them. */
+/** Finds the stores of an mKahaDB without opening them. */
 final class OutsideStores {
 
   private OutsideStores() {}
 
-  /** Their directories by name, which may be missing. Leaves out those directly in the root. */
+  /**
+   * Those with their own {@code directory}, by name, which may be missing. Leaves out those
+   * directly in the root.
+   */
   static List<Path> of(PersistenceAdapter adapter) throws IOException {
     if (!(adapter instanceof MultiKahaDBPersistenceAdapter multi)) {
       return List.of();
@@ -60,6 +65,39 @@ final class OutsideStores {
                 .formatted(searched, unlisted.get(0), root));
       }
     }
+  }
+
+  /** The directories of the stores that {@code adapter} opens when it starts. */
+  static List<Path> opened(PersistenceAdapter adapter) throws IOException {
+    if (!(adapter instanceof MultiKahaDBPersistenceAdapter multi)) {
+      return List.of(directory(adapter));
+    }
+    List<Path> stores = new ArrayList<>();
+    multi.getAdapters().forEach(store -> stores.add(directory(store)));
+    for (FilteredKahaDBPersistenceAdapter template : templates(multi)) {
+      if (matchesAll(template)) {
+        stores.addAll(storesIn(directory(template.getPersistenceAdapter())));
+      }
+    }
+    stores.add(directory(multi).resolve("txStore"));
+    return stores;
+  }
+
+  /** Each {@code directoryArchive} that is set. */
+  static List<Path> archives(PersistenceAdapter adapter) throws IOException {
+    Stream<PersistenceAdapter> stores =
+        adapter instanceof MultiKahaDBPersistenceAdapter multi
+            ? filters(multi).map(FilteredKahaDBPersistenceAdapter::getPersistenceAdapter)
+            : Stream.of(adapter);
+    return stores
+        .flatMap(
+            store ->
+                Stream.ofNullable(
+                    store instanceof KahaDBPersistenceAdapter single
+                        ? single.getDirectoryArchive()
+                        : null))
+        .map(File::toPath)
+        .toList();
   }
 
   /** Whether any of the stores has a size limit of its own. */

@@ -1,7 +1,10 @@
 package io.levee.activemq.migration;
 
 import static io.levee.activemq.schema.MigrationNotes.BEGUN;
+import static io.levee.activemq.schema.MigrationNotes.FOUND;
+import static io.levee.activemq.schema.MigrationNotes.NOTHING;
 import static io.levee.activemq.schema.MigrationNotes.RETIRED;
+import static io.levee.activemq.schema.MigrationNotes.SOMETHING;
 import static io.levee.activemq.schema.MigrationNotes.STATE;
 
 import io.levee.activemq.access.AdapterLog;
@@ -17,6 +20,8 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -40,6 +45,8 @@ public final class StoreCopy implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(3);
+
   private static final String JDBC = "org.apache.activemq.store.jdbc.JDBCPersistenceAdapter";
   private static final Set<String> KAHADB =
       Set.of(
@@ -48,21 +55,29 @@ public final class StoreCopy implements AutoCloseable {
 
   private final BrokerStores stores;
   private final BrokerService broker;
-  private final ContentCopy content;
+  private final StoredJobSchedulers jobs;
+  private final UnreadJournals unread;
+  private final BooleanSupplier givenUp;
   private FormerSource source;
 
   /**
    * A copy into {@code stores} and {@code jobs}.
    *
    * @param broker the one that both stores are of, or null
+   * @param ignored directories whose journals may stay unread
    * @param givenUp whether it is to end
    */
   public StoreCopy(
-      BrokerStores stores, StoredJobSchedulers jobs, BrokerService broker, BooleanSupplier givenUp)
-      throws IOException {
+      BrokerStores stores,
+      StoredJobSchedulers jobs,
+      BrokerService broker,
+      List<Path> ignored,
+      BooleanSupplier givenUp) {
     this.stores = stores;
     this.broker = broker;
-    this.content = new ContentCopy(stores, jobs, broker, givenUp);
+    this.jobs = jobs;
+    this.unread = new UnreadJournals(broker, ignored);
+    this.givenUp = givenUp;
   }
 
   /**
@@ -140,11 +155,10 @@ public final class StoreCopy implements AutoCloseable {
       throws Exception {
     source =
         isA(former, KAHADB) ? new KahaDbSource(former, broker) : new JdbcSource(former, broker);
-    Optional<Bytes> state = stores.gate().call(store -> MigrationNotes.read(store, STATE));
+    Optional<Bytes> state = note(STATE);
     boolean begun = state.equals(Optional.of(BEGUN));
     boolean copied = state.isPresent() && !begun;
-    boolean mustRetire =
-        retire && stores.gate().call(store -> MigrationNotes.read(store, RETIRED)).isEmpty();
+    boolean mustRetire = retire && note(RETIRED).isEmpty();
     boolean exists;
     try {
       exists = source.exists();
@@ -160,17 +174,76 @@ public final class StoreCopy implements AutoCloseable {
     }
     // A retired store may have lost its files, but it still says that the messages are elsewhere.
     if (!exists && (copied || !source.isRetired())) {
-      skipMissing(begun, mustRetire);
+      skipMissing(begun, copied, mustRetire);
       return;
     }
-    String checksum = copied ? keep(state.get().toUtf8()) : copyNow(withMessages);
-    mark(checksum, storeDirectory);
+    String checksum;
+    if (copied && !(withMessages && canRepeat(state.get().toUtf8()))) {
+      checksum = keep(state.get().toUtf8());
+      reportLeftBehind(retire && !source.isRetired());
+    } else {
+      checksum = copyNow(withMessages, storeDirectory);
+    }
+    if (!foundNothing()) {
+      mark(checksum, storeDirectory);
+    }
     if (retire) {
       retire(checksum, storeDirectory, mustRetire);
     }
   }
 
-  private void skipMissing(boolean begun, boolean mustRetire) throws IOException {
+  private Optional<Bytes> note(Bytes key) throws IOException {
+    return stores.gate().call(store -> MigrationNotes.read(store, key));
+  }
+
+  private boolean foundNothing() throws IOException {
+    return note(FOUND).equals(Optional.of(NOTHING));
+  }
+
+  /** Releases before 1.2 completed a copy with the wrong element. */
+  private boolean wasMisread() throws IOException {
+    return note(FOUND).isEmpty() && source.wasMisread();
+  }
+
+  /**
+   * A copy of nothing is repeated until the store is used, because its settings may have been
+   * wrong.
+   */
+  private boolean canRepeat(String checksum) throws IOException {
+    return (foundNothing() || (wasMisread() && source.isStill(checksum)))
+        && !source.isRetired()
+        && !stores.gate().call(StoreCopy::isUsed);
+  }
+
+  /** After the copy the broker may be in service, so only a retirement is refused. */
+  private void reportLeftBehind(boolean retiring) throws IOException {
+    // The settings may have changed since the copy. Releases before 1.2 left no mark there.
+    boolean schedulerRead =
+        note(FOUND).isEmpty()
+            || UnreadJournals.scheduler(broker)
+                .filter(old -> Files.exists(old.path().resolve(FormerSource.COPIED)))
+                .isPresent();
+    Optional<String> problem =
+        wasMisread()
+            ? Optional.of(
+                "It was copied with another element in copyFrom, which read none of its messages.")
+            : unread.around(source, schedulerRead);
+    if (problem.isPresent()) {
+      String text = problem.get() + " See 'Complete a partial migration' in install.md.";
+      if (retiring) {
+        throw cannotRetire(text, null);
+      }
+      LOG.warn("The copy of {} may be incomplete. {}", source, text);
+    }
+  }
+
+  private static void refuse(Optional<String> problem) throws IOException {
+    if (problem.isPresent()) {
+      throw new IOException(problem.get());
+    }
+  }
+
+  private void skipMissing(boolean begun, boolean copied, boolean mustRetire) throws IOException {
     if (begun) {
       throw new IOException(
           "Cannot restart the interrupted migration: %s is missing. Check that its disk is mounted."
@@ -180,12 +253,23 @@ public final class StoreCopy implements AutoCloseable {
       throw cannotRetire(
           "It has no data. Check its directory, and that its disk is mounted.", null);
     }
-    LOG.info("Skipping the migration: {} has no data", source);
+    LOG.warn(
+        "Skipping the migration: {} has no data. {}",
+        source,
+        copied && !foundNothing()
+            ? "Remove copyFrom if that store was copied and is gone."
+            : unread
+                .around(source, false)
+                .orElse(
+                    "If this broker had messages, stop it, and check that directory and its mount. Otherwise remove copyFrom."));
   }
 
   private String keep(String checksum) throws IOException {
     keepClosed();
     if (!source.isStill(checksum)) {
+      if (foundNothing()) {
+        requireUnused();
+      }
       throw new IOException(
           "%s has changed since the migration, or is a different store. Remove copyFrom to keep the messages of the Levee store, or move the Levee store away to migrate again."
               .formatted(subject()));
@@ -194,10 +278,10 @@ public final class StoreCopy implements AutoCloseable {
     return checksum;
   }
 
-  private String copyNow(boolean withMessages) throws Exception {
+  private String copyNow(boolean withMessages, Path storeDirectory) throws Exception {
     if (withMessages || (source.target().isEmpty() && !source.isRetired())) {
       requireFirst();
-      copyAll(withMessages);
+      copyAll(withMessages, storeDirectory);
     } else {
       keepClosed();
       LOG.info(
@@ -218,21 +302,54 @@ public final class StoreCopy implements AutoCloseable {
     }
   }
 
-  private void copyAll(boolean withMessages) throws Exception {
-    LOG.info("Starting the migration from {}", source);
-    CopyProgress copied;
+  /** Tells a later migration, and the retirement, that these jobs were read. */
+  private void markScheduler(Path storeDirectory) {
     try {
+      Optional<FormerDirectory> scheduler = UnreadJournals.scheduler(broker);
+      if (scheduler.isPresent()) {
+        scheduler.get().mark(scheduler.get().checksum(), storeDirectory);
+      }
+    } catch (IOException e) {
+      LOG.warn("Cannot mark the scheduler directory as copied: {}", e.toString());
+    }
+  }
+
+  private void copyAll(boolean withMessages, Path storeDirectory) throws Exception {
+    LOG.info("Starting the migration from {}", source);
+    CopyProgress copied = new CopyProgress(givenUp, PROGRESS_INTERVAL);
+    try (copied) {
       source.lock();
       source.requirePlausible();
+      if (withMessages) {
+        refuse(unread.around(source, true)); // before the wrong element writes to the directory
+      }
       stores.gate().run(store -> MigrationNotes.write(store, STATE, BEGUN));
       try (FormerStore open = source.open()) {
-        copied = content.run(open, withMessages);
+        if (withMessages) {
+          refuse(unread.describe(open.bypassed()));
+        }
+        new ContentCopy(stores, jobs, broker, copied).run(open, withMessages);
       }
     } catch (Exception e) {
       throw new IOException("The migration from " + source + " failed: " + e.getMessage(), e);
     }
     stores.flush();
-    LOG.info("Copied {} from {}. Retire that store once the broker works.", copied, source);
+    boolean nothing = withMessages && copied.isEmpty();
+    stores.gate().run(store -> MigrationNotes.write(store, FOUND, nothing ? NOTHING : SOMETHING));
+    markScheduler(storeDirectory);
+    if (nothing) {
+      LOG.warn(
+          "Copied {} from {}. If you expected more, stop the broker before clients use it, and"
+              + " correct copyFrom. Otherwise set createIfMissing=false.",
+          copied,
+          source);
+    } else {
+      LOG.info(
+          "Copied {} from {}. Retire that store once the broker works, and set"
+              + " createIfMissing=false, so that an unmounted disk cannot start an empty broker.",
+          copied,
+          source);
+    }
   }
 
   /** A retired store is left unlocked, so that a broker fails on it instead of waiting. */
@@ -268,7 +385,7 @@ public final class StoreCopy implements AutoCloseable {
     }
     source.close();
     LOG.info(
-        "Retired {}. No broker can start on it. You can remove copyFrom and retireCopyFrom.",
+        "Retired {}. No broker can start on it. You can remove copyFrom and retireCopyFrom. Set createIfMissing=false if you have not yet.",
         source);
   }
 
@@ -300,11 +417,15 @@ public final class StoreCopy implements AutoCloseable {
               .formatted(subject()));
     }
     Optional<String> target = source.target();
-    if (target.isPresent()) {
+    if (target.isPresent() && !source.wasMisread()) {
       throw new IOException(
           "%s was already copied to %s; a second copy would deliver its messages again. An active and a standby broker must share one directory. To copy it again, delete its mark %s: a file beside KahaDB's journals, or a row in a JDBC store's table of subscriptions. Otherwise remove copyFrom."
               .formatted(subject(), target.get(), FormerSource.COPIED));
     }
+    requireUnused();
+  }
+
+  private void requireUnused() throws IOException {
     if (stores.gate().call(StoreCopy::isUsed)) {
       throw new IOException(
           "Cannot copy %s: the Levee store has already held messages, subscriptions or scheduled messages. Remove copyFrom, or delete the Levee store if nothing in it is needed."

@@ -1,5 +1,7 @@
 package io.levee.activemq.quota;
 
+import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.config.BadProperty;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -13,6 +15,7 @@ import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.filter.DestinationFilter;
+import org.slf4j.LoggerFactory;
 
 /**
  * One entry of {@code storeQuotas}.
@@ -32,12 +35,12 @@ public record QuotaRule(
     names("queue", queues).forEach(name -> patterns.add(new ActiveMQQueue(name)));
     names("topic", topics).forEach(name -> patterns.add(new ActiveMQTopic(name)));
     if (patterns.isEmpty()) {
-      throw new IllegalArgumentException(
+      throw BadProperty.of(
           "storeQuotas: an entry names no destination. Set its queue or topic, such as orders.>");
     }
     QuotaRule rule = new QuotaRule(List.copyOf(patterns), limitBytes, perDestination);
     if (limitBytes <= 0) {
-      throw new IllegalArgumentException(
+      throw BadProperty.of(
           "storeQuotas: the entry for %s needs a limit above 0, such as 2gb."
               .formatted(rule.name()));
     }
@@ -48,13 +51,26 @@ public record QuotaRule(
     if (list == null) {
       return List.of();
     }
-    List<String> names = Stream.of(list.split(",", -1)).map(String::strip).toList();
+    List<String> names =
+        Stream.of(list.split(",", -1))
+            .map(name -> name.strip().replaceFirst("^" + property + "://", ""))
+            .toList();
     if (!names.stream().allMatch(QuotaRule::isPattern)) {
-      throw new IllegalArgumentException(
-          ("storeQuotas: '%s' is not a %s name or wildcard. Write it without a prefix, as in"
+      throw BadProperty.of(
+          ("storeQuotas: '%s' is not a %s name or wildcard. Write it as in"
                   + " orders.eu, orders.* or orders.>; a * stands for one whole part of a name, and"
-                  + " a final > for the rest.")
+                  + " a final > for the rest. Put commas between several.")
               .formatted(list, property));
+    }
+    // Only a warning, because a destination can have such a name.
+    if (names.stream().anyMatch(name -> name.matches("(?s).*[#;\\s].*"))) {
+      LoggerFactory.getLogger(AdapterLog.NAME)
+          .warn(
+              "storeQuotas: the {} '{}' may cover nothing, because #, ; and spaces are part of a"
+                  + " name. Put commas between names, and use > for the rest of a name, as in"
+                  + " orders.>,invoices.>",
+              property,
+              AdapterLog.printable(list));
     }
     return names;
   }
@@ -73,7 +89,7 @@ public record QuotaRule(
     for (QuotaRule rule : rules) {
       for (ActiveMQDestination pattern : rule.patterns) {
         if (!seen.add(pattern)) {
-          throw new IllegalArgumentException(
+          throw BadProperty.of(
               "storeQuotas: %s occurs twice. Keep one of its entries.".formatted(pattern));
         }
       }

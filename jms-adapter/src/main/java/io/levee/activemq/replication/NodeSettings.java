@@ -15,7 +15,8 @@ public record NodeSettings(Path directory, ReplicaOptions replica, StoreOptions 
 
   /** {@link ReplicaOptions} has no {@code equals}, and its text leaves out the TLS files. */
   boolean isSameAs(NodeSettings other) {
-    return store.equals(other.store)
+    // createIfMissing depends on whether the node had a store at its start.
+    return store.withCreateIfMissing(true).equals(other.store.withCreateIfMissing(true))
         && replica.toString().equals(other.replica.toString())
         && replica.cluster().tls().equals(other.replica.cluster().tls());
   }

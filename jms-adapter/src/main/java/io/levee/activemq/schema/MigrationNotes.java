@@ -22,6 +22,14 @@ public final class MigrationNotes {
   /** The key that exists once the source is retired. */
   public static final Bytes RETIRED = Bytes.utf8("retired");
 
+  /**
+   * The key that says what a copy found: {@link #NOTHING} or {@link #SOMETHING}. Absent before 1.2.
+   */
+  public static final Bytes FOUND = Bytes.utf8("found");
+
+  public static final Bytes NOTHING = Bytes.utf8("nothing");
+  public static final Bytes SOMETHING = Bytes.utf8("something");
+
   private MigrationNotes() {}
 
   public static Optional<Bytes> read(MessageStore store, Bytes key) {

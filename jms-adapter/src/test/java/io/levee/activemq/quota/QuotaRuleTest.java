@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.Logged;
 import io.levee.activemq.StoreQuota;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -57,7 +58,7 @@ final class QuotaRuleTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", " ", "a,", "orders*", "orders>", "a.>.b", "queue://a", "a?b=c"})
+  @ValueSource(strings = {"", " ", "a,", "orders*", "orders>", "a.>.b", "topic://a", "a?b=c"})
   void patternThatWouldCoverNothingIsRefused(String queues) {
     assertThatThrownBy(() -> configure(shared(queues, "1gb")))
         .hasMessageStartingWith("storeQuotas: '" + queues + "' is not a queue name or wildcard.");
@@ -76,5 +77,19 @@ final class QuotaRuleTest {
         .hasMessageContaining("names no destination");
     assertThatThrownBy(() -> configure(shared("a,b.>", "1gb"), shared("b.>", "2gb")))
         .hasMessageContaining("queue://b.> occurs twice");
+  }
+
+  @Test
+  void prefixIsOptional() {
+    assertThat(QuotaRule.parse("queue://a.>, b", "topic://c", 1, false).name())
+        .isEqualTo("queue://a.>,queue://b,topic://c");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"orders.#, true", "a#b, true", "a b, true", "a;b, true", "'a, b.>', false"})
+  void otherSeparatorsCauseAWarning(String queues, boolean warns) {
+    Logged log = Logged.fromNowOn();
+    configure(shared(queues, "1gb"));
+    assertThat(log.has("'" + queues + "' may cover nothing")).isEqualTo(warns);
   }
 }

@@ -1,6 +1,7 @@
 package io.levee.activemq.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.BrokerSetups;
 import io.levee.activemq.AdapterInternals;
@@ -8,6 +9,7 @@ import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreArchive;
 import io.levee.leveldb.archive.RestorePoint;
 import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,5 +37,35 @@ final class ArchivedNodeTest {
 
     assertThat(restored.resolve("broker")).hasContent("node-a");
     assertThat(restored.toFile().list()).containsExactlyInAnyOrder("broker", "store");
+  }
+
+  @Test
+  void emptyNodeCopiesItsPeerButFoundsNoEmptyCluster() throws Exception {
+    String archive = root.resolve("archive").toString();
+    Path seed = root.resolve("seed");
+    try (TestBroker single = TestBroker.levee(root.resolve("single")).storeIn(seed)) {
+      single
+          .with(broker -> broker.setBrokerName("node-b"))
+          .withLevee(adapter -> adapter.setArchiveDirectory(archive))
+          .start();
+      LevelDbMessageStore store =
+          (LevelDbMessageStore) AdapterInternals.handle(single.adapter()).gate().unguarded();
+      assertThat(store.awaitArchived(TestBroker.LIMIT)).isTrue();
+    }
+
+    try (TestBroker alone = BrokerSetups.cluster(root, "b").node("b")) {
+      alone.withLevee(adapter -> adapter.setArchiveDirectory(archive));
+      assertThatThrownBy(alone::start).hasStackTraceContaining("createIfMissing=true");
+      assertThat(alone.storeDirectory().toFile().list()).containsExactly("levee.lock");
+    }
+
+    try (TestCluster cluster = BrokerSetups.cluster(root, "a", "b")) {
+      cluster.node("a").storeIn(seed);
+      cluster
+          .each(node -> node.withLevee(adapter -> adapter.setArchiveDirectory(archive)))
+          .start()
+          .awaitLeader();
+      assertThat(cluster.node("b").storeDirectory().resolve("store")).isNotEmptyDirectory();
+    }
   }
 }

@@ -1,0 +1,114 @@
+package io.levee.activemq.lifecycle;
+
+import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.schema.MigrationNotes;
+import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.archive.files.ArchivedBrokers;
+import io.levee.leveldb.engine.directory.Epoch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decides whether a broker that finds no store may create one. Writes nothing. */
+public final class ExpectedStore {
+
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+
+  /** A hanging archive must not stop the broker. */
+  private static final long ARCHIVE_SECONDS = 20;
+
+  private final StartSettings settings;
+  private final Optional<Boolean> createIfMissing;
+  private final boolean wipes;
+
+  /** {@code wipes} is the broker's {@code deleteAllMessagesOnStartup}. */
+  public ExpectedStore(StartSettings settings, Optional<Boolean> createIfMissing, boolean wipes) {
+    this.settings = settings;
+    this.createIfMissing = createIfMissing;
+    this.wipes = wipes;
+  }
+
+  /** Whether there is neither a store, nor the remains of one that the broker was replacing. */
+  public boolean isMissing() {
+    Path store = settings.storeDirectory();
+    String[] files = store.toFile().list((parent, name) -> isTraceOfStore(name));
+    // What cannot be listed fails when it is opened, with its own cause.
+    return (files == null ? Files.notExists(store) : files.length == 0)
+        && !MigrationNotes.wasRestarting(store);
+  }
+
+  private boolean isTraceOfStore(String name) {
+    return name.startsWith(Epoch.PREFIX)
+        ? wipes
+        : !name.matches("levee\\..*|\\..*|lost|lost\\+found|LOCK|LOG.*|OPTIONS-.*");
+  }
+
+  /** Throws if the store is missing and must not be created. */
+  public void require() throws IOException {
+    if (isMissingButExpected()) {
+      throw new IOException(
+          ("There is no store in %s, %s. Nothing was changed. Check the directory, and that its disk"
+                  + " is mounted, or restore the store. For a deliberate new start with an empty store,"
+                  + " set createIfMissing=true.")
+              .formatted(
+                  settings.storeDirectory(),
+                  createIfMissing.isPresent()
+                      ? "and createIfMissing is false"
+                      : "but the archive in %s shows that broker '%s' had one"
+                          .formatted(archive(), settings.brokerName())));
+    }
+  }
+
+  /**
+   * The options of a node. It may always copy its peers' store, so it decides when it knows them.
+   */
+  public StoreOptions nodeOptions() throws IOException {
+    return settings.options().withCreateIfMissing(!isMissingButExpected());
+  }
+
+  private boolean isMissingButExpected() throws IOException {
+    if (!isMissing()) {
+      return false;
+    }
+    if (createIfMissing.isPresent()) {
+      return !createIfMissing.get();
+    }
+    // The other broker of a new pair may have created and archived the store meanwhile.
+    return !wipes && settings.options().archive().isPresent() && wasArchived() && isMissing();
+  }
+
+  private Path archive() {
+    return settings.options().archive().orElseThrow().directory();
+  }
+
+  private boolean wasArchived() throws IOException {
+    FutureTask<Boolean> search =
+        new FutureTask<>(() -> ArchivedBrokers.includes(archive(), settings.brokerName()));
+    Thread thread = new Thread(search, "levee-archive-search");
+    thread.setDaemon(true);
+    thread.start();
+    try {
+      return search.get(ARCHIVE_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.warn(
+          "There is no store in {}, and the archive in {} cannot tell whether there was one: {}."
+              + " The broker starts. Set createIfMissing=false to refuse such a start.",
+          settings.storeDirectory(),
+          archive(),
+          e instanceof TimeoutException
+              ? "its disk does not respond"
+              : String.valueOf(e.getCause()));
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("Interrupted while reading the archive in " + archive(), e);
+    }
+  }
+}

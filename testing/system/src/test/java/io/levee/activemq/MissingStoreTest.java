@@ -1,0 +1,142 @@
+package io.levee.activemq;
+
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreArchive;
+import io.levee.leveldb.archive.RestorePoint;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.apache.activemq.broker.AbstractLocker;
+import org.apache.activemq.store.PersistenceAdapter;
+import org.apache.activemq.util.ServiceStopper;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A broker creates no store where it expects one, and every other start works. */
+final class MissingStoreTest extends FaultCase {
+
+  private Path archive() {
+    return directory.resolve("archive");
+  }
+
+  /** {@code settings} may contain "archive", and "false" for {@code createIfMissing}. */
+  private void configure(String settings) {
+    if (settings.contains("archive")) {
+      adapter.setArchiveDirectory(archive().toString());
+    }
+    if (settings.contains("false")) {
+      adapter.setCreateIfMissing(false);
+    }
+  }
+
+  private void firstStart() throws Exception {
+    configure("archive");
+    start();
+    send("kept");
+    assertThat(
+            ((LevelDbMessageStore) adapter.handle().gate().unguarded())
+                .awaitArchived(Duration.ofMinutes(1)))
+        .isTrue();
+    stop();
+  }
+
+  private void unmount(Path mount) throws IOException {
+    Files.move(mount, directory.resolve("disk"));
+    Files.createDirectory(mount);
+  }
+
+  private List<String> files() throws IOException {
+    try (Stream<Path> files =
+        Stream.concat(Files.walk(archive()), Files.walk(adapterDirectory()))) {
+      return files.map(file -> file + " " + file.toFile().lastModified()).sorted().toList();
+    }
+  }
+
+  private List<String> messagesWith(String settings) throws Exception {
+    configure(settings);
+    start();
+    List<String> messages = drain();
+    stop();
+    return messages;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"archive, levee", "false, levee", "archive false, levee/store"})
+  void refusedStartWritesNothingAndTheMountedStoreStarts(String settings, String mount)
+      throws Exception {
+    firstStart();
+    unmount(directory.resolve(mount));
+    List<String> before = files();
+
+    configure(settings);
+    assertThat(refusal())
+        .hasMessageContainingAll("There is no store in " + store(), "createIfMissing=true");
+    assertThat(files()).isEqualTo(before);
+
+    Files.move(directory.resolve("disk"), directory.resolve(mount), REPLACE_EXISTING);
+    assertThat(messagesWith(settings)).containsExactly("kept");
+  }
+
+  @Test
+  void deliberateNewStartsShareTheArchive() throws Exception {
+    firstStart();
+
+    moveTo(directory.resolve("created"));
+    adapter.setCreateIfMissing(true);
+    assertThat(messagesWith("archive")).isEmpty();
+    moveTo(directory.resolve("wiped"));
+    broker.setDeleteAllMessagesOnStartup(true);
+    assertThat(messagesWith("archive")).isEmpty();
+    moveTo(directory.resolve("other"));
+    broker = newBroker("other");
+    assertThat(messagesWith("archive")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "archive", "false", "archive false"})
+  void restoredStoreStartsAndCanBeWiped(String settings) throws Exception {
+    firstStart();
+    StoreArchive.restore(archive(), directory.resolve("restored"), RestorePoint.NEWEST);
+    broker.setDeleteAllMessagesOnStartup(true);
+    assertThat(messagesWith(settings)).isEmpty();
+
+    moveTo(directory.resolve("restored"));
+    assertThat(messagesWith(settings)).containsExactly("kept");
+  }
+
+  @Test
+  void standbyChecksWhenItGetsTheLock() throws Exception {
+    firstStart();
+    onLock(() -> Files.move(adapterDirectory(), directory.resolve("disk")));
+    configure("archive");
+    assertThat(refusal()).hasMessageContaining("broker 'fault' had one");
+
+    onLock(() -> Files.move(directory.resolve("disk"), adapterDirectory()));
+    assertThat(messagesWith("archive false")).containsExactly("kept");
+  }
+
+  private void onLock(Callable<Path> action) throws IOException {
+    adapter.setLocker(
+        new AbstractLocker() {
+          @Override
+          public void configure(PersistenceAdapter store) {}
+
+          @Override
+          protected void doStart() throws Exception {
+            action.call();
+          }
+
+          @Override
+          protected void doStop(ServiceStopper stopper) {}
+        });
+  }
+}
