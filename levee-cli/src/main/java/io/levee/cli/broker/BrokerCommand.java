@@ -108,6 +108,14 @@ public final class BrokerCommand implements Callable<Integer> {
           "Index of a new store: leveldb or rocksdb (default: leveldb on a local Linux disk).")
   private IndexType index;
 
+  @Option(
+      names = "--create-if-missing",
+      arity = "1",
+      paramLabel = "true|false",
+      description =
+          "Whether to create a missing store (default: yes, unless the archive shows that there was one).")
+  private Boolean createIfMissing;
+
   @Option(names = "--jmx", description = "Register the broker's JMX MBeans.")
   private boolean jmx;
 
@@ -235,6 +243,7 @@ public final class BrokerCommand implements Callable<Integer> {
         diskReserveBytes,
         Optional.ofNullable(index),
         jmx,
+        Optional.ofNullable(createIfMissing),
         archive.options(),
         node.replica());
   }

@@ -36,6 +36,7 @@ final class StoreBroker implements RunnableBroker {
    * @param diskReserveBytes disk that the store leaves free
    * @param index of a new store; empty for the platform's default
    * @param jmx whether it registers management beans
+   * @param createIfMissing empty for the adapter's default
    * @param archive empty for no archive
    * @param replica empty for a single store
    */
@@ -48,6 +49,7 @@ final class StoreBroker implements RunnableBroker {
       long diskReserveBytes,
       Optional<IndexType> index,
       boolean jmx,
+      Optional<Boolean> createIfMissing,
       Optional<ArchiveOptions> archive,
       Optional<ReplicaOptions> replica) {}
 
@@ -91,6 +93,7 @@ final class StoreBroker implements RunnableBroker {
     adapter.setDirectory(settings.directory().toFile());
     adapter.setDiskReserve(String.valueOf(settings.diskReserveBytes()));
     settings.index().map(IndexType::id).ifPresent(adapter::setIndex);
+    settings.createIfMissing().ifPresent(adapter::setCreateIfMissing);
     settings.archive().ifPresent(archive -> archive(adapter, archive));
     if (settings.replica().isPresent()) {
       replicate(adapter, settings.replica().get());

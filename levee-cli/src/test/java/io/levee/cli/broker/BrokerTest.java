@@ -57,6 +57,7 @@ final class BrokerTest {
                 Optional.empty(),
                 false,
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty()),
             null);
     inProcess = broker;

@@ -26,6 +26,7 @@ final class StoreLimitTest {
         Optional.empty(),
         false,
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
