@@ -36,9 +36,11 @@ interface Demarcation {
   /** Spring 5 has the same classes, but for {@code javax}. */
   static boolean hasSpring() {
     try {
-      Class.forName("org.springframework.transaction.jta.JtaTransactionManager")
-          .getConstructor(TransactionManager.class);
-      return isPresent("org.springframework.jndi.JndiTemplate"); // in spring-context
+      return Class.forName("org.springframework.transaction.jta.JtaTransactionManager")
+                  .getMethod("getTransactionManager")
+                  .getReturnType()
+              == TransactionManager.class
+          && isPresent("org.springframework.jndi.JndiTemplate"); // in spring-context
     } catch (ReflectiveOperationException | LinkageError absentOrForJavax) {
       return false;
     }

@@ -146,7 +146,7 @@ final class ArchivePasses implements ArchiveScrub.Host {
     progress = 0;
     ScrubStatus status = owner.status();
     served.forEach(each -> each.complete(status));
-    requests.removeAll(served);
+    requests.removeIf(CompletableFuture::isDone);
     return true;
   }
 
