@@ -40,6 +40,10 @@ archive:
 # Turn it off for local volumes, where an unmounted disk also looks empty.
 rejoinEmpty: true
 
+# Whether pods whose volumes are all empty found a new cluster: true or false. If blank, they do unless the archive shows that there
+# was one. With your own config, set it there.
+createIfMissing: ""
+
 # Pods that wait with their volume instead of starting the broker, such as "mq-0 mq-2". It applies when a pod is next created.
 maintenance: ""
 

@@ -119,6 +119,24 @@ final class ChartTest {
   }
 
   @Test
+  void createIfMissingBecomesAPropertyUnlessBlank() throws Exception {
+    String property = "  <property name=\"createIfMissing\"";
+
+    assertThat(config("--set createIfMissing=true")).contains(property + " value=\"true\"/>\n");
+    assertThat(config("--set createIfMissing=false")).contains(property + " value=\"false\"/>\n");
+    assertThat(config(""))
+        .doesNotContain(property)
+        .contains("levee-property-check.xml")
+        .isEqualTo(config("--set createIfMissing=null"));
+  }
+
+  private static String config(String options) throws Exception {
+    return Manifest.render(home, options)
+        .object("ConfigMap", "mq-config")
+        .text("data", "activemq.xml");
+  }
+
+  @Test
   void anOwnConfigurationArrivesUnchangedAndReplacesThePods() throws Exception {
     String own = "  <beans a=\"{{ b }}\">\n\t<!-- \\ ü: ${c} -->\n</beans>\n";
     Files.writeString(home.resolve("own.xml"), own);

@@ -9,6 +9,8 @@
          http://www.springframework.org/schema/beans http://www.springframework.org/schema/beans/spring-beans.xsd
          http://activemq.apache.org/schema/core http://activemq.apache.org/schema/core/activemq-core.xsd">
 
+  <import resource="classpath*:META-INF/levee-property-check.xml"/>
+
   <bean class="org.springframework.context.support.PropertySourcesPlaceholderConfigurer"/>
 
   <broker xmlns="http://activemq.apache.org/schema/core"
@@ -17,6 +19,7 @@
     <persistenceAdapter>
       <bean xmlns="http://www.springframework.org/schema/beans" class="io.levee.activemq.LeveePersistenceAdapter">
         <property name="directory" value="${activemq.data}/levee"/>
+        <!-- <property name="createIfMissing" value="false"/> -->
         <property name="diskReserve" value="1gb"/>
         <property name="monitorAddress" value="0.0.0.0:9161"/>
         <property name="archiveDirectory" value="${LEVEE_ARCHIVE_DIRECTORY:}"/>

@@ -29,6 +29,9 @@ app.kubernetes.io/instance: {{ include "levee.name" . | quote }}
 {{- with .Values.clientInactivityTimeoutMillis -}}
 {{- $xml = regexReplaceAll `<!-- (<property name="clientInactivityTimeoutMillis").*-->` $xml (printf `${1} value="%d"/>` (int .)) -}}
 {{- end -}}
+{{- if kindIs "bool" .Values.createIfMissing -}}
+{{- $xml = regexReplaceAll `<!-- (<property name="createIfMissing").*-->` $xml (printf `${1} value="%t"/>` .Values.createIfMissing) -}}
+{{- end -}}
 {{- $xml -}}
 {{- end -}}
 
