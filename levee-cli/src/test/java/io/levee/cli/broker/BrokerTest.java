@@ -245,4 +245,16 @@ final class BrokerTest {
       assertThat(second.exitCode()).isEqualTo(Exit.FAILED);
     }
   }
+
+  @Test
+  void createIfMissingDecidesWhetherAStoreIsCreated() throws IOException {
+    try (ForkedJvm refused = start("--create-if-missing", "false")) {
+      assertThat(refused.exitCode()).isNotZero();
+    }
+    assertThat(directory).isEmptyDirectory();
+
+    try (ForkedJvm broker = start("--create-if-missing", "true")) {
+      assertDone(Levee.run("send", "--url", url(broker), "--queue", "q", "--count", 1), "sent 1");
+    }
+  }
 }

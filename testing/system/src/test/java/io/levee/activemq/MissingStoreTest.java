@@ -55,9 +55,12 @@ final class MissingStoreTest extends FaultCase {
   }
 
   private List<String> files() throws IOException {
-    try (Stream<Path> files =
-        Stream.concat(Files.walk(archive()), Files.walk(adapterDirectory()))) {
-      return files.map(file -> file + " " + file.toFile().lastModified()).sorted().toList();
+    try (Stream<Path> archived = Files.walk(archive());
+        Stream<Path> own = Files.walk(adapterDirectory())) {
+      return Stream.concat(archived, own)
+          .map(file -> file + " " + file.toFile().lastModified())
+          .sorted()
+          .toList();
     }
   }
 

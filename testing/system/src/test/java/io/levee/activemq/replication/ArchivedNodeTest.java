@@ -8,6 +8,8 @@ import io.levee.activemq.AdapterInternals;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreArchive;
 import io.levee.leveldb.archive.RestorePoint;
+import io.levee.store.cluster.ClusterOptions;
+import io.levee.store.cluster.Verification;
 import io.levee.system.TestBroker;
 import io.levee.system.TestCluster;
 import java.nio.file.Path;
@@ -66,6 +68,31 @@ final class ArchivedNodeTest {
           .start()
           .awaitLeader();
       assertThat(cluster.node("b").storeDirectory().resolve("store")).isNotEmptyDirectory();
+    }
+  }
+
+  @Test
+  void newNodeJoinsARunningClusterWithAnArchive() throws Exception {
+    String archive = root.resolve("archive").toString();
+    try (TestCluster cluster = new TestCluster(root, "a", "b")) {
+      cluster.each(
+          node ->
+              node.with(broker -> broker.setBrokerName("shared"))
+                  .withLevee(adapter -> adapter.setArchiveDirectory(archive)));
+      cluster.node("a").withLevee(adapter -> adapter.setPeers(cluster.peers().get(0))).start();
+      LevelDbMessageStore store =
+          (LevelDbMessageStore)
+              AdapterInternals.handle(cluster.awaitLeader().adapter()).gate().unguarded();
+      assertThat(store.awaitArchived(TestBroker.LIMIT)).isTrue();
+
+      cluster.node("b").start();
+      cluster
+          .admin()
+          .add(ClusterOptions.of(cluster.peers().get(1)).peers().get(0), TestBroker.LIMIT);
+
+      Verification grown = cluster.admin().verify(TestBroker.LIMIT);
+      assertThat(grown.nodes()).hasSize(2);
+      assertThat(grown.equal()).as("%s", grown).isTrue();
     }
   }
 }
