@@ -1,6 +1,7 @@
 package io.levee.activemq.migration;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.LogText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Timer;
@@ -46,14 +47,14 @@ final class CopyProgress implements AutoCloseable {
   }
 
   void begin(Object part) {
-    step = "copying " + AdapterLog.printable(part);
+    step = "copying " + LogText.printable(part);
   }
 
   /** Logs what was counted since the previous destination. */
   void end(ActiveMQDestination destination) {
     LOG.info(
         "Copied {}: {} messages{}",
-        AdapterLog.printable(destination),
+        LogText.printable(destination),
         messages.get() - loggedMessages,
         destination.isTopic()
             ? ", " + (subscriptions - loggedSubscriptions) + " durable subscriptions"

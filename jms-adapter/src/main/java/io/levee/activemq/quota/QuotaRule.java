@@ -1,6 +1,7 @@
 package io.levee.activemq.quota;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.LogText;
 import io.levee.activemq.config.BadProperty;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -70,7 +71,7 @@ public record QuotaRule(
                   + " name. Put commas between names, and use > for the rest of a name, as in"
                   + " orders.>,invoices.>",
               property,
-              AdapterLog.printable(list));
+              LogText.printable(list));
     }
     return names;
   }

@@ -2,6 +2,8 @@ package io.levee.activemq.reflect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.config.BadProperty;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.factory.config.MethodInvokingFactoryBean;
 
 final class MixedVersionsTest {
 
@@ -56,5 +59,29 @@ final class MixedVersionsTest {
                 "ratis-common-3.2.0",
                 "ratis-thirdparty-misc-1.0.9"))
         .isEmpty();
+  }
+
+  @Test
+  void badPropertyNeedsNoClassThatAnOlderJarHides() throws Exception {
+    URL[] classes = {BadProperty.class.getProtectionDomain().getCodeSource().getLocation()};
+    try (URLClassLoader loader =
+        new URLClassLoader(classes, getClass().getClassLoader()) {
+          @Override
+          public Class<?> loadClass(String name) throws ClassNotFoundException {
+            if (name.equals(AdapterLog.class.getName())) {
+              throw new ClassNotFoundException(name);
+            }
+            return name.startsWith("io.levee.") ? findClass(name) : super.loadClass(name);
+          }
+        }) {
+      // It logs only when Spring calls it.
+      MethodInvokingFactoryBean call = new MethodInvokingFactoryBean();
+      call.setTargetClass(loader.loadClass(BadProperty.class.getName()));
+      call.setTargetMethod("of");
+      call.setArguments("no such property");
+      call.afterPropertiesSet();
+
+      assertThat((Throwable) call.getObject()).hasMessage("no such property");
+    }
   }
 }
