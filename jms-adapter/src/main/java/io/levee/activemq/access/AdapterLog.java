@@ -7,9 +7,4 @@ public final class AdapterLog {
   public static final String NAME = "io.levee.activemq.LeveePersistenceAdapter";
 
   private AdapterLog() {}
-
-  /** Keeps a name that a user chose from breaking a log line. */
-  public static String printable(Object name) {
-    return name.toString().replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?");
-  }
 }

@@ -15,8 +15,6 @@ import io.levee.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -92,9 +90,9 @@ public final class StoreLifecycle {
     lostCommits = false;
     handle.attach(stores);
     if (settings.copyFrom().isPresent()) {
-      List<Path> ignored = new ArrayList<>(settings.copyFromIgnores());
-      settings.options().archive().ifPresent(archive -> ignored.add(archive.directory()));
-      migration = new StoreCopy(stores, jobs, broker, ignored, stopping);
+      Optional<Path> archive = settings.options().archive().map(options -> options.directory());
+      migration =
+          new StoreCopy(stores, jobs, broker, settings.copyFromIgnores(), archive, stopping);
       migration.run(settings.copyFrom().get(), storeDirectory, !wiped, settings.retireCopyFrom());
     }
     if (!brokerName.isEmpty()) {

@@ -181,9 +181,12 @@ record FormerDirectory(Path path, List<Path> outside) {
 
   /** Whether it says itself that this was copied, and nobody has touched it since. */
   boolean isMarked(String checksum) throws IOException {
-    Properties mark = mark();
-    return checksum.equals(mark.getProperty("checksum"))
-        && changedAtMillis().equals(mark.getProperty("changed"));
+    return checksum.equals(mark().getProperty("checksum")) && hasMarkedTime();
+  }
+
+  /** False after a file copy that did not preserve the modification times. */
+  boolean hasMarkedTime() throws IOException {
+    return changedAtMillis().equals(mark().getProperty("changed"));
   }
 
   /** Notes that what has this checksum was copied to {@code target}. */

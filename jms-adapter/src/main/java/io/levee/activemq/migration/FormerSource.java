@@ -3,6 +3,7 @@ package io.levee.activemq.migration;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -32,6 +33,11 @@ interface FormerSource extends AutoCloseable {
   /** The directories whose journals a copy reads, or that archive consumed ones. */
   default List<Path> covered() throws IOException {
     return List.of();
+  }
+
+  /** The directories that a copy reads, by names that survive a move of the store. */
+  default Map<String, Path> parts() throws IOException {
+    return Map.of();
   }
 
   /** Whether the store was last opened with the wrong element, which found no messages. */

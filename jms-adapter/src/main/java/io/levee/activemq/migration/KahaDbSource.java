@@ -3,7 +3,9 @@ package io.levee.activemq.migration;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.store.PersistenceAdapter;
@@ -50,6 +52,16 @@ final class KahaDbSource implements FormerSource {
         .toList();
   }
 
+  @Override
+  public Map<String, Path> parts() throws IOException {
+    Map<String, Path> parts = new TreeMap<>();
+    for (Path part : OutsideStores.opened(adapter)) {
+      parts.put(part.equals(root.normalize()) ? "." : part.getFileName().toString(), part);
+    }
+    parts.remove("txStore"); // holds no messages
+    return parts;
+  }
+
   /** Each opening writes to the journals, and the wrong element leaves blank ones of its own. */
   @Override
   public boolean wasMisread() throws IOException {
@@ -58,7 +70,7 @@ final class KahaDbSource implements FormerSource {
       if (opened > 0
           && FormerDirectory.changedAtMillis(List.of(other)) > opened
           && BlankJournals.in(other)) {
-        return true;
+        return directory().hasMarkedTime();
       }
     }
     return false;

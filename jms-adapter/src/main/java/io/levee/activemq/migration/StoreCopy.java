@@ -3,6 +3,7 @@ package io.levee.activemq.migration;
 import static io.levee.activemq.schema.MigrationNotes.BEGUN;
 import static io.levee.activemq.schema.MigrationNotes.FOUND;
 import static io.levee.activemq.schema.MigrationNotes.NOTHING;
+import static io.levee.activemq.schema.MigrationNotes.READ;
 import static io.levee.activemq.schema.MigrationNotes.RETIRED;
 import static io.levee.activemq.schema.MigrationNotes.SOMETHING;
 import static io.levee.activemq.schema.MigrationNotes.STATE;
@@ -21,9 +22,12 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import org.apache.activemq.broker.BrokerService;
@@ -65,6 +69,7 @@ public final class StoreCopy implements AutoCloseable {
    *
    * @param broker the one that both stores are of, or null
    * @param ignored directories whose journals may stay unread
+   * @param archive the directory of the new store's archive
    * @param givenUp whether it is to end
    */
   public StoreCopy(
@@ -72,11 +77,12 @@ public final class StoreCopy implements AutoCloseable {
       StoredJobSchedulers jobs,
       BrokerService broker,
       List<Path> ignored,
+      Optional<Path> archive,
       BooleanSupplier givenUp) {
     this.stores = stores;
     this.broker = broker;
     this.jobs = jobs;
-    this.unread = new UnreadJournals(broker, ignored);
+    this.unread = new UnreadJournals(broker, ignored, archive);
     this.givenUp = givenUp;
   }
 
@@ -177,6 +183,10 @@ public final class StoreCopy implements AutoCloseable {
       skipMissing(begun, copied, mustRetire);
       return;
     }
+    if (copied && note(READ).isEmpty() && source.isStill(state.get().toUtf8())) {
+      // Releases before 1.2 kept no record. Take it now, before a warning leads to other settings.
+      recordRead(source.wasMisread() ? Set.of() : source.parts().keySet(), storeDirectory);
+    }
     String checksum;
     if (copied && !(withMessages && canRepeat(state.get().toUtf8()))) {
       checksum = keep(state.get().toUtf8());
@@ -184,9 +194,7 @@ public final class StoreCopy implements AutoCloseable {
     } else {
       checksum = copyNow(withMessages, storeDirectory);
     }
-    if (!foundNothing()) {
-      mark(checksum, storeDirectory);
-    }
+    mark(checksum, storeDirectory);
     if (retire) {
       retire(checksum, storeDirectory, mustRetire);
     }
@@ -200,34 +208,53 @@ public final class StoreCopy implements AutoCloseable {
     return note(FOUND).equals(Optional.of(NOTHING));
   }
 
-  /** Releases before 1.2 completed a copy with the wrong element. */
-  private boolean wasMisread() throws IOException {
-    return note(FOUND).isEmpty() && source.wasMisread();
+  private void recordRead(Set<String> parts, Path storeDirectory) throws IOException {
+    markScheduler(storeDirectory);
+    Bytes names = Bytes.utf8(String.join("/", parts));
+    stores.gate().run(store -> MigrationNotes.write(store, READ, names));
   }
 
-  /**
-   * A copy of nothing is repeated until the store is used, because its settings may have been
-   * wrong.
-   */
+  /** The directories that the present settings cover, but those of the copy did not. */
+  private List<Path> missed() throws IOException {
+    Map<String, Path> parts = new TreeMap<>(source.parts());
+    note(READ).ifPresent(names -> List.of(names.toUtf8().split("/", -1)).forEach(parts::remove));
+    List<Path> missed = new ArrayList<>(parts.values());
+    UnreadJournals.scheduler(broker)
+        .map(FormerDirectory::path)
+        .filter(path -> !Files.exists(path.resolve(FormerSource.COPIED)))
+        .ifPresent(missed::add);
+    return unread.relevant(missed);
+  }
+
+  /** Releases before 1.2 completed a copy with the wrong element. */
+  private boolean wasMisread() throws IOException {
+    return note(FOUND).isEmpty() && source.wasMisread() && !missed().isEmpty();
+  }
+
+  /** A copy of nothing is repeated if there is something else to read, until the store is used. */
   private boolean canRepeat(String checksum) throws IOException {
-    return (foundNothing() || (wasMisread() && source.isStill(checksum)))
-        && !source.isRetired()
-        && !stores.gate().call(StoreCopy::isUsed);
+    return !source.isRetired()
+        && !stores.gate().call(StoreCopy::isUsed)
+        && (foundNothing()
+            ? !source.isStill(checksum) || !missed().isEmpty()
+            : wasMisread() && source.isStill(checksum));
+  }
+
+  private Optional<String> leftBehind() throws IOException {
+    List<Path> missed = missed();
+    if (missed.isEmpty()) {
+      return unread.around(source, true);
+    }
+    return Optional.of(
+        wasMisread()
+            ? "It was copied with another element in copyFrom, which read none of its messages."
+            : "It was copied with other settings, which left out the journals in %s."
+                .formatted(UnreadJournals.named(missed)));
   }
 
   /** After the copy the broker may be in service, so only a retirement is refused. */
   private void reportLeftBehind(boolean retiring) throws IOException {
-    // The settings may have changed since the copy. Releases before 1.2 left no mark there.
-    boolean schedulerRead =
-        note(FOUND).isEmpty()
-            || UnreadJournals.scheduler(broker)
-                .filter(old -> Files.exists(old.path().resolve(FormerSource.COPIED)))
-                .isPresent();
-    Optional<String> problem =
-        wasMisread()
-            ? Optional.of(
-                "It was copied with another element in copyFrom, which read none of its messages.")
-            : unread.around(source, schedulerRead);
+    Optional<String> problem = leftBehind();
     if (problem.isPresent()) {
       String text = problem.get() + " See 'Complete a partial migration' in install.md.";
       if (retiring) {
@@ -336,7 +363,7 @@ public final class StoreCopy implements AutoCloseable {
     stores.flush();
     boolean nothing = withMessages && copied.isEmpty();
     stores.gate().run(store -> MigrationNotes.write(store, FOUND, nothing ? NOTHING : SOMETHING));
-    markScheduler(storeDirectory);
+    recordRead(source.parts().keySet(), storeDirectory);
     if (nothing) {
       LOG.warn(
           "Copied {} from {}. If you expected more, stop the broker before clients use it, and"
@@ -417,7 +444,8 @@ public final class StoreCopy implements AutoCloseable {
               .formatted(subject()));
     }
     Optional<String> target = source.target();
-    if (target.isPresent() && !source.wasMisread()) {
+    Optional<Bytes> repeated = note(STATE).filter(state -> !state.equals(BEGUN));
+    if (target.isPresent() && !(repeated.isPresent() && source.isStill(repeated.get().toUtf8()))) {
       throw new IOException(
           "%s was already copied to %s; a second copy would deliver its messages again. An active and a standby broker must share one directory. To copy it again, delete its mark %s: a file beside KahaDB's journals, or a row in a JDBC store's table of subscriptions. Otherwise remove copyFrom."
               .formatted(subject(), target.get(), FormerSource.COPIED));

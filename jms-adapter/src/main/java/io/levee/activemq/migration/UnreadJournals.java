@@ -1,6 +1,6 @@
 package io.levee.activemq.migration;
 
-import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.LogText;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,9 +26,11 @@ final class UnreadJournals {
 
   private final BrokerService broker;
   private final List<Path> ignored;
+  private final Optional<Path> archive;
 
   /** {@code broker} may be null. */
-  UnreadJournals(BrokerService broker, List<Path> ignored) {
+  UnreadJournals(BrokerService broker, List<Path> ignored, Optional<Path> archive) {
+    this.archive = archive.map(path -> path.toAbsolutePath().normalize());
     this.broker = broker;
     this.ignored = ignored.stream().map(path -> path.toAbsolutePath().normalize()).toList();
   }
@@ -63,6 +65,12 @@ final class UnreadJournals {
     }
     if (broker != null) {
       addBeside(broker.getDataDirectoryFile().toPath(), false, found);
+      for (Path root : source.roots()) {
+        if (isRollback(root)) {
+          // Releases before 1.2 left no mark in the scheduler directory that they copied.
+          found.remove(real(broker.getBrokerDataDirectory().toPath().resolve("scheduler")));
+        }
+      }
     }
     Optional<FormerDirectory> scheduler = scheduler(broker);
     if (scheduler.isPresent()) {
@@ -79,25 +87,46 @@ final class UnreadJournals {
     return found;
   }
 
-  /** Names those of {@code directories} that may hold messages and are not ignored. */
-  Optional<String> describe(Collection<Path> directories) throws IOException {
+  /** Whether {@code root} has a rollback's layout, and the store from before it was migrated. */
+  private boolean isRollback(Path root) throws IOException {
+    if (real(broker.getSchedulerDirectoryFile().toPath()).equals(real(root.resolve("scheduler")))) {
+      for (Path other : children(broker.getDataDirectoryFile().toPath())) {
+        if (!real(other).equals(real(root)) && wasMigrated(other)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Those of {@code directories} that may hold messages and are not ignored. */
+  List<Path> relevant(Collection<Path> directories) throws IOException {
     List<Path> unread = new ArrayList<>();
     for (Path directory : directories) {
       if (!BlankJournals.in(directory) && !isIgnored(real(directory))) {
         unread.add(directory);
       }
     }
+    return unread;
+  }
+
+  /** Names the {@link #relevant} ones, with the remedy. */
+  Optional<String> describe(Collection<Path> directories) throws IOException {
+    List<Path> unread = relevant(directories);
     if (unread.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
-        ("The migration has not read the journals in %s%s. Put the old broker's whole kahaDB or"
+        ("The migration has not read the journals in %s. Put the old broker's whole kahaDB or"
                 + " mKahaDB element into copyFrom, and keep its brokerName and schedulerDirectory."
                 + " If they are outdated or another broker's, list their directories in"
                 + " copyFromIgnores.")
-            .formatted(
-                AdapterLog.printable(unread.stream().limit(MAX_NAMED).toList()),
-                unread.size() > MAX_NAMED ? " and " + (unread.size() - MAX_NAMED) + " more" : ""));
+            .formatted(named(unread)));
+  }
+
+  static String named(List<Path> paths) {
+    return LogText.printable(paths.stream().limit(MAX_NAMED).toList())
+        + (paths.size() > MAX_NAMED ? " and " + (paths.size() - MAX_NAMED) + " more" : "");
   }
 
   private boolean isIgnored(Path directory) throws IOException {
@@ -150,9 +179,14 @@ final class UnreadJournals {
             child ->
                 !child.getName().startsWith(".") && !WITHOUT_MESSAGES.contains(child.getName()))
         .map(File::toPath)
-        .filter(child -> !ignored.contains(child.toAbsolutePath().normalize())) // may hang
+        .filter(child -> !mayHang(child.toAbsolutePath().normalize()))
         .filter(Files::isDirectory)
         .toList();
+  }
+
+  /** Compares only names. Any directory on the way to the archive can be its mount point. */
+  private boolean mayHang(Path path) {
+    return ignored.contains(path) || archive.filter(own -> own.startsWith(path)).isPresent();
   }
 
   private static Path real(Path path) throws IOException {

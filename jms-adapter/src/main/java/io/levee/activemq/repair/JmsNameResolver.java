@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.CommandTypes;
@@ -83,11 +84,12 @@ public final class JmsNameResolver implements NameResolver {
     if (firstItems.stream().allMatch(JmsNameResolver::isOfScheduler)) {
       return Optional.of(JOBS); // the broker has no other scheduler
     }
-    Item first = firstItems.get(0);
+    Set<Bytes> optional = Set.of(MigrationNotes.FOUND, MigrationNotes.READ, MigrationNotes.RETIRED);
+    List<Item> others = firstItems.stream().filter(item -> !optional.contains(item.key())).toList();
     boolean note =
-        firstItems.size() == 1
-            && first.key().equals(MigrationNotes.STATE)
-            && first.value().toUtf8().matches(MIGRATION_STATE);
+        others.size() == 1
+            && others.get(0).key().equals(MigrationNotes.STATE)
+            && others.get(0).value().toUtf8().matches(MIGRATION_STATE);
     return note ? Optional.of(BrokerCollections.MIGRATION) : Optional.empty();
   }
 

@@ -30,6 +30,9 @@ public final class MigrationNotes {
   public static final Bytes NOTHING = Bytes.utf8("nothing");
   public static final Bytes SOMETHING = Bytes.utf8("something");
 
+  /** The key that names the KahaDB directories that a copy read, separated by slashes. */
+  public static final Bytes READ = Bytes.utf8("read");
+
   private MigrationNotes() {}
 
   public static Optional<Bytes> read(MessageStore store, Bytes key) {

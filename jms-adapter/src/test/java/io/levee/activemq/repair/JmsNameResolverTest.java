@@ -7,6 +7,8 @@ import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.StartedAdapter;
 import io.levee.activemq.TopicLogPlugin;
 import io.levee.activemq.TopicLogPolicy;
+import io.levee.activemq.schema.BrokerCollections;
+import io.levee.activemq.schema.MigrationNotes;
 import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
@@ -235,5 +237,17 @@ final class JmsNameResolverTest {
       assertThat(names.logTopicOf(TopicMessage.of(data).withHeader("jms", data))).isEmpty();
       assertThat(names.collectionOf(List.of(new Item(Bytes.utf8("Dog"), data)))).isEmpty();
     }
+  }
+
+  @Test
+  void migrationIsRecognizedWithItsOtherNotes() {
+    List<Item> notes =
+        List.of(
+            new Item(MigrationNotes.FOUND, MigrationNotes.SOMETHING),
+            new Item(MigrationNotes.READ, Bytes.utf8(".")),
+            new Item(MigrationNotes.RETIRED, Bytes.utf8("1f")),
+            new Item(MigrationNotes.STATE, Bytes.utf8("1f")));
+
+    assertThat(new JmsNameResolver().collectionOf(notes)).contains(BrokerCollections.MIGRATION);
   }
 }

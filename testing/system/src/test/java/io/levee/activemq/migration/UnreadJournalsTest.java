@@ -6,7 +6,10 @@ import io.levee.activemq.AdapterInternals;
 import io.levee.activemq.schema.MigrationNotes;
 import io.levee.store.Bytes;
 import jakarta.jms.Message;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.activemq.ScheduledMessage;
@@ -99,11 +102,10 @@ final class UnreadJournalsTest extends MigrationCase {
     assertMigrates(stockKahaDb());
   }
 
-  @Test
-  void renamedBrokerDoesNotLeaveItsJobsBehind() throws Exception {
+  private void scheduleAndSend(String... texts) throws Exception {
     scheduler = true;
     startOld(stockKahaDb());
-    send("old");
+    send(texts);
     inSession(
         session -> {
           Message job = session.createMessage();
@@ -111,6 +113,12 @@ final class UnreadJournalsTest extends MigrationCase {
           session.createProducer(QUEUE).send(job);
         });
     stopOld();
+    scheduler = false;
+  }
+
+  @Test
+  void renamedBrokerDoesNotLeaveItsJobsBehind() throws Exception {
+    scheduleAndSend("old");
 
     broker = newBroker("renamed");
     adapter.setCopyFrom(stockKahaDb());
@@ -153,13 +161,7 @@ final class UnreadJournalsTest extends MigrationCase {
   void earlierReleasesCopyOfNothingIsRepeatedOrNotRetired(boolean usedSince) throws Exception {
     sendThrough(element("each"), "old");
     sendThrough(stockKahaDb());
-    FormerDirectory old = new FormerDirectory(directory.resolve("data/kahadb"));
-    old.mark(old.checksum(), store());
-    start();
-    MigrationNotes.write(
-        AdapterInternals.handle(adapter).gate().unguarded(),
-        MigrationNotes.STATE,
-        Bytes.utf8(old.checksum()));
+    startAsCopiedByEarlierRelease();
     if (usedSince) {
       send("new");
     }
@@ -176,5 +178,100 @@ final class UnreadJournalsTest extends MigrationCase {
     } else {
       assertMigrates(element("each"));
     }
+  }
+
+  private void startAsCopiedByEarlierRelease() throws Exception {
+    FormerDirectory old = new FormerDirectory(directory.resolve("data/kahadb"));
+    old.mark(old.checksum(), store());
+    start();
+    MigrationNotes.write(
+        AdapterInternals.handle(adapter).gate().unguarded(),
+        MigrationNotes.STATE,
+        Bytes.utf8(old.checksum()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void correctedSettingsDoNotHideWhatAnEarlierReleaseLeftOut(boolean renamed) throws Exception {
+    String right = renamed ? "plain" : "orders rest";
+    if (renamed) {
+      scheduleAndSend("old");
+    } else {
+      sendThrough(element(right), "old");
+    }
+    startAsCopiedByEarlierRelease();
+    send("new");
+    stop();
+    broker = newBroker(renamed ? "renamed" : "fault");
+    startOnce(element(renamed ? "plain" : "rest"));
+    assertThat(log.has("may be incomplete")).isTrue();
+
+    copyAndRetire(element(right));
+    assertThat(refusal())
+        .hasMessageContainingAll("Cannot retire", "left out", renamed ? "scheduler" : "orders");
+
+    adapter.setCopyFromIgnores(directory.resolve("data").toString());
+    copyAndRetire(element(right));
+    start();
+    assertThat(drain()).containsExactly("new");
+  }
+
+  @Test
+  void emptySourceIsCopiedOnceAndGuardsAgainstAnUnmountedDisk() throws Exception {
+    sendThrough(stockKahaDb());
+    startOnce(stockKahaDb());
+    sendThrough(kahaDb("data/other"), "another broker's");
+    startOnce(stockKahaDb());
+    assertThat(log.lines()).filteredOn(line -> line.contains("Starting the migration")).hasSize(1);
+
+    moveTo(directory.resolve("unmounted"));
+    adapter.setCopyFrom(stockKahaDb());
+    assertThat(refusal()).hasMessageContaining("was already copied to");
+  }
+
+  @Test
+  void copyOfNothingIsRepeatedWithOtherFilters() throws Exception {
+    sendThrough(element("orders rest"), "old");
+    adapter.setCopyFromIgnores(directory.resolve("data").toString());
+    startOnce(element("rest"));
+
+    assertMigrates(element("orders rest"));
+  }
+
+  @Test
+  void changedFileTimesCauseNoSecondCopy() throws Exception {
+    sendThrough(stockKahaDb());
+    sendThrough(element("each"), "old");
+    startAsCopiedByEarlierRelease();
+    stop();
+    Files.setLastModifiedTime(
+        directory.resolve("data/kahadb/db-1.log"), FileTime.from(Instant.now().plusSeconds(60)));
+    startOnce(element("each"));
+    startOnce(element("each"));
+    assertThat(log.lines())
+        .noneMatch(line -> line.matches(".*(Starting the migration|may be incomplete).*"));
+
+    moveTo(directory.resolve("unmounted"));
+    adapter.setCopyFrom(element("each"));
+    assertThat(refusal()).hasMessageContaining("was already copied to");
+  }
+
+  @Test
+  void searchStaysOutOfTheArchivesMount() throws Exception {
+    sendThrough(stockKahaDb(), "old");
+    sendThrough(kahaDb("data/mount"), "found only by listing the mount");
+    adapter.setArchiveDirectory(directory.resolve("data/mount/archive").toString());
+
+    assertMigrates(stockKahaDb());
+  }
+
+  @Test
+  void rollbackOfAnEarlierReleaseMigratesAgain() throws Exception {
+    scheduleAndSend("outdated");
+    JournalBlocker.block(new FormerDirectory(directory.resolve("data/kahadb")), store());
+    sendThrough(kahaDb("data/kahadb-new"), "old");
+    broker.setSchedulerDirectoryFile(directory.resolve("data/kahadb-new/scheduler").toFile());
+
+    assertMigrates(kahaDb("data/kahadb-new"));
   }
 }
