@@ -186,7 +186,8 @@ final class BrokerRoundTripTest {
             "schedulerDirectory=\"" + back.resolve("scheduler") + "\"");
     assertSameAsReference(TransferClient.onKahaDb(back));
 
-    Path second = root.resolve("second");
+    // A migration refuses a source that has other stores beside it.
+    Path second = Files.createDirectory(root.resolve("apart")).resolve("second");
     succeed("export", levee, "--kahadb", second, "--prioritized-topic", URGENT);
     assertSameAsReference(TransferClient.migrating(second, root.resolve("levee-again")));
     assertThat(Transfers.fail("export", levee, "--kahadb", second))
