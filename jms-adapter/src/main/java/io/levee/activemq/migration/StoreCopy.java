@@ -456,7 +456,7 @@ public final class StoreCopy implements AutoCloseable {
   private void requireUnused() throws IOException {
     if (stores.gate().call(StoreCopy::isUsed)) {
       throw new IOException(
-          "Cannot copy %s: the Levee store has already held messages, subscriptions or scheduled messages. Remove copyFrom, or delete the Levee store if nothing in it is needed."
+          "Cannot copy %s: the Levee store has already held messages, subscriptions or scheduled messages. The old messages are not in it. Remove copyFrom and follow 'Move queues into a store that is in use' in install.md, or delete the Levee store if nothing in it is needed."
               .formatted(source));
     }
   }
