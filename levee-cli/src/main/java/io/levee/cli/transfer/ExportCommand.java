@@ -132,6 +132,15 @@ public final class ExportCommand implements Callable<Integer> {
     Totals totals = new Totals();
     StorePlace place = StorePlace.in(directory, output::warn);
     boolean piped = kahaDb == null && (file == null || StandardOutput.isNamedBy(file));
+    if (!piped
+        && file != null
+        && archive.isOfEdit()
+        && Files.isRegularFile(file)
+        && Files.size(file) > 0) {
+      throw new IOException(
+          file
+              + " already exists, so this edit may have been undone. Resending it again would duplicate its messages. If the resend or import has stored nothing, run only that step again.");
+    }
     Path target;
     Inspection inspection = open(place);
     try (inspection;

@@ -68,6 +68,9 @@ final class UndoEditTest extends ArchivedStoreCase {
     assertThat(exported(purge)).containsExactly("a", "c", large);
     store.close();
     succeed(purge.get(1));
+    assertThat(fail(Exit.FAILED, purge.get(0)))
+        .contains("would duplicate")
+        .doesNotContain("Delete it");
     start(live);
     assertThat(browse(live, "orders")).containsExactly("a", "c");
     assertThat(store.find(ORDERS).orElseThrow().delayedCount()).isOne();
