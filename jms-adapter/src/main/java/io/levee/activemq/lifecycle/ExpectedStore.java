@@ -37,14 +37,17 @@ public final class ExpectedStore {
 
   /** Whether there is neither a store, nor the remains of one that the broker was replacing. */
   public boolean isMissing() {
-    Path store = settings.storeDirectory();
-    String[] files = store.toFile().list((parent, name) -> isTraceOfStore(name));
+    return isMissing(settings.storeDirectory(), wipes);
+  }
+
+  static boolean isMissing(Path store, boolean wipes) {
+    String[] files = store.toFile().list((parent, name) -> isTraceOfStore(name, wipes));
     // What cannot be listed fails when it is opened, with its own cause.
     return (files == null ? Files.notExists(store) : files.length == 0)
         && !MigrationNotes.wasRestarting(store);
   }
 
-  private boolean isTraceOfStore(String name) {
+  private static boolean isTraceOfStore(String name, boolean wipes) {
     return name.startsWith(Epoch.PREFIX)
         ? wipes
         : !name.matches("levee\\..*|\\..*|lost|lost\\+found|LOCK|LOG.*|OPTIONS-.*");

@@ -73,6 +73,11 @@ public final class StoreLifecycle {
           "retireCopyFrom cannot be used with deleteAllMessagesOnStartup, which discards the copy."
               + " Nothing was changed. Remove one of them.");
     }
+    if (settings.copyFrom().isPresent()
+        && !wipeAtStart
+        && ExpectedStore.isMissing(storeDirectory, false)) {
+      StoreCopy.requireNotCopied(settings.copyFrom().get(), broker);
+    }
     Files.createDirectories(storeDirectory.getParent());
     if (!brokerName.isEmpty()) {
       admit(settings); // before anything is deleted

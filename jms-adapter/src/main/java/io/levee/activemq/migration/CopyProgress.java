@@ -77,7 +77,11 @@ final class CopyProgress implements AutoCloseable {
   }
 
   boolean isEmpty() {
-    return messages.get() + subscriptions + jobs == 0;
+    return !hasMoreThanJobs() && jobs == 0;
+  }
+
+  boolean hasMoreThanJobs() {
+    return messages.get() + subscriptions > 0;
   }
 
   @Override

@@ -141,6 +141,23 @@ public final class StoreCopy implements AutoCloseable {
     }
   }
 
+  /**
+   * Refuses a source whose messages are in a Levee store, for a broker that finds none. A store
+   * that the refused start had created would hide the same unmounted disk later.
+   */
+  public static void requireNotCopied(PersistenceAdapter former, BrokerService broker)
+      throws IOException {
+    try (FormerSource source = sourceOf(former, broker)) {
+      if (source.exists() || source.isRetired()) {
+        requireNotCopied(source, false);
+      }
+    }
+  }
+
+  private static FormerSource sourceOf(PersistenceAdapter former, BrokerService broker) {
+    return isA(former, KAHADB) ? new KahaDbSource(former, broker) : new JdbcSource(former, broker);
+  }
+
   static boolean isA(Object bean, Set<String> classNames) {
     for (Class<?> type = bean.getClass(); type != null; type = type.getSuperclass()) {
       if (classNames.contains(type.getName())) {
@@ -159,8 +176,7 @@ public final class StoreCopy implements AutoCloseable {
   public void run(
       PersistenceAdapter former, Path storeDirectory, boolean withMessages, boolean retire)
       throws Exception {
-    source =
-        isA(former, KAHADB) ? new KahaDbSource(former, broker) : new JdbcSource(former, broker);
+    source = sourceOf(former, broker);
     Optional<Bytes> state = note(STATE);
     boolean begun = state.equals(Optional.of(BEGUN));
     boolean copied = state.isPresent() && !begun;
@@ -299,7 +315,7 @@ public final class StoreCopy implements AutoCloseable {
       }
       throw new IOException(
           "%s has changed since the migration, or is a different store. Remove copyFrom to keep the messages of the Levee store, or move the Levee store away to migrate again."
-              .formatted(subject()));
+              .formatted(subject(source)));
     }
     LOG.info("Skipping the migration: {} was already copied into this store", source);
     return checksum;
@@ -307,7 +323,9 @@ public final class StoreCopy implements AutoCloseable {
 
   private String copyNow(boolean withMessages, Path storeDirectory) throws Exception {
     if (withMessages || (source.target().isEmpty() && !source.isRetired())) {
-      requireFirst();
+      Optional<Bytes> earlier = note(STATE).filter(state -> !state.equals(BEGUN));
+      requireNotCopied(source, earlier.isPresent() && source.isStill(earlier.get().toUtf8()));
+      requireUnused();
       copyAll(withMessages, storeDirectory);
     } else {
       keepClosed();
@@ -364,12 +382,13 @@ public final class StoreCopy implements AutoCloseable {
     boolean nothing = withMessages && copied.isEmpty();
     stores.gate().run(store -> MigrationNotes.write(store, FOUND, nothing ? NOTHING : SOMETHING));
     recordRead(source.parts().keySet(), storeDirectory);
-    if (nothing) {
+    if (withMessages && !copied.hasMoreThanJobs()) { // the jobs do not come from copyFrom
       LOG.warn(
           "Copied {} from {}. If you expected more, stop the broker before clients use it, and"
-              + " correct copyFrom. Otherwise set createIfMissing=false.",
+              + " {}. Otherwise set createIfMissing=false.",
           copied,
-          source);
+          source,
+          nothing ? "correct copyFrom" : "follow 'Give up a failed migration' in install.md");
     } else {
       LOG.info(
           "Copied {} from {}. Retire that store once the broker works, and set"
@@ -432,25 +451,24 @@ public final class StoreCopy implements AutoCloseable {
   }
 
   /** The name of the source at the start of a sentence. */
-  private String subject() {
+  private static String subject(FormerSource source) {
     String name = source.toString();
     return Character.toUpperCase(name.charAt(0)) + name.substring(1);
   }
 
-  private void requireFirst() throws IOException {
+  /** {@code here} is whether the copy that its mark records is the one in this store. */
+  private static void requireNotCopied(FormerSource source, boolean here) throws IOException {
     if (source.isRetired()) {
       throw new IOException(
           "%s was retired, but this Levee store is not its copy. Check the directory of the Levee store, and that its disk is mounted. If this is the right Levee store, remove copyFrom. To copy the outdated messages again, undo the retirement first."
-              .formatted(subject()));
+              .formatted(subject(source)));
     }
     Optional<String> target = source.target();
-    Optional<Bytes> repeated = note(STATE).filter(state -> !state.equals(BEGUN));
-    if (target.isPresent() && !(repeated.isPresent() && source.isStill(repeated.get().toUtf8()))) {
+    if (target.isPresent() && !here) {
       throw new IOException(
-          "%s was already copied to %s; a second copy would deliver its messages again. An active and a standby broker must share one directory. To copy it again, delete its mark %s: a file beside KahaDB's journals, or a row in a JDBC store's table of subscriptions. Otherwise remove copyFrom."
-              .formatted(subject(), target.get(), FormerSource.COPIED));
+          "%s was already copied to %s; a second copy would deliver its messages again. Check that the disk of that store is mounted. An active and a standby broker must share one directory. To copy it again, delete its mark %s: a file beside KahaDB's journals, or a row in a JDBC store's table of subscriptions. Otherwise remove copyFrom."
+              .formatted(subject(source), target.get(), FormerSource.COPIED));
     }
-    requireUnused();
   }
 
   private void requireUnused() throws IOException {

@@ -229,6 +229,33 @@ final class UnreadJournalsTest extends MigrationCase {
     assertThat(refusal()).hasMessageContaining("was already copied to");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void refusedSecondCopyLeavesNoStoreBelowTheMountPoint(boolean retired) throws Exception {
+    sendThrough(stockKahaDb(), "old");
+    adapter.setRetireCopyFrom(retired);
+    startOnce(stockKahaDb());
+
+    moveTo(directory.resolve("unmounted"));
+    adapter.setCopyFrom(stockKahaDb());
+    assertThat(refusal()).hasMessageContaining("is mounted");
+
+    adapter.setCreateIfMissing(false);
+    assertThat(refusal()).hasMessageContaining("There is no store in");
+  }
+
+  @Test
+  void scheduledJobsDoNotHideAnEmptySource() throws Exception {
+    scheduleAndSend();
+
+    startOnce(stockKahaDb());
+
+    assertThat(log.lines())
+        .anyMatch(
+            line -> line.matches(".*WARN.*Copied 0 messages.* 1 scheduled.*Give up a failed.*"))
+        .noneMatch(line -> line.contains("Retire that store"));
+  }
+
   @Test
   void copyOfNothingIsRepeatedWithOtherFilters() throws Exception {
     sendThrough(element("orders rest"), "old");
