@@ -68,6 +68,9 @@ final class TypedInputTest {
     succeed("restore", root.resolve("backup"), data.resolve("second"));
     assertThat(refuse("purge", data, "orders", "--yes"))
         .contains("several stores", "localhost", "second");
+
+    Files.move(data.resolve("localhost/levee/store"), root.resolve("unmounted"));
+    assertThat(refuse("purge", data, "orders", "--yes")).contains("holds no store", "second");
   }
 
   @Test

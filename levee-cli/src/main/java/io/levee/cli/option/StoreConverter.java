@@ -32,13 +32,13 @@ public final class StoreConverter implements ITypeConverter<Path> {
       candidates =
           children
               .flatMap(child -> Stream.of(child, child.resolve(DEFAULT_NAME)))
-              .filter(StoreConverter::hasStore)
+              .filter(Files::isDirectory)
               .sorted()
               .toList();
     }
     Map<Path, Path> found = new LinkedHashMap<>();
     for (Path each : candidates) {
-      if (StoreDirectory.holdsStore(BrokerLayout.storeIn(each))) {
+      if (hasStore(each) && StoreDirectory.holdsStore(BrokerLayout.storeIn(each))) {
         found.putIfAbsent(each.toRealPath(), each);
       }
     }
@@ -49,7 +49,17 @@ public final class StoreConverter implements ITypeConverter<Path> {
       throw new TypeConversionException(
           Printable.of("%s holds several stores. Name one of %s".formatted(named, found.values())));
     }
-    return found.values().iterator().next();
+    Path only = found.values().iterator().next();
+    for (Path usual : candidates) {
+      // A mount point without its disk must not lead to a copy beside it.
+      if (usual.endsWith(DEFAULT_NAME) && !only.toRealPath().startsWith(usual.toRealPath())) {
+        throw new TypeConversionException(
+            Printable.of(
+                "%s holds no store. Check that its disk is mounted. If you mean %s, name that"
+                    .formatted(usual, only)));
+      }
+    }
+    return only;
   }
 
   private static boolean hasStore(Path directory) {
