@@ -59,7 +59,7 @@ public final class TimelineChoice {
         .filter(line -> point.timeline().isEmpty() && !line.equals(chosen))
         .map(
             line ->
-                "Timeline %s, which ends with commit %d at %s, was not read."
+                "Timeline %s, which ends with commit %d at %s, was not read. To read it, use --timeline %1$s."
                     .formatted(
                         line.id(), line.lastCommit(), Instant.ofEpochMilli(line.lastTimeMillis())))
         .toList();

@@ -171,7 +171,10 @@ final class ArchiveCommandsTest extends ArchivedStoreCase {
     assertThat(browse(archive, "orders", "--timeline", old)).containsExactly("shared", "old");
     Result newest = succeed("browse", archive, "orders");
     assertThat(newest.text()).contains("body: shared", "body: new").doesNotContain("body: old");
-    assertThat(newest.err()).anyMatch(line -> line.matches("Timeline " + old + ".* was not read."));
+    assertThat(newest.err())
+        .anyMatch(
+            line ->
+                line.matches("Timeline " + old + ".* was not read.* --timeline " + old + "\\."));
     assertThat(fail(Exit.FAILED, "browse", archive, "orders", "--since", "2001-01-01T00:00:00Z"))
         .contains("Several timelines", old);
     assertThat(
