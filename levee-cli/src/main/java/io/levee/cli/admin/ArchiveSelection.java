@@ -183,7 +183,7 @@ public final class ArchiveSelection {
               : ArchiveEnd.explain(e, "--since and --until");
       if (query.edit() != EditMark.NO_LABEL && line.contains("The archive ends before it")) {
         line =
-            "The archive does not have the whole edit yet. Start the store if it is stopped, and try again when 'levee stats' shows no lag.";
+            "The archive does not have the whole edit yet. Start the store if it is stopped, and try again when 'levee stats' shows no lag. If it shows none, name the store's timeline with --timeline to see the cause.";
       }
       IOException explained = new IOException(line);
       explained.addSuppressed(e); // as a cause, it would be printed instead

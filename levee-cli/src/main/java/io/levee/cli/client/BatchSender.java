@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQMessage;
 
@@ -29,6 +30,7 @@ final class BatchSender implements AutoCloseable {
 
   private final Session session;
   private final MessageProducer producer;
+  private final LongConsumer progress;
   private final Thread hook;
   private final Semaphore mayCommit = new Semaphore(1, true);
   private long bytes;
@@ -38,16 +40,22 @@ final class BatchSender implements AutoCloseable {
   private volatile long nextLine;
   private volatile boolean committing;
 
-  /** The caller closes {@code connection}, which rolls back what is unconfirmed. */
+  /**
+   * The caller closes {@code connection}, which rolls back what is unconfirmed.
+   *
+   * @param progress receives the {@link #nextLine} after each commit
+   */
   BatchSender(
       Connection connection,
       ActiveMQDestination destination,
       long firstLine,
+      LongConsumer progress,
       Consumer<String> warnings)
       throws JMSException {
     session = connection.createSession(true, Session.SESSION_TRANSACTED);
     producer = session.createProducer(destination);
     nextLine = firstLine;
+    this.progress = progress;
     hook = new Thread(() -> warnings.accept(terminate()), "levee-resend");
     Runtime.getRuntime().addShutdownHook(hook);
   }
@@ -73,6 +81,7 @@ final class BatchSender implements AutoCloseable {
       nextLine = lastLine + 1;
       bytes = 0;
       committing = false;
+      progress.accept(nextLine);
     } finally {
       mayCommit.release();
     }

@@ -19,12 +19,16 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.LongConsumer;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.command.ActiveMQMessage;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code levee resend}. */
 @Command(
@@ -104,31 +108,66 @@ public final class ResendCommand implements Callable<Integer> {
       paramLabel = "N",
       converter = Counts.class,
       description = "Continue an interrupted run at this line of the input.")
-  private int firstLine = 1;
+  private int fromLine = 1;
+
+  @Option(
+      names = "--once",
+      description =
+          "Record the progress in FILE.sent, so that another run with --once sends only the rest.")
+  private boolean once;
 
   @Mixin private Output output;
 
+  @Spec private CommandSpec spec;
+
   private final Set<String> sources = new HashSet<>();
+  private long firstLine;
   private String source;
   private boolean anyExpired;
+  private boolean anyToSend;
   private long total;
   private long skipped;
   private long repeated;
 
   @Override
   public Integer call() throws IOException, JMSException, PartialFailureException {
+    firstLine = fromLine;
     try (ResendInput input = new ResendInput(file, keepRepeats)) {
-      check(input);
-      ActiveMQConnectionFactory connections = target.connections();
-      connections.setAlwaysSyncSend(true); // so that a refused send fails before its commit
-      connections.setCopyMessageOnSend(false);
-      Connection connection = connections.createConnection();
-      try (BatchSender sender =
-          new BatchSender(connection, target.destination(), firstLine, this::advise)) {
-        return send(input, sender);
-      } finally {
-        close(connection);
+      if (!once) {
+        check(input);
+        return connectAndSend(input, line -> {});
       }
+      if (file.equals(FileBodySource.STANDARD_INPUT) || !Files.isRegularFile(file)) {
+        throw new ParameterException(spec.commandLine(), "--once needs a file, not a pipe");
+      }
+      try (SentLines sent = new SentLines(file)) {
+        long unsent = sent.nextLine();
+        firstLine = Math.max(firstLine, unsent);
+        check(input);
+        if (unsent > 1 && !anyToSend) {
+          throw new IOException(
+              "%s was already sent, as %s records. To send every message a second time, leave out --once."
+                  .formatted(file, sent.path));
+        }
+        if (unsent > fromLine) {
+          output.warn("Continuing at line %d, as %s records.".formatted(unsent, sent.path));
+        }
+        return connectAndSend(input, sent::record);
+      }
+    }
+  }
+
+  private int connectAndSend(ResendInput input, LongConsumer progress)
+      throws JMSException, PartialFailureException {
+    ActiveMQConnectionFactory connections = target.connections();
+    connections.setAlwaysSyncSend(true); // so that a refused send fails before its commit
+    connections.setCopyMessageOnSend(false);
+    Connection connection = connections.createConnection();
+    try (BatchSender sender =
+        new BatchSender(connection, target.destination(), firstLine, progress, this::advise)) {
+      return send(input, sender);
+    } finally {
+      close(connection);
     }
   }
 
@@ -196,6 +235,7 @@ public final class ResendCommand implements Callable<Integer> {
               .formatted(source, entry.line(), entry.source()));
     }
     anyExpired |= entry.isExpired();
+    anyToSend |= !entry.repeated() && !(expired == Expired.SKIP && entry.isExpired());
   }
 
   private void requireUnexpired(ResendInput.Entry entry) throws IOException {

@@ -81,6 +81,7 @@ final class ResendInput implements Closeable {
       List.of(
           "sequence",
           "acknowledgedBy",
+          "pendingFor",
           "prioritized",
           "retryAt",
           "position",
@@ -202,7 +203,7 @@ final class ResendInput implements Closeable {
       STORE_FIELDS.forEach(fields::optional);
       fields.requireAllRead();
       if (hasId) {
-        origin.put("levee_original_id", message.headers().getJMSMessageID());
+        origin.put(JmsFields.ORIGINAL_ID, message.headers().getJMSMessageID());
       }
       if (hasTime) {
         origin.put("levee_original_timestamp", message.headers().getTimestamp());

@@ -98,13 +98,13 @@ final class Undo {
     }
     if (resends) {
       commands.add(
-          "levee resend %s --queue %s --keep-repeats --expired skip%s"
+          "levee resend %s --queue %s --once --keep-repeats --expired skip%s"
               .formatted(file, quote(source), url.map(it -> " --url " + quote(it)).orElse("")));
       if (url.isEmpty()) {
         notes.add("Add --url unless the broker listens on this machine's port 61616.");
       }
-    } else if (source.startsWith("topic://") || source.startsWith("log://")) {
-      notes.add("Publishing them again would also reach the subscribers that have processed them.");
+    } else if (source.startsWith("log://")) {
+      notes.add("Appending them again would also reach the readers that have processed them.");
     } else if (replicated) {
       notes.add("A cluster accepts no import, so the application must send them again.");
     } else {
@@ -133,8 +133,8 @@ final class Undo {
       return word;
     }
     boolean printable = Printable.of(word).equals(word);
-    if (windows) { // cmd and PowerShell share no escape for these
-      return printable && word.matches("[^\"%!$`\\u201c-\\u201e]*[^\"%!$`\\u201c-\\u201e\\\\]")
+    if (windows) { // cmd and PowerShell share no escape, and PowerShell may drop the quotes
+      return printable && word.matches("[^\"%!$`&|<>^\\u201c-\\u201e]+") && !word.endsWith("\\")
           ? '"' + word + '"'
           : "TYPE_THE_NAME_HERE";
     }

@@ -139,7 +139,7 @@ public final class ExportCommand implements Callable<Integer> {
         && Files.size(file) > 0) {
       throw new IOException(
           file
-              + " already exists, so this edit may have been undone. Resending it again would duplicate its messages. If the resend or import has stored nothing, run only that step again.");
+              + " already exists, so this edit may have been undone, and another export would duplicate its messages. Run only the printed resend or import, which repeats nothing that it has done.");
     }
     Path target;
     Inspection inspection = open(place);

@@ -26,7 +26,7 @@ final class UndoTest {
   @Test
   void windowsGetsNoNameThatCouldEndItsQuotes() {
     assertThat(Undo.quote("C:\\my archive", true)).isEqualTo("\"C:\\my archive\"");
-    assertThat(new String[] {"a\" & b", "%PATH%", "$(b)", "a\\", "a\nb"})
+    assertThat(new String[] {"a\" & b", "%PATH%", "$(b)", "a\\", "a\nb", "a&b", "a|b", "a>b"})
         .allMatch(name -> Undo.quote(name, true).equals("TYPE_THE_NAME_HERE"));
   }
 }

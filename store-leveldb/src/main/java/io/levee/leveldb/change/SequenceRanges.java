@@ -3,6 +3,7 @@ package io.levee.leveldb.change;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -107,6 +108,11 @@ public final class SequenceRanges {
   /** Gives the first sequence of every range to {@code visitor}. */
   void forEachFirst(LongConsumer visitor) {
     lastByFirst.keySet().forEach(visitor::accept);
+  }
+
+  /** Gives the first and last sequence of every range to {@code visitor}, in order. */
+  public void forEachRange(BiConsumer<Long, Long> visitor) {
+    lastByFirst.forEach(visitor);
   }
 
   /** How many disjoint ranges there are. */

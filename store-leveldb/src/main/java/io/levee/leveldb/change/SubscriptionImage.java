@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /**
  * The mutable state of a subscription, changed under the writer lock. It includes unconfirmed
@@ -69,6 +70,21 @@ public final class SubscriptionImage {
   /** Whether the subscription has settled this message, or never needed it. */
   public synchronized boolean isSettled(long sequence) {
     return ended || sequence <= settledThrough || settledAhead.contains(sequence);
+  }
+
+  /** Gives the ranges up to {@code last} that it has not settled to {@code visitor}. */
+  public synchronized void forEachUnsettled(long last, BiConsumer<Long, Long> visitor) {
+    long[] next = {settledThrough + 1};
+    settledAhead.forEachRange(
+        (first, through) -> {
+          if (first > next[0]) {
+            visitor.accept(next[0], first - 1);
+          }
+          next[0] = Math.max(next[0], through + 1);
+        });
+    if (next[0] <= last) {
+      visitor.accept(next[0], last);
+    }
   }
 
   /** Returns what readers see. */

@@ -14,10 +14,13 @@ import java.util.Optional;
  *   STORE "edit", label u64, purge u8 (0, 1), first key, last key of the same length
  * </pre>
  *
+ * <p>A mark with {@link Keys#settled} keys says which sequences a durable subscription lost. It
+ * comes in addition to the mark of those messages.
+ *
  * @param label names the edit in 48 bits, plus any {@link #dispatched} prefix; never {@link
  *     #NO_LABEL}
  * @param purge whether it took whatever the range still held, and not each key of the range
- * @param last differs from {@code first} only for a purge, and for consecutive messages of a lane
+ * @param last differs from {@code first} only for a purge, and for consecutive sequences
  */
 public record EditMark(long label, boolean purge, Bytes first, Bytes last) {
 

@@ -2,6 +2,8 @@ package io.levee.leveldb.plan;
 
 import io.levee.leveldb.change.DestinationImage;
 import io.levee.leveldb.change.Intent;
+import io.levee.leveldb.change.SequenceRanges;
+import io.levee.leveldb.change.SubscriptionImage;
 import io.levee.leveldb.key.DelayedEntryKeys;
 import io.levee.leveldb.key.Due;
 import io.levee.leveldb.key.EditMark;
@@ -11,6 +13,11 @@ import io.levee.store.Bytes;
 import io.levee.store.Position;
 import io.levee.store.Receipt.Outcome;
 import io.levee.store.Receipt.Status;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongFunction;
 
 /** Plans an operator's edit, and adds an {@link EditMark} for the removals that take effect. */
 final class EditPlanner {
@@ -19,8 +26,14 @@ final class EditPlanner {
   private final Draft draft;
 
   // Consecutive messages share a mark.
-  private Position first;
-  private Position last;
+  private final Map<Lane, SequenceRanges> removed = new HashMap<>();
+  private final Map<SubscriptionImage, SequenceRanges> settled = new HashMap<>();
+
+  private record Lane(int destinationId, int number) {
+    byte[] key(long sequence) {
+      return Keys.entry(destinationId, number, sequence);
+    }
+  }
 
   private EditPlanner(long label, Draft draft) {
     this.label = label;
@@ -37,14 +50,19 @@ final class EditPlanner {
         marks.applied(intent, draft.outcomes().get(index));
       }
     }
-    marks.endRun();
+    marks.markRanges();
   }
 
   private void applied(Intent intent, Outcome outcome) {
-    if (intent instanceof Intent.Acknowledge
-        || intent instanceof Intent.Settle
-        || intent instanceof Intent.CancelRetry) {
-      extendRun(outcome.position().orElseThrow());
+    if (intent instanceof Intent.Acknowledge || intent instanceof Intent.CancelRetry) {
+      Position at = outcome.position().orElseThrow();
+      remove(at, draft.image().subscriptions(at.destinationId()));
+    } else if (intent instanceof Intent.Settle settle) {
+      Position at = outcome.position().orElseThrow();
+      remove(
+          at,
+          List.of(
+              draft.image().subscription(at.destinationId(), settle.subscription()).orElseThrow()));
     } else if (intent instanceof Intent.RemoveDelayedEntry job) {
       mark(jobKey(draft.require(job.queue()), job.due()));
     } else if (intent instanceof Intent.CancelDelayed delayed) {
@@ -65,6 +83,9 @@ final class EditPlanner {
             Keys.entry(all.id(), lane, all.low(lane)),
             Keys.entry(all.id(), lane, all.lastSequence()));
       }
+      for (SubscriptionImage each : draft.image().subscriptions(all.id())) {
+        each.forEachUnsettled(all.lastSequence(), (first, last) -> add(settled, each, first, last));
+      }
       if (all.schedule().jobs() > 0) { // otherwise later jobs can have the same generation
         mark(true, jobKey(all, Due.FIRST), jobKey(all, Due.NEVER));
       }
@@ -75,19 +96,28 @@ final class EditPlanner {
     return DelayedEntryKeys.key(queue.id(), queue.schedule().generation(), due);
   }
 
-  private void extendRun(Position next) {
-    if (last == null
-        || !next.equals(new Position(last.destinationId(), last.lane(), last.sequence() + 1))) {
-      endRun();
-      first = next;
+  /** The image still shows the state before this transaction. */
+  private void remove(Position at, Collection<SubscriptionImage> subscriptions) {
+    add(removed, new Lane(at.destinationId(), at.lane()), at.sequence(), at.sequence());
+    for (SubscriptionImage each : subscriptions) {
+      if (!each.isSettled(at.sequence())) {
+        add(settled, each, at.sequence(), at.sequence());
+      }
     }
-    last = next;
   }
 
-  private void endRun() {
-    if (last != null) {
-      mark(false, Keys.entry(first), Keys.entry(last));
-    }
+  private static <K> void add(Map<K, SequenceRanges> ranges, K key, long first, long last) {
+    ranges.computeIfAbsent(key, any -> new SequenceRanges()).add(first, last, touched -> {});
+  }
+
+  private void markRanges() {
+    removed.forEach((lane, ranges) -> mark(ranges, lane::key));
+    settled.forEach(
+        (each, ranges) -> mark(ranges, at -> Keys.settled(each.topicId(), each.id(), at)));
+  }
+
+  private void mark(SequenceRanges ranges, LongFunction<byte[]> key) {
+    ranges.forEachRange((first, last) -> mark(false, key.apply(first), key.apply(last)));
   }
 
   private void mark(byte[] key) {

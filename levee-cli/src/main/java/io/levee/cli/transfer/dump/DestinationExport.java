@@ -17,6 +17,7 @@ import io.levee.cli.transfer.format.Totals.Unit;
 import io.levee.cli.transfer.scan.DelayedJobScan;
 import io.levee.cli.transfer.scan.ExportSource;
 import io.levee.cli.transfer.scan.SubscriptionScan;
+import io.levee.store.Bytes;
 import io.levee.store.DeadLetter;
 import io.levee.store.DelayedJob;
 import io.levee.store.Destination;
@@ -141,10 +142,15 @@ final class DestinationExport {
       throws IOException {
     Optional<JmsMessage> message =
         jms ? codec.decode(stored.header(), RawBody.of(store, stored)) : Optional.empty();
+    List<Bytes> pendingFor =
+        info.destination().kind() == Destination.Kind.TOPIC
+            ? source.pendingFor(stored.position())
+            : List.of();
     JsonObject record =
         record(message.isPresent() ? RecordType.MESSAGE : RecordType.ENTRY, info)
             .put("sequence", stored.position().sequence())
-            .put("acknowledgedBy", acknowledgedBy.isEmpty() ? null : acknowledgedBy);
+            .put("acknowledgedBy", acknowledgedBy.isEmpty() ? null : acknowledgedBy)
+            .put("pendingFor", pendingFor.isEmpty() ? null : pendingFor);
     if (store.delays().retryCount(info.destination()) > 0) {
       record.number("retryAt", store.delays().retryDueAt(stored.position()).orElse(0));
     }

@@ -24,6 +24,9 @@ import org.apache.activemq.util.ByteSequence;
 /** Converts a JMS message to and from the fields of a record. */
 public final class JmsFields {
 
+  /** The property in which a message with a new id keeps its former one. */
+  public static final String ORIGINAL_ID = "levee_original_id";
+
   private final ProducerId importer =
       new ProducerId("ID:levee-import-" + UUID.randomUUID() + ":1:1");
   private final long nowMillis = System.currentTimeMillis();
@@ -183,6 +186,15 @@ public final class JmsFields {
         .ifPresent(
             value ->
                 message.setProducerId(value.text().isEmpty() ? null : JmsNames.producer(value)));
+  }
+
+  /** Gives the message that was read last a new id, and keeps its old one as a property. */
+  public void renewId(ActiveMQMessage message) throws IOException {
+    String original = message.getJMSMessageID();
+    editProperties(message, properties -> properties.put(ORIGINAL_ID, original));
+    MessageId id = new MessageId(importer, sequence);
+    id.setBrokerSequenceId(message.getMessageId().getBrokerSequenceId());
+    message.setMessageId(id);
   }
 
   private static void readBrokerFields(Fields in, ActiveMQMessage message) {

@@ -10,6 +10,7 @@ import io.levee.cli.transfer.format.Fields;
 import io.levee.cli.transfer.format.JmsCodec;
 import io.levee.cli.transfer.format.Totals.Unit;
 import io.levee.cli.transfer.format.Value;
+import io.levee.cli.transfer.load.SubscriptionLoader.Delivery;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.store.Bytes;
 import io.levee.store.Content;
@@ -64,19 +65,25 @@ final class MessageLoader {
     ActiveMQMessage headers = jms.headers();
     PriorityBand band =
         in.flag("prioritized") ? PriorityBand.of(headers.getPriority()) : PriorityBand.DEFAULT;
-    Optional<MessageIdentity> identity = Optional.of(JmsMessages.identity(headers.getMessageId()));
-    Optional<Consumer<Position>> then = subscriptions.before(destination, in, identity, true);
-    if (then.isPresent()) {
+    Optional<Delivery> delivery = subscriptions.before(destination, in, identity(headers), true);
+    if (delivery.isPresent()) {
+      if (delivery.get().asCopy()) {
+        context.jms().renewId(headers);
+      }
       batch.at(0);
       Message message =
           new Message(
               context.codec().header(jms),
               body(jms.content().orElse(RawBody.of(Bytes.EMPTY))),
-              identity,
+              identity(headers),
               Math.max(0, headers.getExpiration()),
               destination.kind() == Destination.Kind.QUEUE ? band.lane() : 0);
-      enqueue(destination, message, then.get().andThen(retry));
+      enqueue(destination, message, delivery.get().then().andThen(retry));
     }
+  }
+
+  private static Optional<MessageIdentity> identity(ActiveMQMessage headers) {
+    return Optional.of(JmsMessages.identity(headers.getMessageId()));
   }
 
   void entry(Fields in) throws IOException {
@@ -85,13 +92,23 @@ final class MessageLoader {
     int redeliveries = in.integer("redeliveryCount", 0, MAX_REDELIVERIES);
     Consumer<Position> retry = retry(destination, in);
     Message message = readAtStoredTime(destination, in);
-    Optional<Consumer<Position>> then =
-        subscriptions.before(destination, in, message.identity(), false);
-    if (then.isPresent()) {
+    Optional<Delivery> delivery = subscriptions.before(destination, in, message.identity(), false);
+    if (delivery.isPresent()) {
       enqueue(
           destination,
-          message,
-          then.get().andThen(retry).andThen(position -> countRedeliveries(position, redeliveries)));
+          delivery.get().asCopy()
+              ? new Message(
+                  message.header(),
+                  message.body(),
+                  Optional.empty(),
+                  message.expiresAtMillis(),
+                  message.lane())
+              : message,
+          delivery
+              .get()
+              .then()
+              .andThen(retry)
+              .andThen(position -> countRedeliveries(position, redeliveries)));
     }
   }
 

@@ -2,6 +2,7 @@ package io.levee.cli.transfer.load;
 
 import io.levee.activemq.schema.NoLocalNote;
 import io.levee.activemq.schema.codec.JmsSubscriptions;
+import io.levee.cli.admin.StoreFigures;
 import io.levee.cli.console.Plural;
 import io.levee.cli.transfer.format.Address;
 import io.levee.cli.transfer.format.Fields;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,6 +64,7 @@ final class SubscriptionLoader {
   private final JmsSubscriptions codec = new JmsSubscriptions();
   private final Map<Destination, Map<Bytes, Subscriber>> declared = new LinkedHashMap<>();
   private final Set<Destination> subscribed = new HashSet<>();
+  private final Set<List<Object>> missing = new HashSet<>();
   private long unneeded;
 
   SubscriptionLoader(LoadContext context, DestinationLoader destinations, NoLocalLoader noLocal) {
@@ -141,12 +144,19 @@ final class SubscriptionLoader {
   }
 
   /**
-   * Prepares for the message of a record.
+   * How to store a message.
+   *
+   * @param then what to do once it is stored
+   * @param asCopy whether it needs another identity, because its topic holds it for others
+   */
+  record Delivery(Consumer<Position> then, boolean asCopy) {}
+
+  /**
+   * Prepares for the message of a record. Returns empty if no subscription waits for it.
    *
    * @param needsSubscription whether a topic without any subscription is an error
-   * @return what to do once it is stored; empty if no subscription waits for it
    */
-  Optional<Consumer<Position>> before(
+  Optional<Delivery> before(
       Destination destination,
       Fields in,
       Optional<MessageIdentity> identity,
@@ -154,7 +164,12 @@ final class SubscriptionLoader {
       throws IOException {
     long sequence = in.optional("sequence").map(Value::count).orElse(Long.MAX_VALUE);
     if (destination.kind() != Destination.Kind.TOPIC) {
-      return Optional.of(position -> {});
+      return Optional.of(new Delivery(position -> {}, false));
+    }
+    Optional<Value> pendingFor = in.optional("pendingFor");
+    if (pendingFor.isPresent()) {
+      return onlyFor(
+          destination, pendingFor.get().list().stream().map(Value::bytes).toList(), identity);
     }
     Set<Long> acknowledgedBy = new HashSet<>();
     in.optional("acknowledgedBy")
@@ -180,7 +195,48 @@ final class SubscriptionLoader {
           "%s has no durable subscription, so nobody would receive this message. Put a \"subscription\" record before it."
               .formatted(destination));
     }
-    return Optional.of(position -> settle(destination, settling, position));
+    return Optional.of(new Delivery(position -> settle(destination, settling, position), false));
+  }
+
+  /** Gives a message back to the named subscriptions, and to no other. */
+  private Optional<Delivery> onlyFor(
+      Destination topic, List<Bytes> names, Optional<MessageIdentity> identity) throws IOException {
+    if (declared.containsKey(topic) || !isSubscribed(topic)) {
+      throw new IllegalArgumentException(
+          "\"pendingFor\" names subscriptions that the store has, but %s. Import into the store that was edited, or remove the field."
+              .formatted(
+                  declared.containsKey(topic)
+                      ? "the input declares those of " + topic
+                      : topic + " has none"));
+    }
+    Optional<Position> held = identity.flatMap(id -> context.store().locate(topic, id));
+    Set<Bytes> wanted = new LinkedHashSet<>(names);
+    List<Bytes> others = new ArrayList<>();
+    boolean needed = false;
+    for (SubscriptionInfo each : store.list(topic)) {
+      if (wanted.remove(each.name())
+          && held.filter(at -> store.isPending(topic, each.name(), at.sequence())).isEmpty()) {
+        needed = true;
+      } else {
+        others.add(each.name());
+      }
+    }
+    wanted.forEach(name -> warnOfMissing(topic, name));
+    if (!needed) {
+      unneeded++;
+      return Optional.empty();
+    }
+    return Optional.of(new Delivery(position -> settle(topic, others, position), held.isPresent()));
+  }
+
+  private void warnOfMissing(Destination topic, Bytes name) {
+    if (missing.add(List.of(topic, name))) {
+      context
+          .totals()
+          .warn(
+              "%s no longer has the subscription %s, so its messages did not come back."
+                  .formatted(topic, StoreFigures.readable(name)));
+    }
   }
 
   /** A duplicate is skipped, and a new subscription does not receive the stored message either. */

@@ -16,9 +16,12 @@ import io.levee.cli.transfer.format.Totals;
 import io.levee.engine.Engine;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.archive.select.SelectedMessages;
+import io.levee.store.Bytes;
 import io.levee.store.CollectionInfo;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
+import io.levee.store.Position;
 import io.levee.store.topic.TopicInfo;
 import java.io.IOException;
 import java.time.Instant;
@@ -39,14 +42,14 @@ public final class ExportSource implements AutoCloseable {
   private final OfflineStore offline;
   private final List<String> names;
   private final Totals totals;
-  private final boolean selection;
+  private final Optional<SelectedMessages> selection;
 
   private ExportSource(
       Engine engine,
       LevelDbMessageStore store,
       List<String> names,
       Totals totals,
-      boolean selection) {
+      Optional<SelectedMessages> selection) {
     this.selection = selection;
     this.engine = engine;
     this.store = store;
@@ -65,12 +68,12 @@ public final class ExportSource implements AutoCloseable {
       throws IOException {
     StorePlace place = inspection.place();
     Engine engine = inspection.engine();
-    boolean selection = inspection.selection().isPresent();
+    Optional<SelectedMessages> selection = inspection.selection();
     ExportSource source =
         new ExportSource(
             engine,
             openOver(new OverlayEngine(engine), engine, inDoubt, totals),
-            selection ? List.of() : names, // a selection holds nothing else
+            selection.isPresent() ? List.of() : names, // a selection holds nothing else
             totals,
             selection);
     try {
@@ -146,7 +149,12 @@ public final class ExportSource implements AutoCloseable {
 
   /** Whether it comes from an archive, where a JMS topic has messages but no subscriptions. */
   public boolean isSelection() {
-    return selection;
+    return selection.isPresent();
+  }
+
+  /** The subscriptions from which the selected edit took a topic's message; otherwise none. */
+  public List<Bytes> pendingFor(Position position) {
+    return selection.map(it -> it.subscriptionsOf(position)).orElse(List.of());
   }
 
   public MessageStore store() {

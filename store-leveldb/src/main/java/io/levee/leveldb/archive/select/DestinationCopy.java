@@ -82,6 +82,8 @@ final class DestinationCopy {
       removedAt.ifPresent(
           millis -> {
             RemovalMarks.put(copy.target, Keys.entry(to), millis);
+            RemovalMarks.putSubscriptions(
+                copy.target, Keys.entry(to), copy.edited.subscriptionsOf(from.sequence()));
             add(history, entry, from, to);
           });
     } else if (history.arrivedInRange(from) || copy.takesOlder(arrival(entry, from))) {

@@ -7,13 +7,20 @@ import io.levee.leveldb.key.Keys;
 import io.levee.store.Position;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /** The keys that one edit removed: in a single purge, or one by one in any number of commits. */
 final class EditedKeys {
 
   private final List<EditMark> purged = new ArrayList<>();
+
+  /** For each subscription's id, the last sequence of each range that it lost by the first. */
+  private final Map<Integer, NavigableMap<Long, Long>> lost = new TreeMap<>();
+
   private long purgedAtMillis;
   private boolean afterPurge;
   private boolean found;
@@ -31,9 +38,25 @@ final class EditedKeys {
         RemovalMarks.putEdited(
             target, Keys.entry(first.destinationId(), first.lane(), sequence), millis);
       }
+    } else if (KeyFamily.of(key).orElse(null) == KeyFamily.SETTLED) {
+      lost.computeIfAbsent(Keys.subscriptionOf(key), id -> new TreeMap<>())
+          .put(Keys.firstOfSettled(key), Keys.firstOfSettled(mark.last().toArray()));
     } else {
       RemovalMarks.putEdited(target, key, millis);
     }
+  }
+
+  /** The ids of the subscriptions that lost this message. An edit changes only one topic. */
+  List<Integer> subscriptionsOf(long sequence) {
+    List<Integer> ids = new ArrayList<>();
+    lost.forEach(
+        (id, ranges) -> {
+          Map.Entry<Long, Long> range = ranges.floorEntry(sequence);
+          if (range != null && range.getValue() >= sequence) {
+            ids.add(id);
+          }
+        });
+    return ids;
   }
 
   void endCommit() {

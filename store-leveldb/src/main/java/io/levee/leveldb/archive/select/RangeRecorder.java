@@ -6,7 +6,9 @@ import io.levee.leveldb.key.DestinationRecord;
 import io.levee.leveldb.key.EditMark;
 import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.SubscriptionRecord;
 import io.levee.leveldb.key.TopicRecord;
+import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -30,6 +32,9 @@ final class RangeRecorder {
 
   /** What the wanted edit removed. Without one, what purges took from consumers. */
   final EditedKeys edited = new EditedKeys();
+
+  /** The names of the wanted topics' subscriptions by id. */
+  final Map<Integer, Bytes> subscriptions = new HashMap<>();
 
   final boolean takesJobs;
 
@@ -172,6 +177,9 @@ final class RangeRecorder {
       }
     } else if (family == KeyFamily.COUNTERS && !otherDestinations.get(Keys.idOf(key))) {
       counters.put(Keys.idOf(key), CountersRecord.fromBytes(key, value));
+    } else if (family == KeyFamily.SUBSCRIPTION && !otherDestinations.get(Keys.idOf(key))) {
+      subscriptions.computeIfAbsent(
+          Keys.subscriptionOf(key), id -> SubscriptionRecord.fromBytes(key, value).name());
     } else if (family == KeyFamily.TOPIC && !otherLogs.get(Keys.idOf(key))) {
       TopicRecord topic = TopicRecord.fromBytes(key, value);
       if (logs.containsKey(Keys.idOf(key))

@@ -1,11 +1,15 @@
 package io.levee.leveldb.archive.select;
 
+import static java.util.stream.Collectors.joining;
+
 import io.levee.engine.Engine;
 import io.levee.leveldb.key.Keys;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /** The keys with which a temporary store notes when another key was deleted. */
 final class RemovalMarks {
@@ -36,6 +40,28 @@ final class RemovalMarks {
 
   static Optional<Long> getEdited(Engine engine, byte[] key) {
     return read(engine, edited(key));
+  }
+
+  /** Notes the ids of the subscriptions from which the wanted edit took a topic's message. */
+  static void putSubscriptions(BiConsumer<byte[], byte[]> target, byte[] key, List<Integer> ids) {
+    if (!ids.isEmpty()) {
+      target.accept(
+          subscriptions(key),
+          ids.stream()
+              .map(String::valueOf)
+              .collect(joining(","))
+              .getBytes(StandardCharsets.US_ASCII));
+    }
+  }
+
+  static Stream<Integer> getSubscriptions(Engine engine, byte[] key) {
+    return engine.get(subscriptions(key)).stream()
+        .flatMap(value -> Stream.of(new String(value, StandardCharsets.US_ASCII).split(",")))
+        .map(Integer::valueOf);
+  }
+
+  private static byte[] subscriptions(byte[] key) {
+    return Keys.store("pending " + HexFormat.of().formatHex(key));
   }
 
   private static byte[] edited(byte[] key) {

@@ -1,16 +1,19 @@
 package io.levee.leveldb.archive.select;
 
+import static java.util.Objects.requireNonNull;
+
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.archive.RestorePoint;
+import io.levee.leveldb.archive.read.CandidateTimelines;
 import io.levee.leveldb.archive.read.CommitRange;
-import io.levee.leveldb.archive.read.LatestTimeline;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.StoreCopier;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.Keys;
+import io.levee.store.Bytes;
 import io.levee.store.Position;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;
@@ -21,6 +24,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
@@ -41,6 +45,7 @@ public final class SelectedMessages implements AutoCloseable {
   private final CommitRange range;
   private final List<String> warnings;
   private final List<String> addresses = new ArrayList<>();
+  private final Map<Integer, Bytes> subscriptions;
   private final Engine engine;
 
   private SelectedMessages(
@@ -78,6 +83,7 @@ public final class SelectedMessages implements AutoCloseable {
     if (recorder.takesJobs) {
       addresses.add(MessageQuery.JOBS);
     }
+    subscriptions = recorder.subscriptions;
     warnings = new ArrayList<>(range.warnings());
     for (long label : recorder.dispatched) {
       warnings.add(
@@ -94,7 +100,7 @@ public final class SelectedMessages implements AutoCloseable {
     if (!edited.isFound()) {
       throw new EngineException(
           EngineException.Code.DIRECTORY,
-          "Commits %d to %d of timeline %s hold nothing of the edit %x. Check the archive, the range and the timeline."
+          "Commits %d to %d of timeline %s hold nothing of the edit %x. Check the archive and the range, and that the archive has caught up."
               .formatted(range.firstCommit(), range.lastCommit(), range.timeline(), query.edit()));
     }
     if (range.startsAtBase()
@@ -162,15 +168,42 @@ public final class SelectedMessages implements AutoCloseable {
           }
           progress.progress(phase, done, total);
         };
+    if (!query.ofEdit()) {
+      return read(archive, query, query.until(), temporary, interruptible);
+    }
+    // A search is safe, because no other timeline has the edit's label.
+    EngineException first = null;
+    for (RestorePoint until : CandidateTimelines.of(archive, query.until())) {
+      try {
+        return read(archive, query, until, temporary, interruptible);
+      } catch (EngineException e) {
+        if (e.code() == EngineException.Code.DISK_FULL) {
+          throw e;
+        } else if (first == null) {
+          first = e;
+        } else {
+          first.addSuppressed(e);
+        }
+      }
+    }
+    throw requireNonNull(first);
+  }
+
+  private static SelectedMessages read(
+      Path archive,
+      MessageQuery query,
+      RestorePoint until,
+      Path temporary,
+      ProgressListener progress)
+      throws IOException {
     ScratchDirectory scratch = new ScratchDirectory(temporary);
     try {
       return CommitRange.read(
           archive,
           query.since(),
-          // A guess is safe for an edit, because no other timeline has its label.
-          query.ofEdit() ? LatestTimeline.of(archive, query.until()) : query.until(),
-          interruptible,
-          range -> new SelectedMessages(archive, scratch, query, range, interruptible));
+          until,
+          progress,
+          range -> new SelectedMessages(archive, scratch, query, range, progress));
     } catch (IOException | RuntimeException | Error e) {
       scratch.close();
       throw e;
@@ -202,6 +235,13 @@ public final class SelectedMessages implements AutoCloseable {
   /** When the message at {@code position} left its destination, if that selected it. */
   public Optional<Instant> removedAt(Position position) {
     return RemovalMarks.get(engine, Keys.entry(position)).map(Instant::ofEpochMilli);
+  }
+
+  /** The names of the subscriptions from which the edit took this message of a JMS topic. */
+  public List<Bytes> subscriptionsOf(Position position) {
+    return RemovalMarks.getSubscriptions(engine, Keys.entry(position))
+        .map(subscriptions::get)
+        .toList();
   }
 
   @Override

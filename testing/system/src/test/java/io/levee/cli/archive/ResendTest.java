@@ -313,6 +313,31 @@ final class ResendTest {
     assertThat(drainTexts(broker, "q")).hasSize(102).containsOnlyOnce("copy");
   }
 
+  @Test
+  void onceSendsOnlyWhatNoEarlierRunHasSent() throws Exception {
+    Path file = copiesAroundACommit(0);
+    refusedCorrelationId = "refused";
+    assertThat(resend(file, "--once").status()).isEqualTo(Exit.BAD);
+    refusedCorrelationId = "";
+
+    Levee.Result rest = resend(file, "--once");
+    Levee.Result repeated = resend(file, "--once", "--from-line", 101);
+
+    assertThat(rest.status()).isZero();
+    assertThat(rest.err()).anyMatch(line -> line.startsWith("Continuing at line 101"));
+    assertThat(repeated.status()).isEqualTo(Exit.FAILED);
+    assertThat(repeated.err()).singleElement().asString().contains("was already sent");
+    assertThat(drainTexts(broker, "q")).hasSize(102).containsOnlyOnce("copy");
+
+    Files.writeString(file, "{\"destination\":\"a\",\"body\":\"new\"}\n".repeat(110));
+    assertThat(resend(file, "--once").err())
+        .singleElement()
+        .asString()
+        .contains("an earlier file of this name");
+    assertThat(resend(file).status()).isZero();
+    assertThat(drainTexts(broker, "q")).hasSize(110);
+  }
+
   /** The second copy does not expire, like a dead letter that was retried. */
   private Path copiesAroundACommit(long firstExpiration) throws Exception {
     String copy = "{'destination':'a','id':'ID:host-1-1-1:1:1:1:1','body':'copy','expiration':%d}";

@@ -11,9 +11,11 @@ import io.levee.cli.Levee;
 import io.levee.cli.console.Exit;
 import io.levee.system.TestBroker;
 import io.levee.system.TestCluster;
+import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.nio.file.Path;
@@ -27,10 +29,12 @@ import java.util.stream.Stream;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.ActiveMQTopic;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -40,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class UndoBrokerEditTest {
 
   private static final ActiveMQQueue ORDERS = new ActiveMQQueue("orders");
+  private static final ActiveMQTopic EVENTS = new ActiveMQTopic("events");
   private static final int MESSAGES = 2_500;
 
   @TempDir private Path root;
@@ -190,6 +195,7 @@ final class UndoBrokerEditTest {
         assertThat(byRange.err()).anyMatch(line -> line.contains("--edit d"));
         undo.forEach(ArchivedStoreCase::succeed);
         assertThat(Levee.run(undo.get(0)).status()).as("a second run").isEqualTo(Exit.FAILED);
+        assertThat(ArchivedStoreCase.fail(Exit.FAILED, undo.get(1))).contains("was already sent");
         assertThat(drain(broker)).containsExactly(2, 3, 4);
 
         Object[] held = Archiving.command(result.out().get(3), root);
@@ -237,6 +243,60 @@ final class UndoBrokerEditTest {
           .contains("levee export", "A cluster accepts no import")
           .doesNotContain("levee import");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  void durableSubscribersGetBackOnlyWhatTheyLost(boolean running, boolean whole) throws Exception {
+    Object[] source =
+        whole ? new Object[] {"events"} : new Object[] {"events", "--subscription", "ahead:all"};
+    List<Object[]> undo = List.of();
+    try (TestBroker broker = broker().start()) {
+      awaitArchived(broker);
+      receive(broker, "ahead", 0);
+      receive(broker, "behind", 0);
+      Session session = broker.connect("").createSession();
+      for (int number = 0; number < 4; number++) {
+        session.createProducer(EVENTS).send(session.createTextMessage("event " + number));
+      }
+      assertThat(receive(broker, "ahead", 2)).containsExactly("event 0", "event 1");
+      if (running) {
+        undo = Archiving.undoCommands(edit("purge", source), root);
+      }
+    }
+    if (!running) {
+      undo = Archiving.undoCommands(edit("purge", source), root);
+    }
+    try (TestBroker broker = broker().start()) {
+      receive(broker, "later", 0);
+      awaitArchived(broker);
+    }
+
+    undo.forEach(ArchivedStoreCase::succeed);
+
+    try (TestBroker broker = broker().start()) {
+      Session session = broker.connect("").createSession();
+      session.createProducer(EVENTS).send(session.createTextMessage("last"));
+      assertThat(receive(broker, "ahead", 3)).containsExactly("event 2", "event 3", "last");
+      assertThat(receive(broker, "behind", 5))
+          .containsExactly("event 0", "event 1", "event 2", "event 3", "last");
+      assertThat(receive(broker, "later", 1)).containsExactly("last");
+    }
+    assertThat(ArchivedStoreCase.browse(root.resolve("data"), "events")).isEmpty();
+  }
+
+  private static List<String> receive(TestBroker broker, String client, int count)
+      throws JMSException {
+    List<String> texts = new ArrayList<>();
+    try (Connection connection = broker.connect("jms.clientID=" + client)) {
+      Session session = connection.createSession(Session.SESSION_TRANSACTED);
+      MessageConsumer subscriber = session.createDurableSubscriber(EVENTS, "all");
+      while (texts.size() < count) {
+        texts.add(subscriber.receive(60_000).getBody(String.class));
+      }
+      session.commit();
+    }
+    return texts;
   }
 
   @Test

@@ -12,6 +12,9 @@ import io.levee.leveldb.archive.select.SelectedMessages;
 import io.levee.leveldb.edit.StoreEditor;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
+import io.levee.store.Message;
+import io.levee.store.MessageIdentity;
+import io.levee.store.PageRequest;
 import io.levee.store.Position;
 import io.levee.store.Subscriptions.Start;
 import io.levee.store.topic.Topic;
@@ -23,12 +26,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands that {@code purge} and {@code delete} print for an application's store. */
@@ -36,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class UndoEditTest extends ArchivedStoreCase {
 
   private static final long YEARS = 1L << 40;
+  private static final Destination EVENTS = Destination.topic("events");
 
   private List<Object[]> edit(String verb, Object... options) {
     return Archiving.undoCommands(
@@ -148,6 +156,22 @@ final class UndoEditTest extends ArchivedStoreCase {
     assertThat(exported(edit("purge", "orders"))).containsExactly("restored");
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 20})
+  void anotherStoreInTheSameArchiveIsNoObstacle(int otherCommits) throws Exception {
+    start(live);
+    Stream.of("a", "b", "c").forEach(body -> send(ORDERS, body));
+    List<Object[]> undo = edit("purge", "orders");
+    archived();
+    start(root.resolve("other"));
+    for (int i = 0; i < otherCommits; i++) {
+      send(ORDERS, "the other store's");
+    }
+    archived();
+
+    assertThat(exported(undo)).containsExactly("a", "b", "c");
+  }
+
   @Test
   void aToolDoesNotHideCommitsThatWereMadeWithoutTheArchive() throws Exception {
     start(live);
@@ -166,14 +190,11 @@ final class UndoEditTest extends ArchivedStoreCase {
   @Test
   void subscriptionsLogTopicsAndDelayedMessagesAreSelected() throws Exception {
     start(live);
-    Destination events = Destination.topic("events");
-    store.declare(events);
-    for (String name : List.of("a", "b")) {
-      store.subscriptions().subscribe(events, Bytes.utf8(name), Bytes.EMPTY, Start.AFTER_LAST);
-    }
-    long processed = send(events, "processed").sequence();
-    send(events, "pending");
-    commit(tx -> tx.settle(events, Bytes.utf8("a"), processed));
+    store.declare(EVENTS);
+    Stream.of("a", "b").forEach(this::subscribe);
+    long processed = send(EVENTS, "processed").sequence();
+    send(EVENTS, "pending");
+    commit(tx -> tx.settle(EVENTS, Bytes.utf8("a"), processed));
     Topic log = store.topics().create("log", TopicOptions.KEEP_ALL);
     Stream.of("trimmed", "kept").forEach(text -> log.append(TopicMessage.of(Bytes.utf8(text))));
     log.removeBefore(2);
@@ -184,11 +205,90 @@ final class UndoEditTest extends ArchivedStoreCase {
     assertThat(exported(edit("purge", "log"))).containsExactly("kept");
     assertThat(exported(edit("purge", "log", "--delayed"))).containsExactly("later");
     assertThat(exported(edit("purge", "orders", "--delayed"))).containsExactly("job");
-    assertThat(json("purge", live, "events", "--online", "--yes").at("/undo/commands")).hasSize(1);
+    assertThat(json("purge", live, "events", "--online", "--yes").at("/undo/commands")).hasSize(2);
 
     startWithoutArchive();
     send(ORDERS, "not archived");
     assertThat(edit("purge", "orders")).isEmpty();
+  }
+
+  /** Edits and undoes a topic whose subscriptions have each settled other messages. */
+  @ParameterizedTest
+  @CsvSource({
+    "purge, true",
+    "purge, false",
+    "delete, true",
+    "delete, false",
+    "one, true",
+    "one, false"
+  })
+  void eachSubscriptionGetsBackWhatItLost(String kind, boolean running) throws Exception {
+    long seed = Long.getLong("levee.seed", System.nanoTime());
+    Random random = new Random(seed);
+    start(live);
+    store.declare(EVENTS);
+    Stream.of("a", "b", "c", "removed").forEach(this::subscribe);
+    for (int number = 0; number < 40; number++) {
+      MessageIdentity identity = new MessageIdentity(Bytes.utf8("producer"), number);
+      Message message = BranchStore.message("m" + number).withIdentity(identity);
+      commit(tx -> tx.enqueue(EVENTS, message));
+    }
+    for (String name : List.of("a", "b", "c", "removed")) {
+      random
+          .longs(20, 1, 40)
+          .forEach(sequence -> commit(tx -> tx.settle(EVENTS, Bytes.utf8(name), sequence)));
+    }
+    Map<String, List<String>> before = pending("a", "b", "c");
+    if (!running) {
+      store.close();
+    }
+
+    List<Object[]> undo =
+        switch (kind) {
+          case "purge" -> edit("purge", "events");
+          case "delete" -> edit("delete", "events", "--selector", "true");
+          default -> edit("purge", "events", "--subscription", "a");
+        };
+    if (!running) {
+      start(live);
+    }
+    assertThat(pending("a")).containsEntry("a", List.of());
+    subscribe("later");
+    store.subscriptions().unsubscribe(EVENTS, Bytes.utf8("removed"));
+    succeed(undo.get(0));
+    store.close();
+    Levee.Result imported = succeed(undo.get(1));
+    assertThat(fail(Exit.FAILED, undo.get(1))).contains("imported the same input");
+    succeed("check", live);
+
+    start(live);
+    assertThat(pending("a", "b", "c")).as("-Dlevee.seed=" + seed).isEqualTo(before);
+    assertThat(pending("later")).containsEntry("later", List.of());
+    assertThat(imported.err())
+        .filteredOn(line -> line.contains("no longer has the subscription removed"))
+        .hasSize(kind.equals("one") ? 0 : 1);
+    assertThat(fail(Exit.FAILED, "import", undo.get(1)[1], root.resolve("elsewhere")))
+        .contains("topic://events has none");
+  }
+
+  private void subscribe(String name) {
+    store.subscriptions().subscribe(EVENTS, Bytes.utf8(name), Bytes.EMPTY, Start.AFTER_LAST);
+  }
+
+  private Map<String, List<String>> pending(String... names) {
+    Map<String, List<String>> bodies = new HashMap<>();
+    for (String name : names) {
+      bodies.put(
+          name,
+          store
+              .subscriptions()
+              .browse(EVENTS, Bytes.utf8(name), PageRequest.first(100))
+              .items()
+              .stream()
+              .map(message -> store.readBody(message).toUtf8())
+              .toList());
+    }
+    return bodies;
   }
 
   @Test
