@@ -71,6 +71,9 @@ final class TypedInputTest {
 
     Files.move(data.resolve("localhost/levee/store"), root.resolve("unmounted"));
     assertThat(refuse("purge", data, "orders", "--yes")).contains("holds no store", "second");
+    Files.move(data.resolve("localhost"), root.resolve("away"));
+    Files.createSymbolicLink(data.resolve("levee"), root.resolve("mount/levee"));
+    assertThat(refuse("purge", data, "orders", "--yes")).contains("holds no store", "second");
   }
 
   @Test

@@ -56,16 +56,17 @@ final class TopicEditor {
       }
     }
     for (Edit edit : edits) {
-      if (edit.reasonLeft().isPresent()) {
-        continue;
-      }
       Subject.Stored subject = stored(edit);
-      if (subject.subscription().isEmpty()
+      if (edit.reasonLeft().isEmpty()
+          && subject.subscription().isEmpty()
           && store.read(open -> open.read(subject.position())).isPresent()) {
         edit.leave(BrokerEditor.HELD);
-      } else if (removed.contains(edit)) {
+      }
+      if (removed.contains(edit)) { // also if it stays, because the others may need an undo
         edit.count(1);
-      } else {
+        edit.reasonLeft()
+            .ifPresent(why -> edit.leave(why + "; only the other subscriptions lost it"));
+      } else if (edit.reasonLeft().isEmpty()) {
         edit.leave(Edit.GONE);
       }
     }

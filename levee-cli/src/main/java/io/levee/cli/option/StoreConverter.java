@@ -32,7 +32,7 @@ public final class StoreConverter implements ITypeConverter<Path> {
       candidates =
           children
               .flatMap(child -> Stream.of(child, child.resolve(DEFAULT_NAME)))
-              .filter(Files::isDirectory)
+              .filter(each -> Files.isDirectory(each) || Files.isSymbolicLink(each))
               .sorted()
               .toList();
     }
@@ -52,7 +52,8 @@ public final class StoreConverter implements ITypeConverter<Path> {
     Path only = found.values().iterator().next();
     for (Path usual : candidates) {
       // A mount point without its disk must not lead to a copy beside it.
-      if (usual.endsWith(DEFAULT_NAME) && !only.toRealPath().startsWith(usual.toRealPath())) {
+      if (usual.endsWith(DEFAULT_NAME)
+          && !(Files.exists(usual) && only.toRealPath().startsWith(usual.toRealPath()))) {
         throw new TypeConversionException(
             Printable.of(
                 "%s holds no store. Check that its disk is mounted. If you mean %s, name that"

@@ -15,7 +15,7 @@ import java.util.Optional;
  * </pre>
  *
  * <p>A mark with {@link Keys#settled} keys says which sequences a durable subscription lost. It
- * comes in addition to the mark of those messages.
+ * comes in addition to the mark of those messages. Sequence 0 stands for no message.
  *
  * @param label names the edit in 48 bits, plus any {@link #dispatched} prefix; never {@link
  *     #NO_LABEL}

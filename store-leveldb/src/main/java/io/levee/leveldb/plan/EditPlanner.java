@@ -22,6 +22,9 @@ import java.util.function.LongFunction;
 /** Plans an operator's edit, and adds an {@link EditMark} for the removals that take effect. */
 final class EditPlanner {
 
+  /** Marks a subscription that lost nothing, to tell its topic from one without subscriptions. */
+  private static final long NO_SEQUENCE = 0;
+
   private final long label;
   private final Draft draft;
 
@@ -84,6 +87,7 @@ final class EditPlanner {
             Keys.entry(all.id(), lane, all.lastSequence()));
       }
       for (SubscriptionImage each : draft.image().subscriptions(all.id())) {
+        add(settled, each, NO_SEQUENCE, NO_SEQUENCE);
         each.forEachUnsettled(all.lastSequence(), (first, last) -> add(settled, each, first, last));
       }
       if (all.schedule().jobs() > 0) { // otherwise later jobs can have the same generation
@@ -100,9 +104,8 @@ final class EditPlanner {
   private void remove(Position at, Collection<SubscriptionImage> subscriptions) {
     add(removed, new Lane(at.destinationId(), at.lane()), at.sequence(), at.sequence());
     for (SubscriptionImage each : subscriptions) {
-      if (!each.isSettled(at.sequence())) {
-        add(settled, each, at.sequence(), at.sequence());
-      }
+      long lost = each.isSettled(at.sequence()) ? NO_SEQUENCE : at.sequence();
+      add(settled, each, lost, lost);
     }
   }
 

@@ -22,7 +22,6 @@ import io.levee.store.Page;
 import io.levee.store.ProgressListener;
 import io.levee.store.topic.TopicInfo;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.Optional;
 
 /** Writes the records of an export, in an order that an import can apply as it reads. */
@@ -51,7 +50,7 @@ public final class JsonExport {
         JsonObject.of(RecordType.HEADER)
             .put("format", RecordType.FORMAT)
             .put("version", delays ? RecordType.VERSION : RecordType.FIRST_VERSION)
-            .put("exportedAt", Instant.now().toString())
+            .put("exportedAt", source.exportedAt().toString())
             .put("layout", layout));
     long expected =
         source.destinations().stream()

@@ -64,7 +64,8 @@ final class SubscriptionLoader {
   private final JmsSubscriptions codec = new JmsSubscriptions();
   private final Map<Destination, Map<Bytes, Subscriber>> declared = new LinkedHashMap<>();
   private final Set<Destination> subscribed = new HashSet<>();
-  private final Set<List<Object>> missing = new HashSet<>();
+  private final Set<String> missing = new LinkedHashSet<>();
+  private boolean anyReturned;
   private long unneeded;
 
   SubscriptionLoader(LoadContext context, DestinationLoader destinations, NoLocalLoader noLocal) {
@@ -201,13 +202,10 @@ final class SubscriptionLoader {
   /** Gives a message back to the named subscriptions, and to no other. */
   private Optional<Delivery> onlyFor(
       Destination topic, List<Bytes> names, Optional<MessageIdentity> identity) throws IOException {
-    if (declared.containsKey(topic) || !isSubscribed(topic)) {
+    if (declared.containsKey(topic)) {
       throw new IllegalArgumentException(
-          "\"pendingFor\" names subscriptions that the store has, but %s. Import into the store that was edited, or remove the field."
-              .formatted(
-                  declared.containsKey(topic)
-                      ? "the input declares those of " + topic
-                      : topic + " has none"));
+          "\"pendingFor\" names subscriptions of the store, so the input cannot declare those of %s. Import them first."
+              .formatted(topic));
     }
     Optional<Position> held = identity.flatMap(id -> context.store().locate(topic, id));
     Set<Bytes> wanted = new LinkedHashSet<>(names);
@@ -221,22 +219,13 @@ final class SubscriptionLoader {
         others.add(each.name());
       }
     }
-    wanted.forEach(name -> warnOfMissing(topic, name));
+    wanted.forEach(name -> missing.add(StoreFigures.readable(name) + " on " + topic));
     if (!needed) {
       unneeded++;
       return Optional.empty();
     }
+    anyReturned = true;
     return Optional.of(new Delivery(position -> settle(topic, others, position), held.isPresent()));
-  }
-
-  private void warnOfMissing(Destination topic, Bytes name) {
-    if (missing.add(List.of(topic, name))) {
-      context
-          .totals()
-          .warn(
-              "%s no longer has the subscription %s, so its messages did not come back."
-                  .formatted(topic, StoreFigures.readable(name)));
-    }
   }
 
   /** A duplicate is skipped, and a new subscription does not receive the stored message either. */
@@ -286,6 +275,17 @@ final class SubscriptionLoader {
       }
     }
     declared.clear();
+    for (String subscription : missing) {
+      String problem =
+          "The store has no subscription %s, so its messages cannot come back."
+              .formatted(subscription);
+      if (!anyReturned) {
+        throw new IllegalArgumentException(
+            problem + " Check that this is the edited store, or create the subscription first.");
+      }
+      context.totals().warn(problem);
+    }
+    missing.clear();
     if (unneeded > 0) {
       context
           .totals()

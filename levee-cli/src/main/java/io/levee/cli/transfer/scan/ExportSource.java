@@ -152,6 +152,14 @@ public final class ExportSource implements AutoCloseable {
     return selection.isPresent();
   }
 
+  /** Fixed for an edit, so that an import or a resend recognises a second export of it. */
+  public Instant exportedAt() {
+    return selection
+        .filter(SelectedMessages::isOfEdit)
+        .map(edit -> edit.range().lastTime())
+        .orElseGet(Instant::now);
+  }
+
   /** The subscriptions from which the selected edit took a topic's message; otherwise none. */
   public List<Bytes> pendingFor(Position position) {
     return selection.map(it -> it.subscriptionsOf(position)).orElse(List.of());

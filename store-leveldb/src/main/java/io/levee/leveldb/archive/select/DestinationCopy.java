@@ -72,7 +72,9 @@ final class DestinationCopy {
     if (copy.query.removed()) {
       Optional<Long> removedAt =
           copy.query.ofEdit()
-              ? copy.edited.removedAt(copy.source, key)
+              ? copy.edited
+                  .removedAt(copy.source, key)
+                  .filter(any -> !copy.edited.wasSettled(from.sequence()))
               : RemovalMarks.get(copy.source, key)
                   .or(() -> history.purgedAt(from))
                   .filter(

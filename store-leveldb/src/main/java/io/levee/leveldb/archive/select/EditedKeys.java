@@ -6,9 +6,10 @@ import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.Keys;
 import io.levee.store.Position;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -16,10 +17,12 @@ import java.util.function.BiConsumer;
 /** The keys that one edit removed: in a single purge, or one by one in any number of commits. */
 final class EditedKeys {
 
+  private static final int PAGE = 1 << 16;
+
   private final List<EditMark> purged = new ArrayList<>();
 
-  /** For each subscription's id, the last sequence of each range that it lost by the first. */
-  private final Map<Integer, NavigableMap<Long, Long>> lost = new TreeMap<>();
+  /** For each subscription's id, the sequences that it lost, as one bit each in pages. */
+  private final Map<Integer, Map<Long, BitSet>> lost = new TreeMap<>();
 
   private long purgedAtMillis;
   private boolean afterPurge;
@@ -39,8 +42,12 @@ final class EditedKeys {
             target, Keys.entry(first.destinationId(), first.lane(), sequence), millis);
       }
     } else if (KeyFamily.of(key).orElse(null) == KeyFamily.SETTLED) {
-      lost.computeIfAbsent(Keys.subscriptionOf(key), id -> new TreeMap<>())
-          .put(Keys.firstOfSettled(key), Keys.firstOfSettled(mark.last().toArray()));
+      Map<Long, BitSet> pages =
+          lost.computeIfAbsent(Keys.subscriptionOf(key), id -> new HashMap<>());
+      long last = Keys.firstOfSettled(mark.last().toArray());
+      for (long sequence = Keys.firstOfSettled(key); sequence <= last; sequence++) {
+        pages.computeIfAbsent(sequence / PAGE, page -> new BitSet()).set((int) (sequence % PAGE));
+      }
     } else {
       RemovalMarks.putEdited(target, key, millis);
     }
@@ -50,13 +57,18 @@ final class EditedKeys {
   List<Integer> subscriptionsOf(long sequence) {
     List<Integer> ids = new ArrayList<>();
     lost.forEach(
-        (id, ranges) -> {
-          Map.Entry<Long, Long> range = ranges.floorEntry(sequence);
-          if (range != null && range.getValue() >= sequence) {
+        (id, pages) -> {
+          BitSet page = pages.get(sequence / PAGE);
+          if (page != null && page.get((int) (sequence % PAGE))) {
             ids.add(id);
           }
         });
     return ids;
+  }
+
+  /** Whether the edit found subscriptions, and all of them had already settled this message. */
+  boolean wasSettled(long sequence) {
+    return !lost.isEmpty() && subscriptionsOf(sequence).isEmpty();
   }
 
   void endCommit() {

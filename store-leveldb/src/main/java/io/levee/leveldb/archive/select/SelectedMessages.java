@@ -46,6 +46,7 @@ public final class SelectedMessages implements AutoCloseable {
   private final List<String> warnings;
   private final List<String> addresses = new ArrayList<>();
   private final Map<Integer, Bytes> subscriptions;
+  private final boolean ofEdit;
   private final Engine engine;
 
   private SelectedMessages(
@@ -57,6 +58,7 @@ public final class SelectedMessages implements AutoCloseable {
       throws IOException {
     this.scratch = scratch;
     this.range = range;
+    ofEdit = query.ofEdit();
     Path all = scratch.resolve("range");
     Path selection = scratch.resolve("selection");
     EngineOptions options = StoreCopier.withLibraryIn(scratch.resolve(""), OPTIONS);
@@ -215,6 +217,11 @@ public final class SelectedMessages implements AutoCloseable {
   /** Read-only. A store that is opened on it may close it. */
   public Engine engine() {
     return engine;
+  }
+
+  /** Whether it holds what one edit removed. */
+  public boolean isOfEdit() {
+    return ofEdit;
   }
 
   /** The commits that were read. */

@@ -285,6 +285,33 @@ final class UndoBrokerEditTest {
     assertThat(ArchivedStoreCase.browse(root.resolve("data"), "events")).isEmpty();
   }
 
+  @Test
+  void anOfflineSubscriberGetsBackWhatAnActiveOneKept() throws Exception {
+    Levee.Result purge;
+    try (TestBroker broker = broker().start()) {
+      awaitArchived(broker);
+      receive(broker, "offline", 0);
+      Session session =
+          broker.connect("jms.clientID=active").createSession(Session.CLIENT_ACKNOWLEDGE);
+      MessageConsumer active = session.createDurableSubscriber(EVENTS, "all");
+      session.createProducer(EVENTS).send(session.createTextMessage("event"));
+      assertThat(active.receive(60_000)).isNotNull();
+
+      purge = edit("purge", "events");
+      awaitArchived(broker);
+    }
+    assertThat(purge.status()).isEqualTo(Exit.BAD);
+    assertThat(purge.text()).contains("only the other subscriptions lost it");
+
+    Archiving.undoCommands(purge, root).forEach(ArchivedStoreCase::succeed);
+
+    try (TestBroker broker = broker().start()) {
+      assertThat(receive(broker, "offline", 1)).containsExactly("event");
+      assertThat(receive(broker, "active", 1)).containsExactly("event");
+    }
+    assertThat(ArchivedStoreCase.browse(root.resolve("data"), "events")).isEmpty();
+  }
+
   private static List<String> receive(TestBroker broker, String client, int count)
       throws JMSException {
     List<String> texts = new ArrayList<>();

@@ -258,6 +258,8 @@ final class UndoEditTest extends ArchivedStoreCase {
     succeed(undo.get(0));
     store.close();
     Levee.Result imported = succeed(undo.get(1));
+    Files.delete((Path) undo.get(0)[2]);
+    succeed(undo.get(0));
     assertThat(fail(Exit.FAILED, undo.get(1))).contains("imported the same input");
     succeed("check", live);
 
@@ -265,10 +267,44 @@ final class UndoEditTest extends ArchivedStoreCase {
     assertThat(pending("a", "b", "c")).as("-Dlevee.seed=" + seed).isEqualTo(before);
     assertThat(pending("later")).containsEntry("later", List.of());
     assertThat(imported.err())
-        .filteredOn(line -> line.contains("no longer has the subscription removed"))
+        .filteredOn(line -> line.contains("no subscription removed on"))
         .hasSize(kind.equals("one") ? 0 : 1);
     assertThat(fail(Exit.FAILED, "import", undo.get(1)[1], root.resolve("elsewhere")))
-        .contains("topic://events has none");
+        .contains("create the subscription first");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void whatOnlyARemovedSubscriptionWaitedForIsNotSelected(boolean running) throws Exception {
+    start(live);
+    store.declare(EVENTS);
+    Stream.of("current", "removed").forEach(this::subscribe);
+    long sequence = send(EVENTS, "processed").sequence();
+    commit(tx -> tx.settle(EVENTS, Bytes.utf8("current"), sequence));
+    store.subscriptions().unsubscribe(EVENTS, Bytes.utf8("removed"));
+    if (!running) {
+      store.close();
+    }
+
+    List<Object[]> undo = edit("purge", "events");
+    start(live);
+
+    assertThat(exported(undo)).isEmpty();
+  }
+
+  @Test
+  void anEditThatARestoreHasUndoneIsNotSelected() throws Exception {
+    start(live);
+    send(ORDERS, "restored");
+    long commit = archived();
+    List<Object[]> undo = edit("purge", "orders");
+    archived();
+    succeed("restore", archive, root.resolve("restored"), "--until", commit);
+    start(root.resolve("restored"));
+    Stream.of("a", "b", "c").forEach(body -> send(ORDERS, body));
+    archived();
+
+    assertThat(fail(Exit.FAILED, undo.get(0))).contains("nothing of the edit");
   }
 
   private void subscribe(String name) {
