@@ -1,5 +1,6 @@
 package io.levee.activemq.failover;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.awaitility.Awaitility.await;
@@ -7,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
-import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -122,16 +123,18 @@ final class PausedPeerClient {
         address.getScheme().equals("ssl")
             ? SSLSocketFactory.getDefault()
             : SocketFactory.getDefault();
+    // Before the connect: on a busy machine, loading these classes can outlast the broker's limit.
+    OpenWireFormat format = (OpenWireFormat) new OpenWireFormatFactory().createWireFormat();
+    ByteArrayOutputStream offer = new ByteArrayOutputStream();
+    format.marshal(format.getPreferedWireFormatInfo(), new DataOutputStream(offer));
     try (Socket socket = factory.createSocket(address.getHost(), address.getPort())) {
+      long connected = System.nanoTime();
       if (tlsFirst && socket instanceof SSLSocket tls) {
         tls.startHandshake();
       }
-      Thread.sleep(HANDSHAKE_PAUSE_MILLIS);
-      OpenWireFormat format = (OpenWireFormat) new OpenWireFormatFactory().createWireFormat();
-      DataOutputStream out =
-          new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
-      format.marshal(format.getPreferedWireFormatInfo(), out);
-      out.flush();
+      MILLISECONDS.sleep(
+          HANDSHAKE_PAUSE_MILLIS - NANOSECONDS.toMillis(System.nanoTime() - connected));
+      offer.writeTo(socket.getOutputStream());
       DataInputStream in = new DataInputStream(socket.getInputStream());
       format.renegotiateWireFormat((WireFormatInfo) format.unmarshal(in));
       Object greeting = format.unmarshal(in);
