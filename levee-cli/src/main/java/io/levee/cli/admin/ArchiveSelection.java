@@ -81,7 +81,8 @@ public final class ArchiveSelection {
             spec.commandLine(),
             Printable.of(
                 "--edit, --since, --until, --removed and --timeline need an archive, and there is none in "
-                    + place.path()));
+                    + place.path()
+                    + ". Check the path, and that its disk is mounted"));
       }
       return false;
     }

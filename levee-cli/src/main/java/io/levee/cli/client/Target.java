@@ -15,7 +15,7 @@ public final class Target {
       names = "--url",
       defaultValue = "tcp://127.0.0.1:61616",
       description =
-          "Broker URL (default: ${DEFAULT-VALUE}). To log in, set LEVEE_BROKER_USER and"
+          "Broker URL or HOST:PORT (default: ${DEFAULT-VALUE}). To log in, set LEVEE_BROKER_USER and"
               + " LEVEE_BROKER_PASSWORD. For ssl://, set javax.net.ssl.trustStore and"
               + " javax.net.ssl.trustStorePassword in LEVEE_JAVA_OPTS.")
   private String url;
@@ -61,7 +61,7 @@ public final class Target {
   ActiveMQConnectionFactory connections() {
     ActiveMQConnectionFactory factory;
     try {
-      factory = confirmed(url);
+      factory = confirmed(url.matches("[\\w.-]+:\\d+") ? "tcp://" + url : url);
     } catch (IllegalArgumentException e) {
       if (url().equals(url)) {
         throw e;

@@ -147,7 +147,8 @@ abstract class EditCommand implements Callable<Integer> {
       if (labels && verb.equals(Verb.DELETE) && store.archiveStatus().isPresent()) {
         undo = Optional.of(new Undo(inspection, address(source(store)), plan.delayed() > 0));
         if (!store.archiveStatus().get().restorable()) {
-          output.warn("The archive waits for a base backup, so it may be unable to undo this.");
+          output.warn(
+              "The archive cannot be restored at present, so it may be unable to undo this. 'levee stats' shows why.");
         }
       }
     }

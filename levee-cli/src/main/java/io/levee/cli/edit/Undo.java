@@ -113,7 +113,7 @@ final class Undo {
     }
     if (dispatched > 0) {
       notes.add(
-          "Consumers had already received %s, which an undo leaves out. If they were not processed, export them with: %s"
+          "Consumers had already received %s, which an undo leaves out. If they were not processed, resend them from this export: %s"
               .formatted(
                   Plural.of(dispatched, "deleted message"), export(EditMark.dispatched(label))));
     }

@@ -365,6 +365,16 @@ final class ResendTest {
   }
 
   @Test
+  void aHostAndPortMeanTcp() throws Exception {
+    Path file = write("{'destination': 'q', 'body': 'x'}");
+    String address = broker.url().replace("tcp://", "");
+
+    ArchivedStoreCase.succeed("resend", file, "--queue", "q", "--url", address);
+
+    assertThat(drainTexts(broker, "q")).containsExactly("x");
+  }
+
+  @Test
   void aRefusedLoginNamesTheVariables() throws Exception {
     Path file = write("{'destination': 'q', 'body': 'x'}");
     String url = broker.url() + "?jms.userName=stranger";
