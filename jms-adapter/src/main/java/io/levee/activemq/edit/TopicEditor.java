@@ -17,7 +17,6 @@ import io.levee.store.SubscriptionInfo;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +34,6 @@ final class TopicEditor {
   private final Topic topic;
   private final TopicStoreAdapter store;
   private final Editor.Client client;
-  private final Set<Edit> removed = new HashSet<>();
 
   TopicEditor(Topic topic, TopicStoreAdapter store, Editor.Client client) {
     this.topic = topic;
@@ -62,8 +60,7 @@ final class TopicEditor {
           && store.read(open -> open.read(subject.position())).isPresent()) {
         edit.leave(BrokerEditor.HELD);
       }
-      if (removed.contains(edit)) { // also if it stays, because the others may need an undo
-        edit.count(1);
+      if (edit.changed() > 0) {
         edit.reasonLeft()
             .ifPresent(why -> edit.leave(why + "; only the other subscriptions lost it"));
       } else if (edit.reasonLeft().isEmpty()) {
@@ -129,7 +126,9 @@ final class TopicEditor {
     if (!settled.isEmpty()) {
       client.requireWaiting();
       store.gate().call(open -> transaction.commit());
-      removed.addAll(settled.keySet());
+      // At once, because this subscription needs an undo even if another fails or keeps the
+      // message.
+      settled.keySet().stream().filter(edit -> edit.changed() == 0).forEach(edit -> edit.count(1));
     }
     return settled.values();
   }
