@@ -1,7 +1,7 @@
 package io.levee.perf;
 
 import io.levee.faults.cluster.ClusterBuilder;
-import io.levee.faults.cluster.fault.Network;
+import io.levee.faults.system.Network;
 import io.levee.faults.system.Prerequisites;
 import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;

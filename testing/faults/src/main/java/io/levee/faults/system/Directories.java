@@ -19,7 +19,24 @@ import java.util.stream.Stream;
 /** Operations on directory trees. None follows symbolic links. */
 public final class Directories {
 
+  private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+
   private Directories() {}
+
+  /** Creates a directory on a tmpfs, where syncs cost no time, or else in {@code fallback}. */
+  public static Path createInMemory(Path fallback) throws IOException {
+    if (Files.isWritable(SHARED_MEMORY)
+        && Files.getFileStore(SHARED_MEMORY).getUsableSpace() >= 1L << 30) {
+      Path directory = Files.createTempDirectory(SHARED_MEMORY, "levee-faults-");
+      // A store loads its native library from its own directory, which noexec prevents.
+      Path probe = Files.createFile(directory.resolve("probe"));
+      if (probe.toFile().setExecutable(true) && Files.isExecutable(probe)) {
+        return directory;
+      }
+      delete(directory);
+    }
+    return Files.createTempDirectory(fallback, "memory-");
+  }
 
   /** Everything below {@code root} as relative paths, parents first. */
   public static List<Path> list(Path root) throws IOException {

@@ -3,6 +3,7 @@ package io.levee.faults.cluster.fault;
 import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.faults.cluster.load.Probe;
+import io.levee.faults.system.Network;
 import io.levee.faults.system.Prerequisites;
 import io.levee.store.cluster.Peer;
 import jakarta.jms.JMSException;

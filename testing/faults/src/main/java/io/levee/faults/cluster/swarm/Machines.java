@@ -2,8 +2,8 @@ package io.levee.faults.cluster.swarm;
 
 import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.ClusterBuilder;
-import io.levee.faults.cluster.fault.Network;
 import io.levee.faults.system.Directories;
+import io.levee.faults.system.Network;
 import io.levee.faults.system.Prerequisites;
 import io.levee.faults.system.ScratchFileSystem;
 import io.levee.testkit.process.Launcher;

@@ -1,4 +1,4 @@
-package io.levee.faults.cluster.fault;
+package io.levee.faults.system;
 
 import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
@@ -19,6 +19,7 @@ public final class Network implements AutoCloseable {
   /** Reserved for documentation by RFC 5737. */
   private static final String SUBNET = "192.0.2.";
 
+  private static final Path ROUTES = Path.of("/proc/self/net/fib_trie");
   private static final String BRIDGE = "levee";
   private static final String UNUSED_HARDWARE_ADDRESS = "02:00:00:00:00:01";
   private static final String CHAIN = "inet levee input";
@@ -26,13 +27,28 @@ public final class Network implements AutoCloseable {
   private final Map<String, ChildProcess> holders = new HashMap<>();
   private final Map<String, String> hosts = new HashMap<>();
 
-  /** Throws unless this process has a network namespace of its own, with nothing configured. */
+  /** Whether this process was started in a new namespace, and has configured only loopback. */
+  private static volatile boolean entered;
+
+  /** Starts the loopback interface if this process is in a new network namespace. */
+  public static void enterIfEmpty() throws IOException {
+    if (Files.exists(ROUTES) && isEmptyNamespace()) {
+      run(List.of(), "ip link set lo up");
+      entered = true;
+    }
+  }
+
+  /** A new namespace has no route, not even to loopback. */
+  private static boolean isEmptyNamespace() throws IOException {
+    return Files.readAllLines(ROUTES).isEmpty();
+  }
+
+  /** Throws unless this process has a network namespace of its own. */
   public static void requireEmptyNamespace() throws IOException {
-    // A new namespace has no route, not even to loopback.
-    if (!Files.readAllLines(Path.of("/proc/self/net/fib_trie")).isEmpty()) {
+    if (!entered && !isEmptyNamespace()) {
       throw new IOException(
           "This campaign changes the network, so it runs only in a new network namespace."
-              + " Start it with scripts/cluster-campaign.");
+              + " Start it as root with scripts/campaign.");
     }
   }
 
@@ -69,7 +85,7 @@ public final class Network implements AutoCloseable {
   }
 
   /** Prepares {@link #drop} and {@link #heal}, which need nftables. */
-  void createFilters() throws IOException {
+  public void createFilters() throws IOException {
     for (String id : holders.keySet()) {
       run(enter(id), "nft add table inet levee");
       run(enter(id), "nft add chain " + CHAIN + " { type filter hook input priority 0 ; }");
@@ -99,18 +115,18 @@ public final class Network implements AutoCloseable {
   }
 
   /** Drops the packets from one node to another, on arrival, so the sender sees no error. */
-  void drop(String from, String to) throws IOException {
+  public void drop(String from, String to) throws IOException {
     run(enter(to), "nft add rule %s ip saddr %s drop".formatted(CHAIN, host(from)));
   }
 
   /** As {@link #drop(String, String)}, for one port. Replies on other connections get through. */
-  void drop(String from, String to, int port) throws IOException {
+  public void drop(String from, String to, int port) throws IOException {
     run(
         enter(to),
         "nft add rule %s ip saddr %s tcp dport %d drop".formatted(CHAIN, host(from), port));
   }
 
-  void heal() throws IOException {
+  public void heal() throws IOException {
     for (String id : holders.keySet()) {
       run(enter(id), "nft flush chain " + CHAIN);
     }

@@ -1,0 +1,54 @@
+package io.levee.faults.harness;
+
+import io.levee.faults.system.IoFault;
+import io.levee.faults.system.Network;
+import io.levee.faults.system.Prerequisites;
+import io.levee.faults.system.ScratchFileSystem;
+import io.levee.testkit.process.Launcher;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** What a fault or a campaign needs from the machine. */
+public enum Need {
+  /** File systems on loop devices, which can be filled, frozen and shut down. */
+  DISKS("root, e2fsprogs and xfsprogs"),
+  /** A network namespace for each node. */
+  NETWORK("root and iproute2"),
+  PACKET_FILTER("root and nftables"),
+  STRACE("strace"),
+  C_COMPILER("cc"),
+  RCLONE("rclone");
+
+  private final String description;
+
+  Need(String description) {
+    this.description = description;
+  }
+
+  /** Throws if this machine lacks it. */
+  void require(Path scratch) throws IOException {
+    switch (this) {
+      case DISKS -> {
+        Prerequisites.requireRoot(
+            "mkfs.ext4", "mkfs.xfs", "xfs_io", "fsfreeze", "fallocate", "setsid");
+        // Root in a container may still be unable to mount.
+        ScratchFileSystem.create("ext4", 16 << 20, Files.createTempDirectory(scratch, "probe"))
+            .unmount();
+      }
+      case NETWORK -> {
+        Prerequisites.requireRoot("ip", "unshare", "nsenter");
+        Network.requireEmptyNamespace();
+      }
+      case PACKET_FILTER -> Prerequisites.requireRoot("nft");
+      case STRACE -> IoFault.checkPrerequisites();
+      case C_COMPILER -> Launcher.of("cc", "--version").run();
+      case RCLONE -> Launcher.of("rclone", "--config", "/dev/null", "version").run();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return description;
+  }
+}

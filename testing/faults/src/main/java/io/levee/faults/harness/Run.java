@@ -1,0 +1,160 @@
+package io.levee.faults.harness;
+
+import io.levee.faults.history.Finding;
+import io.levee.faults.history.History;
+import io.levee.faults.system.Build;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** What the topology, workloads, faults and checks of one series share. */
+public final class Run {
+  /** The limit of a wait for something that must happen. It allows for an overloaded machine. */
+  public static final Duration LIMIT = Duration.ofMinutes(3);
+
+  private static final long POLL_MILLIS = 20;
+
+  private final Runner<?> runner;
+  private final int number;
+  private final Path directory;
+  private final History history;
+  private final List<Fault<?>> faults;
+  private final SplittableRandom random;
+  private final List<Runnable> watches = new CopyOnWriteArrayList<>();
+  final List<Workload> workloads = new ArrayList<>();
+  final List<Path> memoryDirectories = new ArrayList<>();
+
+  Run(Runner<?> runner, int number, Path directory, History history, List<Fault<?>> faults) {
+    this.runner = runner;
+    this.number = number;
+    this.directory = directory;
+    this.history = history;
+    this.faults = faults;
+    this.random = runner.random(-1 - number);
+  }
+
+  /** Returns the number of the series, from 0. It can select among variants. */
+  public int number() {
+    return number;
+  }
+
+  /** Returns the place for logs and data. It is kept if the series is bad. */
+  public Path directory() {
+    return directory;
+  }
+
+  /** Creates a directory on a tmpfs, if there is one. A bad series keeps a copy of it. */
+  public Path newMemoryDirectory() throws IOException {
+    Path created = Files.createTempDirectory(runner.memory(), "memory-");
+    memoryDirectories.add(created);
+    return created;
+  }
+
+  public History history() {
+    return history;
+  }
+
+  public Options options() {
+    return runner.options;
+  }
+
+  /** Returns a new generator that depends only on the seed, the series and the earlier calls. */
+  public SplittableRandom random() {
+    return random.split();
+  }
+
+  /** Returns the faults of all rounds of the series, in order. */
+  public List<Fault<?>> faults() {
+    return faults;
+  }
+
+  /** Returns whether the campaign or a fault of this series has a need. */
+  public boolean needs(Need need) {
+    return runner.campaign.needs.contains(need)
+        || faults.stream().anyMatch(fault -> fault.needs().contains(need));
+  }
+
+  /** Returns the build that child processes must run. */
+  public Build build() {
+    return runner.build();
+  }
+
+  /**
+   * Returns the one instance of {@code type} for all series, such as a pool of processes. The
+   * factory gets a directory that lasts as long. The instance is closed after the last series.
+   */
+  public <S extends AutoCloseable> S shared(Class<S> type, Runner.SharedFactory<S> factory)
+      throws Exception {
+    return runner.shared(type, factory);
+  }
+
+  public List<Workload> workloads() {
+    return List.copyOf(workloads);
+  }
+
+  /** Returns the campaign's workload of a type, for a fault that is aimed at it. */
+  public <W> W workload(Class<W> type) {
+    return workloads.stream()
+        .filter(type::isInstance)
+        .map(type::cast)
+        .findFirst()
+        .orElseThrow(
+            () -> new IllegalStateException("Add the workload " + type + " to the campaign"));
+  }
+
+  public void setPace(Workload.Pace pace) {
+    workloads.forEach(workload -> workload.setPace(pace));
+  }
+
+  /** Returns the counts of all series. */
+  public Tally tally() {
+    return runner.tally;
+  }
+
+  /** Counts an event for the summary, and notes it in the history. */
+  public void count(String group, Object what) {
+    history.note(group + ": " + what);
+    tally().add(group, what, 1);
+  }
+
+  /** Prints a line of progress, and notes it in the history. */
+  public void print(String text) {
+    history.note(text);
+    runner.out.println("    " + text);
+  }
+
+  /** Has each {@link #await} and the end of each round call {@code watch}, which may throw. */
+  public void watch(Runnable watch) {
+    watches.add(watch);
+  }
+
+  /** Throws if a client has failed or a process has ended by itself. */
+  public void requireAlive() {
+    watches.forEach(Runnable::run);
+  }
+
+  /** Waits up to {@link #LIMIT}. {@code what} completes the sentence "Waited for ...". */
+  public void await(String what, Callable<Boolean> condition) throws Exception {
+    Finding.STALLED.unless(
+        reaches(LIMIT, condition), "Waited " + LIMIT.toSeconds() + " s for " + what);
+  }
+
+  /** Returns whether {@code condition} comes true in time. */
+  public boolean reaches(Duration limit, Callable<Boolean> condition) throws Exception {
+    long start = System.nanoTime();
+    while (!condition.call()) {
+      requireAlive();
+      if (System.nanoTime() - start > limit.toNanos()) {
+        return false;
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+    return true;
+  }
+}

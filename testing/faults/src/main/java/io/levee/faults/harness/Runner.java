@@ -1,0 +1,339 @@
+package io.levee.faults.harness;
+
+import io.levee.faults.history.Entry;
+import io.levee.faults.history.Event;
+import io.levee.faults.history.Finding;
+import io.levee.faults.history.History;
+import io.levee.faults.system.Build;
+import io.levee.faults.system.Directories;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Runs the series of one campaign in parallel. A series ends at its first bad round. */
+public final class Runner<T extends Topology> {
+
+  /** Creates something that all series share. */
+  public interface SharedFactory<S> {
+    S create(Path directory) throws Exception;
+  }
+
+  /**
+   * The end of one series.
+   *
+   * @param findings the worst first; none if the series was good
+   * @param directory exists only if it was kept
+   */
+  public record Result(int series, List<Entry> findings, Path directory) {}
+
+  private static final int SHOWN_FINDINGS = 10;
+
+  final Campaign<T> campaign;
+  final Options options;
+  final PrintStream out;
+  final Tally tally = new Tally();
+  private final Path work;
+  private final List<Fault<? super T>> faults = new ArrayList<>();
+  private final Map<Class<?>, AutoCloseable> shared = new HashMap<>();
+  private final int length;
+  private Path scratch;
+  private Path memory;
+  private Build build;
+
+  /** The series have their directories in {@code work}. */
+  public Runner(Campaign<T> campaign, Options options, Path work, PrintStream out) {
+    this.campaign = campaign;
+    this.options = options;
+    this.work = work.toAbsolutePath();
+    this.out = out;
+    length = Math.max(1, Math.min(campaign.seriesLength, options.rounds() / campaign.variants));
+  }
+
+  /**
+   * Prints the progress, each bad series and the counts, and returns whether all series were good.
+   *
+   * @throws IOException if this machine cannot run the campaign
+   */
+  public boolean run() throws Exception {
+    return run(result -> {});
+  }
+
+  /** As {@link #run()}, and tells {@code listener} of each series when it has ended. */
+  public boolean run(Consumer<Result> listener) throws Exception {
+    long start = System.nanoTime();
+    scratch = Files.createTempDirectory(work, "shared-");
+    ExecutorService pool =
+        Executors.newFixedThreadPool(options.number(Options.JOBS) * campaign.threadsPerJob);
+    int bad = 0;
+    try {
+      selectFaults();
+      memory = Directories.createInMemory(scratch);
+      build =
+          Build.prepare(
+              options.optional(Options.CHECKOUT).map(Path::of),
+              options.optional(Options.INDEX),
+              scratch);
+      List<Callable<Boolean>> all = new ArrayList<>();
+      for (int number = options.number(Options.FROM) / length;
+          (long) number * length < options.rounds();
+          number++) {
+        int series = number;
+        all.add(() -> runSeries(series, listener));
+      }
+      for (Future<Boolean> series : pool.invokeAll(all)) {
+        bad += series.get() ? 0 : 1;
+      }
+    } finally {
+      // Each series must get to end its processes and unmount its disks.
+      pool.shutdownNow();
+      pool.awaitTermination(1, TimeUnit.MINUTES);
+      for (AutoCloseable each : shared.values()) {
+        each.close();
+      }
+      Directories.delete(memory == null ? scratch : memory);
+      Directories.delete(scratch);
+    }
+    out.print(tally);
+    out.printf(
+        "%s: %d good rounds, %d bad series, %d s%n",
+        campaign.name(),
+        tally.get("rounds", "good"),
+        bad,
+        Duration.ofNanos(System.nanoTime() - start).toSeconds());
+    return bad == 0;
+  }
+
+  private void selectFaults() throws IOException {
+    for (Need need : campaign.needs) {
+      need.require(scratch);
+    }
+    List<Fault<? super T>> selected = new ArrayList<>();
+    for (String name : options.text(Options.ONLY).split(",", -1)) {
+      List<Fault<? super T>> named =
+          campaign.faults.stream()
+              .filter(fault -> name.isEmpty() || (Fault.label(fault) + "-").startsWith(name + "-"))
+              .toList();
+      if (named.isEmpty() && !name.isEmpty()) {
+        throw new IllegalArgumentException(campaign.name() + " has no fault " + name);
+      }
+      selected.addAll(named);
+    }
+    Set<Need> met = EnumSet.noneOf(Need.class);
+    for (Fault<? super T> fault : selected) {
+      try {
+        for (Need need : fault.needs()) {
+          if (!met.contains(need)) {
+            need.require(scratch);
+            met.add(need);
+          }
+        }
+        faults.add(fault);
+      } catch (IOException e) {
+        out.println("  no " + Fault.label(fault) + ": " + e.getMessage());
+        tally.add("left out", Fault.label(fault), 1);
+      }
+    }
+    if (faults.isEmpty() && !selected.isEmpty()) {
+      throw new IOException("this machine can inject none of its faults");
+    }
+  }
+
+  private boolean runSeries(int series, Consumer<Result> listener)
+      throws IOException, InterruptedException {
+    int first = series * length;
+    List<List<? extends Fault<? super T>>> plans = new ArrayList<>();
+    for (int round = first; round < Math.min(options.rounds(), (long) first + length); round++) {
+      plans.add(campaign.plan.draw(round, faults, random(round).split()));
+    }
+    Path directory = Files.createDirectory(work.resolve("series-" + series));
+    List<Entry> findings;
+    try (History history = new History(directory.resolve("history.txt"))) {
+      Run run =
+          new Run(
+              this,
+              series,
+              directory,
+              history,
+              plans.stream().<Fault<?>>flatMap(List::stream).toList());
+      try {
+        runRounds(run, first, plans);
+      } catch (InterruptedException e) {
+        throw e;
+      } catch (Exception | AssertionError | LinkageError e) {
+        report(run, e);
+      }
+      findings = history.findings();
+      for (Path inMemory : run.memoryDirectories) {
+        if (!findings.isEmpty() || options.flag(Options.KEEP)) {
+          Directories.copy(inMemory, directory.resolve(inMemory.getFileName()));
+        }
+        Directories.delete(inMemory);
+      }
+    }
+    if (!findings.isEmpty()) {
+      print(findings, first, directory);
+    } else if (!options.flag(Options.KEEP)) {
+      Directories.delete(directory);
+    }
+    listener.accept(new Result(series, findings, directory));
+    return findings.isEmpty();
+  }
+
+  private void runRounds(Run run, int first, List<List<? extends Fault<? super T>>> plans)
+      throws Exception {
+    try (T topology = campaign.topology.create(run)) {
+      Closeable clients = () -> close(run.workloads.iterator());
+      try (clients) {
+        for (Campaign.WorkloadFactory<? super T> workload : campaign.workloads) {
+          run.workloads.add(workload.create(run, topology));
+        }
+        topology.start();
+        for (Workload workload : run.workloads) {
+          workload.start();
+        }
+        boolean good = settle(run, topology);
+        for (int i = 0; i < plans.size() && good; i++) {
+          good = runRound(run, topology, first + i, plans.get(i));
+        }
+        if (good) {
+          for (Workload workload : run.workloads) {
+            workload.finish();
+          }
+          for (Check<? super T> check : campaign.checks) {
+            check.atEnd(run, topology);
+          }
+        }
+      }
+    }
+  }
+
+  private static void close(Iterator<Workload> workloads) throws IOException {
+    if (workloads.hasNext()) {
+      Workload workload = workloads.next();
+      try (workload) {
+        close(workloads);
+      }
+    }
+  }
+
+  private boolean runRound(Run run, T topology, int number, List<? extends Fault<? super T>> plan)
+      throws Exception {
+    long start = System.nanoTime();
+    String title =
+        "round " + number + ": " + plan.stream().map(Fault::label).collect(Collectors.joining(" "));
+    run.history().write(History.CAMPAIGN, Entry.NONE, Event.FAULT, title);
+    SplittableRandom random = random(number);
+    random.split(); // the plan has used this one
+    inject(new Round<>(run, topology, number, plan, random.split()), plan.iterator());
+    boolean good = settle(run, topology);
+    tally.add("rounds", good ? "good" : "bad", 1);
+    if (length >= options.rounds()) { // the lines of parallel series would only mix
+      out.printf(Locale.ROOT, "  %s, %.1f s%n", title, (System.nanoTime() - start) / 1e9);
+    }
+    return good;
+  }
+
+  /** Also heals after a failure, because a process cannot end while it waits for a frozen disk. */
+  @SuppressWarnings("try") // an interrupt ends the run
+  private void inject(Round<T> round, Iterator<? extends Fault<? super T>> rest) throws Exception {
+    if (!rest.hasNext()) {
+      return;
+    }
+    Fault<? super T> fault = rest.next();
+    boolean applies = fault.appliesTo(round.topology());
+    tally.add(applies ? "faults" : "did not apply", Fault.label(fault), 1);
+    if (applies) {
+      round.run().history().write(History.CAMPAIGN, Entry.NONE, Event.FAULT, Fault.label(fault));
+    }
+    Fault.Heal heal = applies ? fault.inject(round) : Fault.Heal.NONE;
+    try (AutoCloseable healing = heal::heal) {
+      inject(round, rest);
+    }
+  }
+
+  private boolean settle(Run run, T topology) throws Exception {
+    topology.recover();
+    for (Workload workload : run.workloads) {
+      workload.resume();
+    }
+    for (Check<? super T> check : campaign.checks) {
+      check.afterRound(run, topology);
+    }
+    run.requireAlive();
+    return run.history().findings().isEmpty();
+  }
+
+  private static void report(Run run, Throwable error) throws IOException {
+    if (error instanceof Finding.Failure failure) {
+      run.history().report(failure.finding(), failure.getMessage());
+    } else {
+      run.history()
+          .report(
+              error instanceof TimeoutException ? Finding.STALLED : Finding.FAILED,
+              History.describe(error));
+    }
+    try (PrintWriter trace =
+        new PrintWriter(Files.newBufferedWriter(run.directory().resolve("error.txt")))) {
+      error.printStackTrace(trace);
+    }
+  }
+
+  private synchronized void print(List<Entry> findings, int first, Path directory) {
+    tally.add("bad series", findings.get(0).subject(), 1);
+    out.printf("%s, series from round %d:%n", campaign.name(), first);
+    findings.stream()
+        .limit(SHOWN_FINDINGS)
+        .forEach(each -> out.printf("  %s %s%n", each.subject(), each.detail()));
+    // Fewer rounds would shorten the series of a short run.
+    String range =
+        length < campaign.seriesLength || first + (long) length < (long) length * campaign.variants
+            ? ""
+            : " --rounds=" + Math.min(options.rounds(), (long) first + length);
+    out.printf(
+        "  kept:  %s%n  rerun: scripts/campaign %s %s --from=%d%s%n",
+        directory, campaign.name(), String.join(" ", options.words()), first, range);
+  }
+
+  SplittableRandom random(int index) {
+    long base = new SplittableRandom(options.seed() ^ campaign.name().hashCode()).nextLong();
+    return new SplittableRandom(base + index).split();
+  }
+
+  Build build() {
+    return build;
+  }
+
+  Path memory() {
+    return memory;
+  }
+
+  <S extends AutoCloseable> S shared(Class<S> type, SharedFactory<S> factory) throws Exception {
+    synchronized (shared) {
+      if (!shared.containsKey(type)) {
+        shared.put(type, factory.create(Files.createTempDirectory(memory, "shared-")));
+      }
+      return type.cast(shared.get(type));
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package io.levee.faults.harness;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Counts what the rounds really did, so that a campaign cannot pass by testing nothing. */
+public final class Tally {
+  private final Map<String, Map<String, Long>> groups = new TreeMap<>();
+
+  public synchronized void add(String group, Object what, long count) {
+    groups.computeIfAbsent(group, name -> new TreeMap<>()).merge(what.toString(), count, Long::sum);
+  }
+
+  /** Keeps the highest value instead of the sum. */
+  public synchronized void max(String group, Object what, long value) {
+    groups.computeIfAbsent(group, name -> new TreeMap<>()).merge(what.toString(), value, Math::max);
+  }
+
+  public synchronized long get(String group, Object what) {
+    return groups.getOrDefault(group, Map.of()).getOrDefault(what.toString(), 0L);
+  }
+
+  /** Returns a line for each group. */
+  @Override
+  public synchronized String toString() {
+    return groups.entrySet().stream()
+        .map(
+            group ->
+                "  "
+                    + group.getKey()
+                    + ": "
+                    + group.getValue().toString().replaceAll("[{},]", "")
+                    + "\n")
+        .collect(Collectors.joining());
+  }
+}
