@@ -2,7 +2,7 @@ package io.levee.faults.archive;
 
 import io.levee.engine.Engine;
 import io.levee.engine.IndexType;
-import io.levee.faults.store.BadRoundException;
+import io.levee.faults.history.Finding;
 import io.levee.faults.system.Directories;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreArchive;
@@ -37,29 +37,6 @@ import java.util.regex.Pattern;
  * delete it or the campaign has {@linkplain #allowLoss allowed a loss}.
  */
 public final class ArchiveOracle {
-
-  /** The outcomes of a bad round. */
-  public enum Finding {
-    /** A restored store is unreadable, or is not the state at the point that was asked for. */
-    WRONG_RESTORE,
-    /** A restore was refused although verify lists its point, or without the reason. */
-    RESTORE_REFUSED,
-    /** The archive has lost commits, or reports a loss, and no fault excuses that. */
-    ARCHIVE_GAP,
-    /** One store has written several timelines. */
-    ARCHIVE_FORKED,
-    /** The archive does not reach the newest commit after a fault has ended. */
-    ARCHIVE_STUCK,
-    /** The status promises a commit that cannot be restored, or hides an outage. */
-    FALSE_STATUS,
-    /** Verify or a scrub does not name a damaged file. */
-    UNREPORTED_DAMAGE;
-
-    /** Returns the exception that ends the round. */
-    public BadRoundException of(String detail) {
-      return new BadRoundException(name(), detail);
-    }
-  }
 
   private static final Pattern REACHABLE =
       Pattern.compile(
@@ -123,23 +100,22 @@ public final class ArchiveOracle {
    * @param caughtUp tests the newest range that can be restored
    * @param patience how long to wait for that
    */
-  public void settle(Predicate<Range> caughtUp, Duration patience)
-      throws BadRoundException, InterruptedException {
+  public void settle(Predicate<Range> caughtUp, Duration patience) throws InterruptedException {
     long start = System.nanoTime();
     verify();
     while (newest().filter(caughtUp).isEmpty()) {
       if (System.nanoTime() - start >= patience.toNanos()) {
-        throw Finding.ARCHIVE_STUCK.of("the archive does not reach the newest commit: " + report);
+        throw Finding.STALLED.failure("the archive does not reach the newest commit: " + report);
       }
       Thread.sleep(POLL_MILLIS);
       verify();
     }
     Range newest = newest().orElseThrow();
     if (!damaged && !report.faults().isEmpty()) {
-      throw Finding.ARCHIVE_GAP.of("verify reports faults: " + report);
+      throw Finding.ARCHIVE_GAP.failure("verify reports faults: " + report);
     }
     if (!mayLose && !keeps(promised.orElse(ranges().get(0)), newest)) {
-      throw Finding.ARCHIVE_GAP.of("the archive has lost commits: " + report);
+      throw Finding.ARCHIVE_GAP.failure("the archive has lost commits: " + report);
     }
     if (promised.filter(old -> old.firstCommit() < newest.firstCommit()).isPresent()) {
       counts.accept(mayLose ? "new-base-after-loss" : "pruned");
@@ -158,58 +134,59 @@ public final class ArchiveOracle {
   }
 
   /** Checks that verify names the file, and restores the commit that needs it most. */
-  public void checkDamage(DamagedFile file) throws BadRoundException, IOException {
+  public void checkDamage(DamagedFile file) throws IOException {
     allowMissingFiles();
     verify();
     String name = file.path().getFileName().toString();
     if (report.faults().stream().noneMatch(fault -> fault.contains(name)) && file.isEvident()) {
-      throw Finding.UNREPORTED_DAMAGE.of("after " + file + ", verify reports " + report);
+      throw Finding.UNREPORTED.failure("after " + file + ", verify reports " + report);
     }
     restore(RestorePoint.ofCommit(file.commit()));
   }
 
   /** Verifies an archive that may be behind or incomplete, before restores from it. */
-  public void verify() throws BadRoundException {
+  public void verify() {
     try {
       report = StoreArchive.verify(archive.directory(), ProgressListener.NONE);
     } catch (StoreException e) {
       requireNotInterrupted(e);
       if (!REACHABLE.matcher(e.getMessage()).find()) {
-        throw Finding.RESTORE_REFUSED.of("verify failed: " + e);
+        throw Finding.WRONG_RESTORE.failure("verify failed: " + e);
       }
       report = EMPTY;
     }
     if (report.timelines().size() > 1) {
-      throw Finding.ARCHIVE_FORKED.of(report.toString());
+      throw Finding.ARCHIVE_GAP.failure("one store has written several timelines: " + report);
     }
     if (!mayLose
         && promised.isPresent()
         && ranges().stream().noneMatch(range -> keeps(promised.get(), range))) {
-      throw Finding.ARCHIVE_GAP.of("the archive had " + promised.get() + ", and now has " + report);
+      throw Finding.ARCHIVE_GAP.failure(
+          "the archive had " + promised.get() + ", and now has " + report);
     }
   }
 
   /** Checks a commit that the status has called restorable. */
-  public void checkPromise(long commit) throws BadRoundException, IOException {
+  public void checkPromise(long commit) throws IOException {
     verify();
     boolean prunes =
         archive.maxBytes() > 0
             || archive.retentionMillis() < ArchiveOptions.of(target).retentionMillis();
     boolean pruned = prunes && !ranges().isEmpty() && ranges().get(0).firstCommit() > commit;
     if (!pruned && !isListed(RestorePoint.ofCommit(commit))) {
-      throw Finding.FALSE_STATUS.of("commit " + commit + " is called restorable: " + report);
+      throw Finding.UNREPORTED.failure("commit " + commit + " is called restorable: " + report);
     }
     restore(RestorePoint.ofCommit(commit));
     counts.accept("status-true");
   }
 
   /** Restores the newest commit. */
-  public void restoreNewest() throws BadRoundException, IOException {
+  public void restoreNewest() throws IOException {
     restore(RestorePoint.NEWEST);
   }
 
   /** Restores a commit and a time in or next to what the last verify has listed. */
-  public void restoreAtRandom(SplittableRandom random) throws BadRoundException, IOException {
+  public void restoreAtRandom(SplittableRandom random) throws IOException {
     if (ranges().isEmpty()) {
       return;
     }
@@ -227,7 +204,7 @@ public final class ArchiveOracle {
   }
 
   /** Returns the time of the restored commit, or nothing after a valid refusal. */
-  private Optional<Instant> restore(RestorePoint point) throws BadRoundException, IOException {
+  private Optional<Instant> restore(RestorePoint point) throws IOException {
     String kind =
         point.commit().isPresent() ? "commit" : point.time().isPresent() ? "time" : "newest";
     RestoredState state;
@@ -242,7 +219,8 @@ public final class ArchiveOracle {
     }
     Optional<String> difference = isAt(point, state) ? compare(point, state) : Optional.of("");
     if (difference.isPresent()) {
-      throw Finding.WRONG_RESTORE.of("%s gave %s %s".formatted(point, state, difference.get()));
+      throw Finding.WRONG_RESTORE.failure(
+          "%s gave %s %s".formatted(point, state, difference.get()));
     }
     Directories.delete(target);
     counts.accept(kind + "-exact");
@@ -291,8 +269,7 @@ public final class ArchiveOracle {
     }
   }
 
-  private void checkRefusal(RestorePoint point, StoreException refusal)
-      throws BadRoundException, IOException {
+  private void checkRefusal(RestorePoint point, StoreException refusal) throws IOException {
     boolean listed = isListed(point);
     long reachable = reachableBefore(point);
     verify(); // the retention may have deleted the point meanwhile
@@ -313,7 +290,8 @@ public final class ArchiveOracle {
       }
     }
     if (!problem.isEmpty()) {
-      throw Finding.RESTORE_REFUSED.of("%s %s: %s %s".formatted(point, problem, refusal, report));
+      throw Finding.WRONG_RESTORE.failure(
+          "%s %s: %s %s".formatted(point, problem, refusal, report));
     }
   }
 

@@ -2,8 +2,8 @@ package io.levee.faults.swarm;
 
 import io.levee.faults.archive.ArchiveFault;
 import io.levee.faults.archive.ArchiveOracle;
-import io.levee.faults.archive.ArchiveOracle.Finding;
 import io.levee.faults.archive.DamagedFile;
+import io.levee.faults.history.Finding;
 import io.levee.faults.store.BadRoundException;
 import io.levee.faults.store.Testbed;
 import io.levee.faults.swarm.ArchiveMain.Awaited;
@@ -164,7 +164,7 @@ public final class ArchiveSwarm extends SwarmCampaign {
         if (!hidden.isEmpty()
             || status.gaps() > gapsBefore + 1
             || System.nanoTime() - began > LIMIT.toNanos()) {
-          throw Finding.FALSE_STATUS.of(status + " while the bare mount point holds " + hidden);
+          throw Finding.UNREPORTED.failure(status + " while the bare mount point holds " + hidden);
         }
       } while (!status.failing() || status.restorable());
     }
@@ -189,7 +189,7 @@ public final class ArchiveSwarm extends SwarmCampaign {
       String findings = Seed.require("a scrub", run.start().child().call("scrub")).text();
       checkStatus();
       if (!findings.contains(file.path().getFileName().toString()) && file.isEvident()) {
-        throw Finding.UNREPORTED_DAMAGE.of("after " + file + ", a scrub reports " + findings);
+        throw Finding.UNREPORTED.failure("after " + file + ", a scrub reports " + findings);
       }
       if (incident.store().isPresent()) {
         inject(incident.store().get(), () -> {});
@@ -239,7 +239,7 @@ public final class ArchiveSwarm extends SwarmCampaign {
       Awaited awaited = awaitArchived();
       oracle.settle(range -> range.lastCommit() >= awaited.commit(), patience);
       if (awaited.gaps() > 0 && !mayReportGap) {
-        throw Finding.ARCHIVE_GAP.of("the store counts " + awaited.gaps() + " gap(s)");
+        throw Finding.ARCHIVE_GAP.failure("the store counts " + awaited.gaps() + " gap(s)");
       }
     }
 

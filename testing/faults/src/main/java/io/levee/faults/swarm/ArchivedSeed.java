@@ -3,10 +3,10 @@ package io.levee.faults.swarm;
 import io.levee.activemq.offline.OfflineStore;
 import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.faults.archive.ArchiveOracle;
-import io.levee.faults.archive.ArchiveOracle.Finding;
 import io.levee.faults.archive.ArchiveVolume;
 import io.levee.faults.archive.Ledger;
 import io.levee.faults.archive.StoredMessages;
+import io.levee.faults.history.Finding;
 import io.levee.faults.store.BadRoundException;
 import io.levee.faults.store.Campaign;
 import io.levee.faults.swarm.ArchiveMain.Awaited;
@@ -108,7 +108,7 @@ abstract class ArchivedSeed implements Campaign.Series {
     Reply reply = await(LIMIT);
     Awaited awaited = Awaited.parse(reply.words());
     if (!awaited.archived()) {
-      throw Finding.ARCHIVE_STUCK.of("after " + LIMIT.toSeconds() + " s: " + reply.text());
+      throw Finding.STALLED.failure("after " + LIMIT.toSeconds() + " s: " + reply.text());
     }
     return awaited;
   }

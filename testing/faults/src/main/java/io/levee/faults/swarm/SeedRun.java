@@ -1,5 +1,6 @@
 package io.levee.faults.swarm;
 
+import io.levee.faults.history.Finding;
 import io.levee.faults.store.BadRoundException;
 import io.levee.faults.store.Campaign;
 import io.levee.faults.swarm.Child.Reply;
@@ -117,6 +118,8 @@ final class SeedRun implements Campaign.Series {
     } catch (BadRoundException e) {
       seed.findings().requireNone(title); // an earlier finding may be the cause
       throw new BadRoundException(title + ": ", e);
+    } catch (Finding.Failure e) {
+      throw new BadRoundException(e.finding().name(), title + ": " + e.getMessage());
     } catch (Aborted e) {
       seed.findings().add(Findings.Kind.FAILED, e.getMessage());
     } catch (TimeoutException e) {

@@ -4,13 +4,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.levee.faults.archive.ArchiveFault;
 import io.levee.faults.archive.ArchiveOracle;
-import io.levee.faults.archive.ArchiveOracle.Finding;
 import io.levee.faults.archive.ArchiveVolume;
 import io.levee.faults.archive.DamagedFile;
 import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.CampaignFailure;
 import io.levee.faults.cluster.ClusterBuilder;
-import io.levee.faults.store.BadRoundException;
+import io.levee.faults.history.Finding;
 import io.levee.leveldb.archive.ArchiveOptions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -74,7 +73,7 @@ final class SharedArchive implements ClusterSwarm.Rounds {
             result -> rig.tally().add("archive-" + result, 1));
     try {
       check(false);
-    } catch (BadRoundException e) {
+    } catch (Finding.Failure e) {
       throw failure(e);
     }
   }
@@ -108,13 +107,13 @@ final class SharedArchive implements ClusterSwarm.Rounds {
         }
       }
       check(mayReportGap);
-    } catch (BadRoundException e) {
+    } catch (Finding.Failure e) {
       throw failure(e);
     }
   }
 
-  private static CampaignFailure failure(BadRoundException e) {
-    return new CampaignFailure(e.outcome() + ": " + e.getMessage(), e);
+  private static CampaignFailure failure(Finding.Failure e) {
+    return new CampaignFailure(e.finding() + ": " + e.getMessage(), e);
   }
 
   private ArchiveFault deal() {
@@ -145,8 +144,7 @@ final class SharedArchive implements ClusterSwarm.Rounds {
     }
   }
 
-  private void damage(SwarmRound round)
-      throws IOException, InterruptedException, BadRoundException {
+  private void damage(SwarmRound round) throws IOException, InterruptedException {
     BrokerProcess leader = rig.cluster().awaitActive();
     DamagedFile file = volume.damage(leader.handle(), ArchiveFault.DAMAGE, random);
     rig.report(leader, "in the archive, " + file);
@@ -167,8 +165,7 @@ final class SharedArchive implements ClusterSwarm.Rounds {
     rig.cluster().admin().transfer(successor.id(), Recovery.LIMIT);
   }
 
-  private void check(boolean mayReportGap)
-      throws IOException, InterruptedException, BadRoundException {
+  private void check(boolean mayReportGap) throws IOException, InterruptedException {
     Instant recovered = Instant.now();
     rig.burst(Recovery.LIMIT);
     rig.idle();
@@ -181,7 +178,7 @@ final class SharedArchive implements ClusterSwarm.Rounds {
     reportedGaps = countInLogs(GAP);
     rig.tally().add("archive-reported-gaps", Math.toIntExact(reportedGaps - before));
     if (reportedGaps > before && !mayReportGap) {
-      throw Finding.ARCHIVE_GAP.of("a node's log says that the archive has a gap");
+      throw Finding.ARCHIVE_GAP.failure("a node's log says that the archive has a gap");
     }
   }
 
