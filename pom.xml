@@ -31,6 +31,7 @@
     <module>integrations/narayana</module>
     <module>integrations/micrometer</module>
     <module>jms-adapter</module>
+    <module>testing/brokers</module>
     <!-- Early, because it starts the longest chain of modules in a parallel build. -->
     <module>testing/faults</module>
     <module>integrations/monitor</module>
@@ -134,6 +135,11 @@
       <dependency>
         <groupId>io.levee</groupId>
         <artifactId>levee-store-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.levee</groupId>
+        <artifactId>levee-test-brokers</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

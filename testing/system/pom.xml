@@ -13,10 +13,10 @@
 
   <artifactId>levee-system-tests</artifactId>
   <name>Levee system tests</name>
-  <description>The product's slow tests, with one way each to start a broker, a cluster and a TCP relay.</description>
+  <description>The product's slow tests.</description>
 
   <properties>
-    <levee.module.name>io.levee.system</levee.module.name>
+    <levee.module.name>io.levee.system.tests</levee.module.name>
     <!-- Most of these tests wait more than they compute. -->
     <levee.test.jvms>4</levee.test.jvms>
     <!-- ActiveMQ's JUnit 3 and 4 classes cannot carry tags, so they are chosen by name. -->
@@ -36,6 +36,10 @@
     <dependency>
       <groupId>io.levee</groupId>
       <artifactId>levee-store-testkit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-test-brokers</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.activemq</groupId>

@@ -23,6 +23,7 @@ final class BomTest {
           "levee-activemq",
           "levee-cli",
           "perf-tests",
+          "testing/brokers",
           "testing/clients",
           "testing/compatibility",
           "testing/conformance",
