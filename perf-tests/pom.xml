@@ -96,6 +96,10 @@
       <groupId>io.levee</groupId>
       <artifactId>levee-jms-adapter</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-test-brokers</artifactId>
+    </dependency>
     <!-- levee perf also starts the XA crash and broker restart campaigns. -->
     <dependency>
       <groupId>io.levee</groupId>

@@ -141,6 +141,17 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-test-brokers</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Only its command line and result format are read; the peers it measures are not needed.
          Last, because the manifest of its jar adds their libraries to the class path. -->
     <dependency>

@@ -49,6 +49,10 @@
     </dependency>
     <dependency>
       <groupId>io.levee</groupId>
+      <artifactId>levee-test-brokers</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.levee</groupId>
       <artifactId>levee-store-rocksdb</artifactId>
       <scope>runtime</scope>
     </dependency>

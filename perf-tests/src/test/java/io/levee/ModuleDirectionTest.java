@@ -198,6 +198,7 @@ class ModuleDirectionTest {
             "io.levee.activemq..",
             "io.levee.cli..",
             "io.levee.perf..",
+            "io.levee.system",
             "io.levee.faults.cluster..",
             "io.levee.faults.shared..",
             "io.levee.faults.swarm..",

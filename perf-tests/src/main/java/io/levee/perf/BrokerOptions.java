@@ -1,9 +1,9 @@
 package io.levee.perf;
 
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.leveldb.StoreOptions;
+import io.levee.system.ClusterBuilder;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ final class BrokerOptions {
 
   /** Undoes the shortcuts that the fault campaigns take. */
   private ClusterBuilder withDefaults(Path directory) {
-    return BrokerCluster.in(directory)
+    return TestCluster.in(directory)
         .defaultJvm()
         .adapter("diskReserve", StoreOptions.DEFAULT.diskReserveBytes())
         .jvmOptions("-Xmx512m")
@@ -52,8 +52,8 @@ final class BrokerOptions {
   }
 
   /** Prints the end of each node's log, which is deleted with the run's directory. */
-  static void printLogs(BrokerCluster cluster) throws IOException {
-    for (BrokerProcess node : cluster.nodes()) {
+  static void printLogs(TestCluster cluster) throws IOException {
+    for (TestBroker node : cluster.nodes()) {
       if (Files.exists(node.log())) {
         List<String> lines = Files.readAllLines(node.log());
         System.err.println("The end of " + node.log() + ":");

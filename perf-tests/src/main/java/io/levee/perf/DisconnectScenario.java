@@ -1,9 +1,9 @@
 package io.levee.perf;
 
-import io.levee.faults.cluster.BrokerCluster;
 import io.levee.perf.work.Done;
 import io.levee.perf.work.RemoteLoad;
 import io.levee.store.cluster.ClusterStatus;
+import io.levee.system.TestCluster;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,7 +44,7 @@ final class DisconnectScenario extends NetworkScenario {
       return;
     }
     require(seconds > 0, "--seconds must be positive.");
-    try (BrokerCluster cluster = brokers.replicated(workplace.fresh("cluster")).build()) {
+    try (TestCluster cluster = brokers.replicated(workplace.fresh("cluster")).build()) {
       try {
         measure(cluster);
       } catch (Exception e) {
@@ -58,8 +58,8 @@ final class DisconnectScenario extends NetworkScenario {
   }
 
   /** The two loads take turns, so there are idle connections too, which live on keep-alives. */
-  private void measure(BrokerCluster cluster) throws Exception {
-    cluster.start();
+  private void measure(TestCluster cluster) throws Exception {
+    cluster.launch();
     cluster.awaitCaughtUp();
     long firstTerm = term(cluster);
     String url = RecommendedUrl.of(cluster, "tcp");
@@ -81,7 +81,7 @@ final class DisconnectScenario extends NetworkScenario {
     }
   }
 
-  private static long term(BrokerCluster cluster) {
+  private static long term(TestCluster cluster) {
     return cluster
         .status()
         .flatMap(ClusterStatus::leader)

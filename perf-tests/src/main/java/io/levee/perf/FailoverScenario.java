@@ -1,8 +1,5 @@
 package io.levee.perf;
 
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.perf.TakeoverLog.Phases;
 import io.levee.perf.process.PeakHeap;
 import io.levee.perf.process.Processes;
@@ -10,6 +7,9 @@ import io.levee.perf.result.Spread;
 import io.levee.perf.sample.SampleStore;
 import io.levee.perf.work.GapProbe;
 import io.levee.perf.work.StoredFiles;
+import io.levee.system.ClusterBuilder;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import io.levee.testkit.process.Launcher;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -80,7 +80,7 @@ final class FailoverScenario extends NetworkScenario {
       if (cutOff) {
         onMachines(nodes, workplace).adapter("allowPlaintext", true);
       }
-      try (BrokerCluster cluster =
+      try (TestCluster cluster =
           nodes
               .jvmOptions(TakeoverLog.JVM_OPTIONS.toArray(String[]::new))
               .jvmOptions("-Xlog:gc:file=\"" + directory.resolve("gc-%p.log") + "\"::filecount=0")
@@ -97,7 +97,7 @@ final class FailoverScenario extends NetworkScenario {
     }
   }
 
-  private void measure(BrokerCluster cluster, long backlog) throws Exception {
+  private void measure(TestCluster cluster, long backlog) throws Exception {
     print(
         "%s the leader of three brokers with %,d messages waiting:",
         cutOff ? "Cutting off" : "Killing", backlog);
@@ -105,7 +105,7 @@ final class FailoverScenario extends NetworkScenario {
       SampleStore.Shape shape = new SampleStore.Shape(backlog, bodyBytes, 4, 0, 1_000);
       SampleStore.write(cluster.nodes().get(0).directory(), shape, written -> {});
     }
-    cluster.start();
+    cluster.launch();
     List<Round> kills = new ArrayList<>();
     List<GapProbe.Gap> tlsGaps = new ArrayList<>();
     long peakResidentBytes = 0;
@@ -119,7 +119,7 @@ final class FailoverScenario extends NetworkScenario {
         // The cuts are spread over the period of a client's inactivity check.
         Thread.sleep(SETTLE_MILLIS + (cutOff ? RecommendedUrl.TIMEOUT_MILLIS * round / rounds : 0));
         awaitSends(cluster, probes);
-        BrokerProcess leader = cluster.awaitActive();
+        TestBroker leader = cluster.awaitActive();
         peakResidentBytes = Math.max(peakResidentBytes, peakResidentBytes(List.of(leader)));
 
         setLink(leader, "down");
@@ -138,7 +138,7 @@ final class FailoverScenario extends NetworkScenario {
         peakResidentBytes = Math.max(peakResidentBytes, peakResidentBytes(cluster.others(leader)));
         setLink(leader, "up");
         if (round < rounds) {
-          leader.start();
+          leader.launch();
         }
       }
     }
@@ -150,26 +150,26 @@ final class FailoverScenario extends NetworkScenario {
     metric(prefix(backlog) + "peak_rss", peakResidentBytes / 0x1p20, "MiB");
   }
 
-  private static GapProbe tlsProbe(BrokerCluster cluster) throws JMSException {
+  private static GapProbe tlsProbe(TestCluster cluster) throws JMSException {
     return new GapProbe(
         RecommendedUrl.of(cluster, "ssl"), "large", TLS_BODY_BYTES, TLS_PAUSE_MILLIS);
   }
 
-  private void setLink(BrokerProcess node, String state) throws IOException {
+  private void setLink(TestBroker node, String state) throws IOException {
     if (cutOff) {
       Launcher.of("ip", "link", "set", "eth0", state).wrapper(network.enter(node.id())).run();
     }
   }
 
-  private static void awaitSends(BrokerCluster cluster, List<GapProbe> probes)
+  private static void awaitSends(TestCluster cluster, List<GapProbe> probes)
       throws InterruptedException {
     Instant now = Instant.now();
     cluster.await(
         "confirmed sends", () -> probes.stream().allMatch(each -> each.hasSentAfter(now)));
   }
 
-  private static long peakResidentBytes(List<BrokerProcess> nodes) throws IOException {
-    return Processes.peakResidentBytes(nodes.stream().map(BrokerProcess::handle).toList());
+  private static long peakResidentBytes(List<TestBroker> nodes) throws IOException {
+    return Processes.peakResidentBytes(nodes.stream().map(TestBroker::handle).toList());
   }
 
   private void reportHeap(Path directory, String prefix) throws IOException {

@@ -1,8 +1,8 @@
 package io.levee.perf;
 
-import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.faults.system.Network;
 import io.levee.faults.system.Prerequisites;
+import io.levee.system.ClusterBuilder;
 import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
 import io.levee.testkit.process.SelfSignedKey;

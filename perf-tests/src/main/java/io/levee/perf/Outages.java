@@ -1,8 +1,8 @@
 package io.levee.perf;
 
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.perf.work.Listeners;
+import io.levee.system.ClusterBuilder;
+import io.levee.system.TestCluster;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -49,11 +49,11 @@ final class Outages {
         brokers.replicated(workplace.fresh("levee")).singleNode().adapter("allowPlaintext", true);
     ClusterBuilder control =
         brokers.single(workplace.fresh("kahadb")).otherAdapter(KahaDBPersistenceAdapter.class);
-    try (BrokerCluster levee = scenario.onMachines(node, workplace).build();
-        BrokerCluster kahaDb = scenario.onMachines(control, workplace).build()) {
+    try (TestCluster levee = scenario.onMachines(node, workplace).build();
+        TestCluster kahaDb = scenario.onMachines(control, workplace).build()) {
       try {
-        levee.start();
-        kahaDb.start();
+        levee.launch();
+        kahaDb.launch();
         measure(levee, kahaDb);
       } catch (Exception e) {
         BrokerOptions.printLogs(levee);
@@ -63,7 +63,7 @@ final class Outages {
     }
   }
 
-  private void measure(BrokerCluster levee, BrokerCluster kahaDb) throws Exception {
+  private void measure(TestCluster levee, TestCluster kahaDb) throws Exception {
     List<Group> defaults =
         List.of(
             new Group("tcp", levee.urls()),
@@ -118,7 +118,7 @@ final class Outages {
     group.listeners().close();
   }
 
-  private static int deadLetters(BrokerCluster broker) throws JMSException {
+  private static int deadLetters(TestCluster broker) throws JMSException {
     try (Connection connection = new ActiveMQConnectionFactory(broker.urls()).createConnection()) {
       connection.start();
       Session session = connection.createSession();

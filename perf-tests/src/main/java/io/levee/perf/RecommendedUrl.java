@@ -1,6 +1,6 @@
 package io.levee.perf;
 
-import io.levee.faults.cluster.BrokerCluster;
+import io.levee.system.TestCluster;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -16,7 +16,7 @@ final class RecommendedUrl {
 
   private RecommendedUrl() {}
 
-  static String of(BrokerCluster cluster, String scheme) {
+  static String of(TestCluster cluster, String scheme) {
     return of(cluster.nodes().stream().map(node -> node.url(scheme)).toList());
   }
 

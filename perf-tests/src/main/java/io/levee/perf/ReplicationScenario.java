@@ -1,8 +1,5 @@
 package io.levee.perf;
 
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.perf.MessageCosts.Counters;
 import io.levee.perf.contest.SyncDelays;
 import io.levee.perf.process.Build;
@@ -14,6 +11,9 @@ import io.levee.perf.result.SyncDelay;
 import io.levee.perf.work.Done;
 import io.levee.perf.work.RemoteLoad;
 import io.levee.store.cluster.Peer;
+import io.levee.system.ClusterBuilder;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.net.URI;
@@ -134,8 +134,8 @@ final class ReplicationScenario extends Scenario {
     UnaryOperator<Launcher> disk = SyncDelays.preload(syncDelay, workplace.fresh("sync-delay"));
     try (DelayedNetwork network =
             new DelayedNetwork(Duration.ofNanos(Math.round(networkDelayMillis * 1e6)));
-        BrokerCluster reference = reference(workplace).launchers(disk).build();
-        BrokerCluster replicated = replicated(workplace, "replicated").launchers(disk).build()) {
+        TestCluster reference = reference(workplace).launchers(disk).build();
+        TestCluster replicated = replicated(workplace, "replicated").launchers(disk).build()) {
       try {
         Side other = start(reference, network);
         Side three = start(replicated, network);
@@ -168,13 +168,13 @@ final class ReplicationScenario extends Scenario {
         : builder;
   }
 
-  private Side start(BrokerCluster cluster, DelayedNetwork network) throws Exception {
+  private Side start(TestCluster cluster, DelayedNetwork network) throws Exception {
     boolean replicates = cluster.nodes().size() > 1;
     boolean relayed = replicates && networkDelayMillis > 0;
     if (relayed) {
       network.relay(cluster.peers());
     }
-    Side side = new Side(cluster, cluster.start(), relayed);
+    Side side = new Side(cluster, cluster.launch(), relayed);
     if (replicates) {
       cluster.awaitCaughtUp();
     }
@@ -266,9 +266,9 @@ final class ReplicationScenario extends Scenario {
   }
 
   /** One of the two clusters. The clients use no failover, so a change of leader fails the run. */
-  private record Side(BrokerCluster cluster, BrokerProcess leader, boolean relayed) {
+  private record Side(TestCluster cluster, TestBroker leader, boolean relayed) {
 
-    List<BrokerProcess> followers() {
+    List<TestBroker> followers() {
       return cluster.others(leader);
     }
 
@@ -305,12 +305,11 @@ final class ReplicationScenario extends Scenario {
     }
 
     long peakResidentBytes() throws IOException {
-      return Processes.peakResidentBytes(
-          cluster.nodes().stream().map(BrokerProcess::handle).toList());
+      return Processes.peakResidentBytes(cluster.nodes().stream().map(TestBroker::handle).toList());
     }
 
-    private static long cpuNanos(List<BrokerProcess> nodes) throws IOException {
-      return Processes.cpuNanos(nodes.stream().map(BrokerProcess::handle).toList());
+    private static long cpuNanos(List<TestBroker> nodes) throws IOException {
+      return Processes.cpuNanos(nodes.stream().map(TestBroker::handle).toList());
     }
   }
 }

@@ -3,111 +3,146 @@ package io.levee.system;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.levee.activemq.BrokerSupervisor;
-import io.levee.testkit.ForkedJvm;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
-import java.io.NotSerializableException;
-import java.io.ObjectInputStream;
-import java.io.ObjectOutputStream;
 import java.lang.System.Logger.Level;
-import java.util.Base64;
+import java.net.Socket;
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Scanner;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.TransportConnection;
+import org.apache.activemq.broker.TransportConnector;
 
-/** The process of a forked {@link TestBroker}. It ends with its broker, or with its parent. */
+/**
+ * The process of a forked {@link TestBroker}. It ends with its broker, or with its parent. The
+ * rolling upgrades run it on the jars of Levee 1.0.0, without the test kit.
+ */
 final class ForkedBroker {
 
-  // Requests on the standard input. The reply to each but a stop repeats it.
+  // Requests on the standard input.
   static final String STOP = "stop";
-  static final String STARTED = "test broker started";
-  static final String ACTIVE = "test broker active: ";
+  static final String DROP_CONNECTIONS = "drop-connections";
 
-  /** Writes to the standard error, which the parent reports. */
+  // Reports on the standard output.
+  static final String STARTED = "broker-state: started";
+  static final String ACTIVE = "broker-state: active";
+  static final String INACTIVE = "broker-state: inactive";
+  static final String DROPPED = "connections dropped: ";
+
+  /** Writes to the standard error, which the parent reports or logs. */
   private static final System.Logger log = System.getLogger(ForkedBroker.class.getName());
 
-  /** Held during a requested stop, so that its failure decides the exit status. */
-  private static final Object STOPPING = new Object();
+  private interface Task {
+    void run() throws Exception;
+  }
 
-  private ForkedBroker() {}
+  private final BrokerSpec spec;
+  private final CompletableFuture<AutoCloseable> stoppable = new CompletableFuture<>();
+  private volatile BrokerService latest;
 
-  static ForkedJvm launch(BrokerSpec spec, List<String> jvmOptions) throws IOException {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
-      out.writeObject(spec);
-    } catch (NotSerializableException e) {
-      throw new IllegalStateException(
-          "A setup of a forked broker captures an instance of %s. Create that inside the setup."
-              .formatted(e.getMessage()),
-          e);
-    }
-    String argument = Base64.getEncoder().encodeToString(bytes.toByteArray());
-    return ForkedJvm.start(jvmOptions, ForkedBroker.class, argument);
+  private ForkedBroker(BrokerSpec spec) {
+    this.spec = spec;
   }
 
   public static void main(String[] args) {
-    int status = 0;
-    try (ObjectInputStream in =
-        new ObjectInputStream(new ByteArrayInputStream(Base64.getDecoder().decode(args[0])))) {
-      run((BrokerSpec) in.readObject());
-    } catch (Exception | LinkageError e) {
-      log.log(Level.ERROR, "The broker has failed", e);
-      status = 1;
-    }
-    synchronized (STOPPING) {
-      System.exit(status);
-    }
+    haltOnFailure(() -> new ForkedBroker(BrokerSpec.decode(args[0])).run());
   }
 
-  private static void run(BrokerSpec spec) throws Exception {
-    CompletableFuture<Void> started = new CompletableFuture<>();
+  private void run() throws Exception {
+    inBackground("test-broker-requests", this::serve);
     if (spec.supervised) {
-      BrokerSupervisor supervisor = BrokerSupervisor.start(spec::newBroker);
-      serve(supervisor, started, () -> TestBroker.leads(supervisor));
-      started.complete(null);
+      BrokerSupervisor supervisor = BrokerSupervisor.start(this::newBroker);
+      stoppable.complete(supervisor);
+      Runtime.getRuntime().addShutdownHook(new Thread(supervisor::close));
+      System.out.println(STARTED);
+      inBackground("test-broker-states", () -> reportStates(supervisor));
       supervisor.awaitTermination();
     } else {
-      BrokerService broker = spec.newBroker();
-      serve(broker::stop, started, started::isDone);
-      broker.start();
-      started.complete(null);
+      BrokerService broker = newBroker();
+      stoppable.complete(broker::stop);
+      broker.start(); // a standby waits here
+      System.out.println(ACTIVE);
+      System.out.println(STARTED);
       broker.waitUntilStopped();
+      System.out.println(INACTIVE);
+    }
+    exitAfter(() -> {});
+  }
+
+  private BrokerService newBroker() throws Exception {
+    latest = spec.newBroker();
+    return latest;
+  }
+
+  private static void reportStates(BrokerSupervisor supervisor) throws InterruptedException {
+    while (true) {
+      Optional<BrokerService> active = supervisor.awaitActive(Duration.ofMinutes(1));
+      if (active.isPresent()) {
+        System.out.println(ACTIVE);
+        active.get().waitUntilStopped();
+        System.out.println(INACTIVE);
+      }
     }
   }
 
-  private static void serve(
-      AutoCloseable broker, CompletableFuture<Void> started, BooleanSupplier active) {
-    Runnable requests =
-        () -> {
-          Scanner in = new Scanner(System.in, UTF_8);
-          while (in.hasNextLine()) {
-            switch (in.nextLine()) {
-              case STOP -> stop(broker);
-              case STARTED -> {
-                var unused = started.thenRun(() -> System.out.println(STARTED));
-              }
-              default -> System.out.println(ACTIVE + active.getAsBoolean());
-            }
-          }
-          Runtime.getRuntime().halt(1);
-        };
-    Thread thread = new Thread(requests, "test-broker-requests");
+  private void serve() throws IOException {
+    Scanner in = new Scanner(System.in, UTF_8);
+    while (in.hasNextLine()) {
+      String request = in.nextLine();
+      switch (request) {
+        case STOP -> exitAfter(stoppable.join()::close);
+        case DROP_CONNECTIONS -> System.out.println(DROPPED + resetConnections());
+        default -> throw new IOException("Unknown request: " + request);
+      }
+    }
+    throw new EOFException("The parent process has ended");
+  }
+
+  /** Synchronized, so that the failure of a requested stop decides the exit status. */
+  private synchronized void exitAfter(Task stop) {
+    haltOnFailure(stop);
+    System.exit(0);
+  }
+
+  /** Resets the sockets below ActiveMQ's transport, so that both ends see a network fault. */
+  private int resetConnections() throws IOException {
+    // Listed first, so that a client that reconnects at once is not reset twice.
+    List<Socket> sockets = new ArrayList<>();
+    for (TransportConnector connector : latest.getTransportConnectors()) {
+      for (TransportConnection connection : connector.getConnections()) {
+        sockets.add(connection.getTransport().narrow(Socket.class));
+      }
+    }
+    for (Socket socket : sockets) {
+      try {
+        socket.setSoLinger(true, 0);
+        socket.close();
+      } catch (SocketException e) {
+        if (!socket.isClosed()) {
+          throw e;
+        }
+      }
+    }
+    return sockets.size();
+  }
+
+  private static void inBackground(String name, Task task) {
+    Thread thread = new Thread(() -> haltOnFailure(task), name);
     thread.setDaemon(true);
     thread.start();
   }
 
-  private static void stop(AutoCloseable broker) {
-    synchronized (STOPPING) {
-      try {
-        broker.close();
-      } catch (Exception e) {
-        log.log(Level.ERROR, "The broker's stop has failed", e);
-        System.exit(1);
-      }
-      System.exit(0);
+  private static void haltOnFailure(Task task) {
+    try {
+      task.run();
+    } catch (Exception | Error e) {
+      log.log(Level.ERROR, "The broker has failed in " + Thread.currentThread().getName(), e);
+      Runtime.getRuntime().halt(1);
     }
   }
 }

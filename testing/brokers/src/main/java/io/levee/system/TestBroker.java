@@ -7,16 +7,26 @@ import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.store.cluster.ReplicaRole;
 import io.levee.store.cluster.ReplicaStatus;
 import io.levee.testkit.ForkedJvm;
+import io.levee.testkit.process.Launcher;
+import io.levee.testkit.process.Ports;
+import io.levee.testkit.process.Signals;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import java.io.File;
 import java.io.IOException;
 import java.io.Serializable;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
@@ -25,7 +35,7 @@ import org.apache.activemq.store.PersistenceAdapter;
 /**
  * A broker on Levee or KahaDB, in this JVM or forked. It has ActiveMQ's defaults, except that JMX
  * is off. It keeps its directories and its loopback port over restarts, and each start applies all
- * setups so far.
+ * setups so far. Any thread may inject a fault into a forked one.
  */
 public final class TestBroker implements AutoCloseable {
 
@@ -43,17 +53,28 @@ public final class TestBroker implements AutoCloseable {
     void apply(T target) throws Exception;
   }
 
+  private final String id;
   private final BrokerSpec spec;
   private final List<String> jvmOptions = new ArrayList<>();
   private final List<Connection> connections = new CopyOnWriteArrayList<>();
+  private Function<List<String>, Launcher> launchers =
+      options -> ForkedJvm.launcher(options, ForkedBroker.class);
+  private Path log;
   private boolean forked;
+  private boolean paused;
   private volatile BrokerService service;
   private volatile BrokerSupervisor supervisor;
-  private volatile ForkedJvm process; // null unless it runs
+  private volatile BrokerJvm process; // null unless it runs
 
   /** The store is in the subdirectory {@code levee} or {@code kahadb} of {@code data}. */
   public TestBroker(Store store, Path data) {
-    spec = new BrokerSpec(store, data);
+    this(String.valueOf(data.getFileName()), new BrokerSpec(store, data));
+    spec.urls.put("tcp", "tcp://127.0.0.1:" + Ports.free());
+  }
+
+  TestBroker(String id, BrokerSpec spec) {
+    this.id = id;
+    this.spec = spec;
   }
 
   public static TestBroker levee(Path data) {
@@ -94,6 +115,13 @@ public final class TestBroker implements AutoCloseable {
     return this;
   }
 
+  /** Forks the broker with a command of the caller's, and appends its output to {@code file}. */
+  TestBroker forkedBy(Function<List<String>, Launcher> byOptions, Path file) {
+    launchers = byOptions.andThen(launcher -> launcher.errorsTo(file));
+    log = file;
+    return forked();
+  }
+
   /** Forks the broker, with {@code jars} instead of the ActiveMQ on this JVM's class path. */
   public TestBroker onActiveMq(List<Path> jars) {
     Stream<String> others =
@@ -132,35 +160,24 @@ public final class TestBroker implements AutoCloseable {
   }
 
   /** Starts a forked broker and returns at once, as a standby needs. */
-  public TestBroker launch() throws IOException {
+  public synchronized TestBroker launch() throws IOException {
     if (process != null) {
       throw new IllegalStateException("The broker at " + url() + " is running. Stop or kill it.");
     }
-    process = ForkedBroker.launch(spec, jvmOptions);
+    note("start");
+    process =
+        new BrokerJvm(launchers.apply(jvmOptions).arguments(spec.encode()).start(), this::note);
     return this;
   }
 
   /** Waits for a launched broker. If its process ends first, the error has its output. */
   public void awaitStarted() throws IOException {
-    ask(ForkedBroker.STARTED);
-  }
-
-  private String ask(String request) throws IOException {
-    if (isAlive(process())) {
-      process.sendLine(request);
-    }
-    return process.awaitLineWith(request);
-  }
-
-  private static boolean isAlive(ForkedJvm jvm) {
-    return ProcessHandle.of(jvm.pid()).filter(ProcessHandle::isAlive).isPresent();
+    process().awaitLine(0, ForkedBroker.STARTED);
   }
 
   /** Returns a broker without directories, adapter and connector. */
   public static BrokerService bareService() {
-    BrokerService broker = new LoginBrokerService();
-    broker.setUseJmx(false);
-    return broker;
+    return BrokerSpec.bareService();
   }
 
   /** Returns what {@link #start()} would start, for a test of the start itself. */
@@ -172,12 +189,41 @@ public final class TestBroker implements AutoCloseable {
     return spec.newAdapter();
   }
 
-  public String url() {
-    return spec.url;
+  /** Returns the id of a cluster's node. */
+  public String id() {
+    return id;
   }
 
-  public Path storeDirectory() {
+  public String url() {
+    return url("tcp");
+  }
+
+  /** Returns the URL of a connector that {@link ClusterBuilder#connectors} has added. */
+  public String url(String scheme) {
+    return Objects.requireNonNull(spec.urls.get(scheme), scheme);
+  }
+
+  /** Returns the adapter's directory. */
+  public Path directory() {
     return spec.storeDirectory.toPath();
+  }
+
+  /** Returns the log of all starts and faults of a node that a {@link ClusterBuilder} has built. */
+  public Path log() {
+    return require(log);
+  }
+
+  /** Appends a line to the {@link #log}, if the broker has one. */
+  public void note(String text) {
+    if (log == null) {
+      return;
+    }
+    String line = LocalTime.now(ZoneId.systemDefault()) + " [campaign] " + text + "\n";
+    try {
+      Files.writeString(log, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    } catch (IOException e) {
+      throw new UncheckedIOException("Cannot write " + log, e);
+    }
   }
 
   /** Returns the broker in this JVM. For a node of a cluster, waits until it is active. */
@@ -198,8 +244,12 @@ public final class TestBroker implements AutoCloseable {
     return supervisor().replicaStatus().orElseThrow();
   }
 
-  public ForkedJvm process() {
+  public BrokerJvm process() {
     return require(process);
+  }
+
+  public ProcessHandle handle() {
+    return process().child.handle();
   }
 
   private <T> T require(T part) {
@@ -212,19 +262,33 @@ public final class TestBroker implements AutoCloseable {
   }
 
   /**
-   * Returns whether the broker has started and, in a cluster, leads. Skips the output so far of a
-   * forked one, and waits for a paused one.
+   * Returns whether the broker has started and, in a cluster, leads. A forked one is active as far
+   * as it has reported, unless it is paused.
    */
-  public boolean isActive() throws IOException {
-    if (process != null) {
-      return isAlive(process) && ask(ForkedBroker.ACTIVE).endsWith("true");
-    }
-    return supervisor != null ? leads(supervisor) : service != null && service.isStarted();
+  public boolean isActive() {
+    return activation() > 0;
   }
 
-  static boolean leads(BrokerSupervisor node) {
-    return node.activeBroker().isPresent()
-        && node.replicaStatus().orElseThrow().role() == ReplicaRole.LEADER;
+  /** Is higher for a forked broker that became active later, and 0 if this one is not active. */
+  synchronized long activation() {
+    if (process != null) {
+      return paused ? 0 : process.activation();
+    }
+    boolean active =
+        supervisor != null
+            ? supervisor.activeBroker().isPresent() && status().role() == ReplicaRole.LEADER
+            : service != null && service.isStarted();
+    return active ? 1 : 0;
+  }
+
+  /** Returns whether a forked broker was launched, and not killed or stopped since. */
+  public synchronized boolean isStarted() {
+    return process != null;
+  }
+
+  /** Returns whether the process of a forked broker has ended by itself. */
+  public synchronized boolean hasCrashed() {
+    return process != null && !process.child.isAlive();
   }
 
   /** Returns a started connection, which {@link #stop} closes. {@code options} is a URL's query. */
@@ -237,11 +301,54 @@ public final class TestBroker implements AutoCloseable {
     return connection;
   }
 
-  /** Ends a forked broker with SIGKILL. */
-  public void kill() {
-    process().kill();
+  /** Sends SIGSTOP and waits until all threads have stopped. */
+  public synchronized void pause() throws IOException, InterruptedException {
+    Signals.suspend(List.of(handle()));
+    paused = true;
+    note("SIGSTOP");
+  }
+
+  /** Sends SIGCONT. */
+  public synchronized void resume() throws IOException {
+    note("SIGCONT");
+    Signals.resume(handle());
+    paused = false;
+  }
+
+  /** Has a forked broker reset the sockets of all clients, and waits until that is done. */
+  public synchronized void dropConnections() throws IOException {
+    process().dropConnections();
+  }
+
+  /** Sends SIGKILL and waits for the end. Does nothing if a forked broker is not started. */
+  public synchronized void kill() {
+    if (process != null || !forked) {
+      process().kill();
+      release();
+      note("SIGKILL");
+    }
+  }
+
+  /** Sends SIGTERM and waits for the end. */
+  public synchronized void terminate() throws InterruptedException {
+    note("SIGTERM");
+    handle().destroy();
+    if (!process.child.endsWithin(TestCluster.TIMEOUT)) {
+      throw new ClusterFailure("Node " + id + " did not stop after SIGTERM." + seeLog());
+    }
+    release().readAll();
+  }
+
+  String seeLog() {
+    return log == null ? "" : " See " + log;
+  }
+
+  private synchronized BrokerJvm release() {
+    BrokerJvm ending = process;
     process = null;
+    paused = false;
     connections.clear(); // they fail by themselves, and closing them would throw
+    return ending;
   }
 
   /** Stops the broker in order, if it runs, and waits for that. */
@@ -251,22 +358,25 @@ public final class TestBroker implements AutoCloseable {
         connection.close();
       }
     } finally {
-      connections.clear();
       stopBroker();
     }
   }
 
   private void stopBroker() throws Exception {
-    if (process != null) {
-      try (ForkedJvm ending = process) {
-        process = null;
-        if (isAlive(ending)) {
-          ending.sendLine(ForkedBroker.STOP);
+    BrokerJvm ending = release();
+    if (ending != null) {
+      try {
+        note("stop");
+        if (ending.child.isAlive()) {
+          ending.child.sendLine(ForkedBroker.STOP);
         }
         List<String> output = ending.readAll();
         if (ending.exitCode() != 0) {
-          throw new IllegalStateException("The broker's stop failed: " + String.join("\n", output));
+          throw new IllegalStateException(
+              "The broker's stop failed: " + String.join("\n", output) + seeLog());
         }
+      } finally {
+        ending.kill();
       }
     } else if (supervisor != null) {
       supervisor.close();
@@ -288,5 +398,10 @@ public final class TestBroker implements AutoCloseable {
     } catch (Exception e) {
       throw new IllegalStateException("The broker at " + url() + " does not stop.", e);
     }
+  }
+
+  @Override
+  public String toString() {
+    return id;
   }
 }

@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -59,7 +60,7 @@ public abstract class FaultCase {
 
   /** The directory of the adapter. */
   public final Path adapterDirectory() {
-    return server.storeDirectory();
+    return server.directory();
   }
 
   public final void moveTo(Path other) {

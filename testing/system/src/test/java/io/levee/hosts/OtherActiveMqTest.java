@@ -113,13 +113,13 @@ final class OtherActiveMqTest {
       assertThat(apart.getXAResource().isSameRM(own)).as("the error's remedy").isFalse();
       own.prepare(xid(1));
       send(shop, 2, XAResource.TMNOFLAGS).prepare(xid(2));
-      levee("xa", "commit", broker.storeDirectory(), branch(2), "--online", "--yes");
+      levee("xa", "commit", broker.directory(), branch(2), "--online", "--yes");
 
       broker.kill();
       Path export = directory.resolve("export.jsonl");
-      assertThat(Levee.run("export", broker.storeDirectory(), export).status()).isNotZero();
-      levee("export", broker.storeDirectory(), export, "--in-doubt", "commit");
-      levee("backup", broker.storeDirectory(), directory.resolve("backup"));
+      assertThat(Levee.run("export", broker.directory(), export).status()).isNotZero();
+      levee("export", broker.directory(), export, "--in-doubt", "commit");
+      levee("backup", broker.directory(), directory.resolve("backup"));
       levee("restore", directory.resolve("backup"), directory.resolve("restored"));
       broker.storeIn(directory.resolve("restored")).start();
 
@@ -198,8 +198,7 @@ final class OtherActiveMqTest {
               () -> send(login(broker.url(), "shop"), 2, XAResource.TMNOFLAGS).prepare(xid(2)))
           .isInstanceOf(XAException.class);
 
-      levee(
-          "move", broker.storeDirectory(), "parked", "--to", "work", "--all", "--online", "--yes");
+      levee("move", broker.directory(), "parked", "--to", "work", "--all", "--online", "--yes");
 
       assertThat(receive(broker)).isEqualTo("parked");
     }
@@ -251,7 +250,7 @@ final class OtherActiveMqTest {
     try (TestBroker broker = TestBroker.levee(directory).onActiveMq(jars("5"))) {
       assertThatThrownBy(broker::start)
           .hasMessageContainingAll("The broker is ActiveMQ 5.19.", "-activemq5.zip");
-      assertThat(broker.storeDirectory()).doesNotExist();
+      assertThat(broker.directory()).doesNotExist();
     }
   }
 }

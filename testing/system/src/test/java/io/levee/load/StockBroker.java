@@ -1,9 +1,9 @@
 package io.levee.load;
 
+import io.levee.system.BrokerJvm;
 import io.levee.system.TestBroker;
 import io.levee.system.TestBroker.Setup;
 import io.levee.system.TestBroker.Store;
-import io.levee.testkit.ForkedJvm;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -49,7 +49,7 @@ final class StockBroker implements AutoCloseable {
   private final TestBroker broker;
   private final Path data;
   private final Queue<ActiveMQConnection> connections = new ConcurrentLinkedQueue<>();
-  private volatile ForkedJvm process;
+  private volatile BrokerJvm process;
   private volatile long launched;
   private int starts;
 

@@ -44,6 +44,11 @@ public final class ForkedJvm implements AutoCloseable {
    */
   public static ForkedJvm start(List<String> jvmArgs, Class<?> main, String... args)
       throws IOException {
+    return new ForkedJvm(launcher(jvmArgs, main).arguments(args).start());
+  }
+
+  /** Returns the command that {@link #start(List, Class, String...)} runs, without arguments. */
+  public static Launcher launcher(List<String> jvmArgs, Class<?> main) {
     List<String> options =
         new ArrayList<>(List.of("-ea", "-XX:TieredStopAtLevel=1", "-XX:+ErrorFileToStdout"));
     if (!configuresMemory(jvmArgs)) {
@@ -53,7 +58,7 @@ public final class ForkedJvm implements AutoCloseable {
       options.add("-Dlevee.index=" + System.getProperty("levee.index"));
     }
     options.addAll(jvmArgs);
-    return new ForkedJvm(Launcher.java(options, main).arguments(args).start());
+    return Launcher.java(options, main);
   }
 
   /** A JVM refuses to start with two collectors, and it also takes options from the environment. */

@@ -3,8 +3,8 @@ package io.levee.faults.clients;
 import io.levee.faults.clients.model.Lane;
 import io.levee.faults.clients.oracle.History;
 import io.levee.faults.cluster.BrokerInspector;
-import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.exactlyonce.journal.Event;
+import io.levee.system.TestBroker;
 import jakarta.jms.JMSException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -36,16 +36,16 @@ final class Audit {
     drain(deployment);
     if (missesMessages(deployment.history(), lastRound)) {
       // A message that the broker only fails to dispatch is not lost.
-      BrokerProcess active = deployment.brokers().awaitActive();
+      TestBroker active = deployment.brokers().awaitActive();
       deployment.record(lastRound, Event.FAULT, "restart, to look for missing messages");
-      active.stop();
-      active.start();
+      active.terminate();
+      active.launch();
       drain(deployment);
     }
   }
 
   private static void drain(Deployment deployment) throws JMSException, InterruptedException {
-    BrokerProcess active = deployment.brokers().awaitActive();
+    TestBroker active = deployment.brokers().awaitActive();
     try (Collector collector = new Collector(active, deployment.journal())) {
       collector.drain(deployment.history().lanes());
     }

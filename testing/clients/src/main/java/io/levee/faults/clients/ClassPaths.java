@@ -17,7 +17,8 @@ final class ClassPaths {
   static final String OWN = System.getProperty("java.class.path");
 
   private static final List<String> HARNESS_JARS =
-      List.of("levee-client-matrix", "levee-fault-tests", "levee-store-testkit");
+      List.of(
+          "levee-client-matrix", "levee-fault-tests", "levee-store-testkit", "levee-test-brokers");
 
   private ClassPaths() {}
 

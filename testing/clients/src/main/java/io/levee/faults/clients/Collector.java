@@ -4,12 +4,12 @@ import io.levee.faults.clients.model.Address;
 import io.levee.faults.clients.model.Item;
 import io.levee.faults.clients.model.Lane;
 import io.levee.faults.clients.stack.JmsMessages;
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.CampaignFailure;
 import io.levee.faults.cluster.exactlyonce.journal.Entry;
 import io.levee.faults.cluster.exactlyonce.journal.Event;
 import io.levee.faults.cluster.exactlyonce.journal.Journal;
+import io.levee.system.ClusterFailure;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MapMessage;
@@ -47,7 +47,7 @@ final class Collector implements AutoCloseable {
   private final Session queries;
   private final Map<String, MessageConsumer> consumers = new LinkedHashMap<>();
 
-  Collector(BrokerProcess broker, Journal journal) throws JMSException {
+  Collector(TestBroker broker, Journal journal) throws JMSException {
     this.journal = journal;
     connection = new ActiveMQConnectionFactory(broker.url() + UNFILTERED).createConnection();
     connection.start();
@@ -135,8 +135,8 @@ final class Collector implements AutoCloseable {
           .createProducer(
               JmsMessages.destination(queries, new Address(name, lane.orders().topic())))
           .send(request);
-      if (!(replies.receive(BrokerCluster.TIMEOUT.toMillis()) instanceof MapMessage statistics)) {
-        throw new CampaignFailure("The broker sent no statistics of " + lane.orders().name());
+      if (!(replies.receive(TestCluster.TIMEOUT.toMillis()) instanceof MapMessage statistics)) {
+        throw new ClusterFailure("The broker sent no statistics of " + lane.orders().name());
       }
       return statistics.getLong("inflightCount");
     }

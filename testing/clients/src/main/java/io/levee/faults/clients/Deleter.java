@@ -3,9 +3,9 @@ package io.levee.faults.clients;
 import io.levee.faults.clients.model.Address;
 import io.levee.faults.clients.model.Round;
 import io.levee.faults.clients.oracle.History;
-import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.exactlyonce.journal.Event;
 import io.levee.faults.cluster.exactlyonce.journal.Journal;
+import io.levee.system.TestBroker;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
@@ -47,8 +47,7 @@ final class Deleter {
   }
 
   /** Deletes subscribers' queues, durable subscriptions and the scratch queue, in turn. */
-  void run(BrokerProcess broker, SplittableRandom random)
-      throws JMSException, InterruptedException {
+  void run(TestBroker broker, SplittableRandom random) throws JMSException, InterruptedException {
     try (ActiveMQConnection connection =
         (ActiveMQConnection) new ActiveMQConnectionFactory(broker.url()).createConnection()) {
       connection.setClientID("deleter");

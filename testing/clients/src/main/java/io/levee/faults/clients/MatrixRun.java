@@ -7,11 +7,11 @@ import io.levee.faults.clients.oracle.History;
 import io.levee.faults.clients.oracle.Oracle;
 import io.levee.faults.clients.oracle.Outcome;
 import io.levee.faults.clients.worker.Workers;
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.faults.cluster.exactlyonce.Topology;
 import io.levee.faults.cluster.exactlyonce.journal.Journal;
 import io.levee.faults.cluster.exactlyonce.journal.JournalTail;
+import io.levee.system.ClusterBuilder;
+import io.levee.system.TestCluster;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -48,11 +48,11 @@ record MatrixRun(Settings settings, Store store, boolean leader) {
     List<Round> rounds = settings.rounds(leader);
     try (Journal journal = new Journal(journalFile);
         JournalTail tail = new JournalTail(journalFile);
-        BrokerCluster brokers = brokers(directory);
+        TestCluster brokers = brokers(directory);
         Workers workers = new Workers(directory)) {
       Deployment deployment = new Deployment(brokers, workers, journal, tail, history);
       startWorkers(deployment, journalFile);
-      brokers.start();
+      brokers.launch();
       Rounds driver = new Rounds(deployment);
       driver.warmUp();
       for (Round round : rounds) {
@@ -76,12 +76,12 @@ record MatrixRun(Settings settings, Store store, boolean leader) {
     return Oracle.judge(history, rounds);
   }
 
-  private BrokerCluster brokers(Path directory) throws IOException {
+  private TestCluster brokers(Path directory) throws IOException {
     ClusterBuilder builder =
         topology()
-            .configure(BrokerCluster.in(directory))
+            .configure(TestCluster.in(directory))
             .connectors("amqp", "stomp", "mqtt")
-            .customizer(MatrixBroker.class);
+            .with(MatrixBroker.SETUP);
     if (topology() == Topology.CLUSTER) {
       builder.adapter("electionTimeoutMillis", ELECTION_TIMEOUT_MILLIS);
     }

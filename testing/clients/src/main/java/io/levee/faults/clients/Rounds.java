@@ -6,10 +6,10 @@ import io.levee.faults.clients.model.Round;
 import io.levee.faults.clients.worker.Phase;
 import io.levee.faults.clients.worker.Phase.Load;
 import io.levee.faults.clients.worker.Workers;
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.CampaignFailure;
 import io.levee.faults.cluster.exactlyonce.journal.Event;
+import io.levee.system.ClusterFailure;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -24,7 +24,7 @@ final class Rounds {
   private static final Duration FILL_LIMIT = Duration.ofSeconds(6);
 
   private final Deployment deployment;
-  private final BrokerCluster brokers;
+  private final TestCluster brokers;
   private final Workers workers;
   private final List<Lane> lanes;
 
@@ -41,9 +41,9 @@ final class Rounds {
       long start = System.nanoTime();
       Completion completion = new Completion(deployment, collector, Round.WARM_UP);
       for (List<Lane> cold = lanes; !cold.isEmpty(); cold = completion.incomplete()) {
-        if (System.nanoTime() - start > BrokerCluster.TIMEOUT.toNanos()) {
+        if (System.nanoTime() - start > TestCluster.TIMEOUT.toNanos()) {
           workers.logThreads();
-          throw new CampaignFailure("These lanes do not work even without a fault: " + cold);
+          throw new ClusterFailure("These lanes do not work even without a fault: " + cold);
         }
         completion.collect();
       }
@@ -63,7 +63,7 @@ final class Rounds {
 
     deployment.record(round.number(), Event.FAULT, round.event() + ", seed " + round.seed());
     String description = inject(round, random);
-    BrokerProcess active = brokers.awaitActive();
+    TestBroker active = brokers.awaitActive();
     deployment.record(round.number(), Event.BROKER_BACK, active.id());
     workers.enter(new Phase(round.number(), loadSeed, Load.STEADY, false));
     try (Collector collector = new Collector(active, deployment.journal())) {
@@ -90,7 +90,7 @@ final class Rounds {
   }
 
   private String inject(Round round, SplittableRandom random) throws Exception {
-    BrokerProcess active = brokers.awaitActive();
+    TestBroker active = brokers.awaitActive();
     return switch (round.event()) {
       case DROP -> {
         active.dropConnections();
@@ -98,13 +98,13 @@ final class Rounds {
       }
       case RESTART, KILL -> {
         String signal = end(active, round.event() == Disruption.KILL);
-        active.start();
+        active.launch();
         yield signal;
       }
       case LEADER -> {
         String signal = end(active, round.seed() % 2 != 0);
-        BrokerProcess successor = brokers.awaitActiveAmong(brokers.others(active));
-        active.start();
+        TestBroker successor = brokers.awaitActiveAmong(brokers.others(active));
+        active.launch();
         yield signal + " of " + active + ", then " + successor;
       }
       case DELETE -> {
@@ -115,12 +115,12 @@ final class Rounds {
     };
   }
 
-  private static String end(BrokerProcess broker, boolean kill) throws InterruptedException {
+  private static String end(TestBroker broker, boolean kill) throws InterruptedException {
     if (kill) {
       broker.kill();
       return "SIGKILL";
     }
-    broker.stop();
+    broker.terminate();
     return "SIGTERM";
   }
 }

@@ -3,7 +3,7 @@ package io.levee.compatibility.upgrade;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.faults.cluster.BrokerCluster;
+import io.levee.system.TestCluster;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -122,7 +122,7 @@ final class DeferredWork implements AutoCloseable {
         if (texts.size() == expected) {
           producer.send(queue, session.createTextMessage(END));
         }
-        TextMessage message = (TextMessage) consumer.receive(BrokerCluster.TIMEOUT.toMillis());
+        TextMessage message = (TextMessage) consumer.receive(TestCluster.TIMEOUT.toMillis());
         assertThat(message).as("the message in %s after %s", queue, texts).isNotNull();
         texts.add(message.getText());
       }

@@ -1,8 +1,9 @@
 package io.levee.compatibility.upgrade;
 
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.BrokerProcess;
 import io.levee.store.cluster.Peer;
+import io.levee.system.Setups;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,18 +22,20 @@ final class MixedCluster implements AutoCloseable {
   private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-\\d+)?");
 
   private final Path directory;
-  private final BrokerCluster brokers;
+  private final TestCluster brokers;
 
   MixedCluster(Path directory) throws IOException {
     this.directory = directory;
     // All nodes get the same options, so each reads its class path from its working directory.
     brokers =
-        BrokerCluster.in(directory)
+        TestCluster.in(directory)
             .wrappers(id -> List.of("sh", "-c", "cd \"$0\" && exec \"$@\"", home(id).toString()))
             .jvmOptions("@" + ARGUMENT_FILE, "-Dorg.slf4j.simpleLogger.log.io.levee=info")
             // The test's time is mostly that of starting JVMs.
             .jvmOptions("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote")
-            .customizer(WithScheduler.class)
+            .with(Setups.DUPLICATES_TO_DEAD_LETTERS)
+            .with(Setups.SCHEDULER)
+            .with(CodeSource.REPORT)
             .adapter("raftLogRetention", "1mb")
             // A starting JVM on a busy machine must not cause an election.
             .adapter("electionTimeoutMillis", 4_000)
@@ -43,7 +46,7 @@ final class MixedCluster implements AutoCloseable {
     return directory.resolve("home-" + id);
   }
 
-  BrokerCluster brokers() {
+  TestCluster brokers() {
     return brokers;
   }
 
@@ -53,23 +56,23 @@ final class MixedCluster implements AutoCloseable {
   }
 
   /** Returns at once. */
-  void start(BrokerProcess node, Release release) throws IOException {
+  void start(TestBroker node, Release release) throws IOException {
     Files.writeString(
         Files.createDirectories(home(node.id())).resolve(ARGUMENT_FILE),
         "-cp \"" + release.classPath() + "\"");
     node.note("release: " + release.name());
-    node.start();
+    node.launch();
   }
 
   /** Restarts a follower, and waits until it has caught up. */
-  void restart(BrokerProcess node, Release release) throws IOException, InterruptedException {
-    node.stop();
+  void restart(TestBroker node, Release release) throws IOException, InterruptedException {
+    node.terminate();
     start(node, release);
     brokers.awaitCaughtUp();
   }
 
-  void transferTo(BrokerProcess node) throws InterruptedException {
-    brokers.admin().transfer(node.id(), BrokerCluster.TIMEOUT);
+  void transferTo(TestBroker node) throws InterruptedException {
+    brokers.admin().transfer(node.id(), TestCluster.TIMEOUT);
     brokers.awaitActiveAmong(List.of(node));
   }
 
@@ -78,7 +81,7 @@ final class MixedCluster implements AutoCloseable {
   }
 
   /** Waits until {@code node} can no longer send the entries up to {@code index}. */
-  void awaitPurged(BrokerProcess node, long index) throws InterruptedException {
+  void awaitPurged(TestBroker node, long index) throws InterruptedException {
     File log = node.directory().resolve("raft").toFile();
     brokers.await("node " + node + " to purge entry " + index, () -> firstIndex(log) > index);
   }
@@ -95,7 +98,7 @@ final class MixedCluster implements AutoCloseable {
   }
 
   /** Waits until the last format that {@code leader} has logged is {@code format}. */
-  void awaitFormat(BrokerProcess leader, int format) throws InterruptedException {
+  void awaitFormat(TestBroker leader, int format) throws InterruptedException {
     String prefix = "uses replication format ";
     brokers.await(
         "node " + leader + " to use format " + format,
@@ -106,12 +109,12 @@ final class MixedCluster implements AutoCloseable {
   }
 
   /** Returns the jar or directory from which {@code node} last loaded the adapter. */
-  Path codeSource(BrokerProcess node) throws IOException {
-    return Path.of(URI.create(Files.readString(home(node.id()).resolve(WithScheduler.CODE_SOURCE))))
+  Path codeSource(TestBroker node) throws IOException {
+    return Path.of(URI.create(Files.readString(home(node.id()).resolve(CodeSource.FILE))))
         .toRealPath();
   }
 
-  private static String log(BrokerProcess node) {
+  private static String log(TestBroker node) {
     try {
       return Files.readString(node.log());
     } catch (IOException e) {

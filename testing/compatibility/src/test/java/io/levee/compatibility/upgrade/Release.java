@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.levee.cli.Main;
 import io.levee.compatibility.Archives;
 import io.levee.compatibility.Resources;
-import io.levee.faults.cluster.BrokerCluster;
+import io.levee.system.TestCluster;
 import io.levee.testkit.process.Launcher;
 import java.io.File;
 import java.io.IOException;
@@ -38,7 +38,7 @@ record Release(String name, List<Path> entries) {
       }
     }
     // Copied, because the manifest of a jar could bring this build's classes with it.
-    copyPackage(BrokerCluster.class, scratch);
+    copyPackage(TestCluster.class, scratch);
     copyPackage(Release.class, scratch);
     entries.add(scratch);
     for (Path entry : current().entries()) {

@@ -1,7 +1,7 @@
 package io.levee.compatibility.upgrade;
 
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.BrokerProcess;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ final class ReplayedBranch {
   private ReplayedBranch() {}
 
   /** Runs the branch up to its commit, and returns the steps that the broker refused. */
-  static List<String> run(BrokerProcess broker, boolean replay) throws Exception {
+  static List<String> run(TestBroker broker, boolean replay) throws Exception {
     ConnectionInfo connection = new ConnectionInfo(CONNECTION);
     connection.setClientId(NAME);
     connection.setFaultTolerant(true);
@@ -77,7 +77,7 @@ final class ReplayedBranch {
 
   private static void request(
       Transport transport, String name, Command command, List<String> refused) throws IOException {
-    if (transport.request(command, (int) BrokerCluster.TIMEOUT.toMillis())
+    if (transport.request(command, (int) TestCluster.TIMEOUT.toMillis())
         instanceof ExceptionResponse) {
       refused.add(name);
     }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.compatibility.LeveeCommand;
 import io.levee.compatibility.Resources;
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.load.Load;
 import io.levee.ratis.log.ReplicationFormat;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,7 +35,7 @@ abstract class RollingUpgrade {
   private Release old;
   private int oldFormat;
   private MixedCluster cluster;
-  private BrokerCluster brokers;
+  private TestCluster brokers;
   private Load load;
   private DeferredWork deferred;
 
@@ -46,7 +46,7 @@ abstract class RollingUpgrade {
     try (MixedCluster started = new MixedCluster(directory)) {
       cluster = started;
       brokers = cluster.brokers();
-      for (BrokerProcess node : brokers.nodes()) {
+      for (TestBroker node : brokers.nodes()) {
         cluster.start(node, old);
       }
       brokers.awaitActive();
@@ -67,12 +67,12 @@ abstract class RollingUpgrade {
 
   private void upgrade() throws Exception {
     brokers.awaitCaughtUp();
-    BrokerProcess last = brokers.awaitActive();
+    TestBroker last = brokers.awaitActive();
     oldFormat = formatOf(last);
-    BrokerProcess first = brokers.others(last).get(0);
-    BrokerProcess second = brokers.others(last).get(1);
+    TestBroker first = brokers.others(last).get(0);
+    TestBroker second = brokers.others(last).get(1);
 
-    first.stop();
+    first.terminate();
     startFromSnapshot(first, current, last);
     assertOnlyNewNodes(first);
     assertThisBuildAdministers();
@@ -85,7 +85,7 @@ abstract class RollingUpgrade {
     cluster.awaitFormat(first, oldFormat);
 
     // A rollback: the baseline must accept the files that this build has left.
-    second.stop();
+    second.terminate();
     old.levee("check", second.directory().toString());
     startFromSnapshot(second, old, first);
     assertThat(old.levee("cluster", "status", "--peers", cluster.peers(), "--timeout", "60"))
@@ -105,7 +105,7 @@ abstract class RollingUpgrade {
   }
 
   /** Keeps a stopped follower down until only a copy of the store can bring it back. */
-  private void startFromSnapshot(BrokerProcess node, Release release, BrokerProcess leader)
+  private void startFromSnapshot(TestBroker node, Release release, TestBroker leader)
       throws Exception {
     load.awaitProgress(); // commits whatever the node may have received last
     long missed = cluster.commitIndex();
@@ -116,7 +116,7 @@ abstract class RollingUpgrade {
     assertThat(brokers.awaitActive()).as("the leader during the copy").isSameAs(leader);
   }
 
-  private void handOver(BrokerProcess successor, String name) throws Exception {
+  private void handOver(TestBroker successor, String name) throws Exception {
     deferred.prepare(name);
     deferred.schedule(name);
     load.throttle(false);
@@ -127,8 +127,8 @@ abstract class RollingUpgrade {
   }
 
   /** Guards against a class path that runs the wrong release. */
-  private void assertOnlyNewNodes(BrokerProcess... expected) throws IOException {
-    for (BrokerProcess node : brokers.nodes()) {
+  private void assertOnlyNewNodes(TestBroker... expected) throws IOException {
+    for (TestBroker node : brokers.nodes()) {
       boolean isNew = List.of(expected).contains(node);
       assertThat(cluster.codeSource(node).startsWith(Resources.path("jars").toRealPath()))
           .as("whether %s runs recorded jars", node)
@@ -139,7 +139,7 @@ abstract class RollingUpgrade {
     }
   }
 
-  private int formatOf(BrokerProcess node) {
+  private int formatOf(TestBroker node) {
     return brokers.status().orElseThrow().nodes().stream()
         .filter(each -> each.peer().id().equals(node.id()))
         .map(each -> ReplicationFormat.of(each.status().orElseThrow()))

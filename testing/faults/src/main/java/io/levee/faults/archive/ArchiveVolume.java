@@ -1,7 +1,7 @@
 package io.levee.faults.archive;
 
 import io.levee.faults.system.ScratchFileSystem;
-import io.levee.faults.system.Signals;
+import io.levee.testkit.process.Signals;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,8 @@
 package io.levee.faults.cluster;
 
+import io.levee.system.ClusterFailure;
+import io.levee.system.Logins;
+import io.levee.system.TestCluster;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -21,7 +24,7 @@ import org.apache.activemq.ScheduledMessage;
  *
  * @param login the URL options from {@link Logins}, or an empty string
  */
-public record BrokerInspector(BrokerCluster brokers, String login) {
+public record BrokerInspector(TestCluster brokers, String login) {
 
   /** The client's duplicate filter and redelivery limit would hide messages. */
   private static final String UNFILTERED =
@@ -29,7 +32,7 @@ public record BrokerInspector(BrokerCluster brokers, String login) {
 
   private static final int MESSAGES_PER_COMMIT = 500;
 
-  public BrokerInspector(BrokerCluster brokers) {
+  public BrokerInspector(TestCluster brokers) {
     this(brokers, "");
   }
 
@@ -66,9 +69,9 @@ public record BrokerInspector(BrokerCluster brokers, String login) {
       MessageConsumer consumer = session.createConsumer(session.createQueue(queue));
       List<Message> messages = new ArrayList<>();
       while (true) {
-        Message message = consumer.receive(BrokerCluster.TIMEOUT.toMillis());
+        Message message = consumer.receive(TestCluster.TIMEOUT.toMillis());
         if (message == null) {
-          throw new CampaignFailure("The end marker of queue " + queue + " was not dispatched");
+          throw new ClusterFailure("The end marker of queue " + queue + " was not dispatched");
         }
         if (message instanceof TextMessage) {
           session.commit();

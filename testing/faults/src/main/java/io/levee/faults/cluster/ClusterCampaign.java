@@ -1,5 +1,6 @@
 package io.levee.faults.cluster;
 
+import io.levee.system.ClusterFailure;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ public interface ClusterCampaign {
   /**
    * Runs the campaign and returns its counts as one line.
    *
-   * @throws CampaignFailure if the cluster broke a guarantee
+   * @throws ClusterFailure if the cluster broke a guarantee
    */
   String run(Run run) throws Exception;
 }

@@ -3,6 +3,7 @@ package io.levee.faults.cluster;
 import io.levee.store.cluster.ClusterStatus;
 import io.levee.store.cluster.ReplicaHealth;
 import io.levee.store.cluster.ReplicaStatus;
+import io.levee.system.TestCluster;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -16,7 +17,7 @@ public final class ClusterHealth {
    * no damage.
    */
   public static boolean isHealthy(ClusterStatus status, long index) {
-    return BrokerCluster.hasCaughtUp(status, index)
+    return TestCluster.hasCaughtUp(status, index)
         && status.nodes().stream()
             .allMatch(
                 node -> node.member() && node.status().flatMap(ClusterHealth::damage).isEmpty());

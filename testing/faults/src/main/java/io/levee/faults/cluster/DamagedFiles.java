@@ -1,6 +1,8 @@
 package io.levee.faults.cluster;
 
 import io.levee.faults.system.Directories;
+import io.levee.system.ClusterFailure;
+import io.levee.system.TestBroker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +18,7 @@ public final class DamagedFiles {
   private DamagedFiles() {}
 
   /** Returns when {@code node} last set files aside, or 0 if it keeps none. */
-  public static long setAsideMillis(BrokerProcess node) {
+  public static long setAsideMillis(TestBroker node) {
     return node.directory().resolve(DIRECTORY).toFile().lastModified();
   }
 
@@ -27,14 +29,14 @@ public final class DamagedFiles {
       roots = files.filter(file -> file.getFileName().toString().startsWith(DIRECTORY)).toList();
     }
     if (roots.size() > 1) {
-      throw new CampaignFailure("A node keeps several sets of damaged files: " + roots);
+      throw new ClusterFailure("A node keeps several sets of damaged files: " + roots);
     }
     for (Path root : roots) {
       List<Path> files = Directories.list(root);
       for (String name : ONCE_IN_A_SET) {
         List<Path> copies = files.stream().filter(file -> file.endsWith(name)).toList();
         if (copies.size() > 1) {
-          throw new CampaignFailure(root + " holds several sets of damaged files: " + copies);
+          throw new ClusterFailure(root + " holds several sets of damaged files: " + copies);
         }
       }
     }

@@ -1,7 +1,7 @@
 /**
  * Fault campaigns against replicated brokers. {@code scripts/cluster-campaign} runs them.
  *
- * <p>A {@code BrokerCluster} runs each broker in a child process. The parent process injects the
+ * <p>A {@code TestCluster} runs each broker in a child process. The parent process injects the
  * faults, runs the JMS clients and holds the oracle.
  */
 package io.levee.faults.cluster;

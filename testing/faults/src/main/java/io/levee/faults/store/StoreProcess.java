@@ -1,9 +1,9 @@
 package io.levee.faults.store;
 
 import io.levee.faults.store.child.Event;
-import io.levee.faults.system.Signals;
 import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
+import io.levee.testkit.process.Signals;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import io.levee.faults.swarm.Seed.Aborted;
 import io.levee.faults.system.Directories;
 import io.levee.faults.system.IoFault;
 import io.levee.faults.system.ScratchFileSystem;
-import io.levee.faults.system.Signals;
+import io.levee.testkit.process.Signals;
 import java.io.Closeable;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -87,7 +87,7 @@ final class PausedPeerTest {
     }
     try (ForkedJvm client = client("leave", urls)) {
       client.awaitLine(PausedPeerClient.READY);
-      signal("STOP", brokers.get(0).process());
+      brokers.get(0).pause();
       client.sendLine("");
 
       assertThat(results(client))

@@ -8,7 +8,6 @@ import io.levee.activemq.AdapterInternals;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreArchive;
 import io.levee.leveldb.archive.RestorePoint;
-import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.Verification;
 import io.levee.system.TestBroker;
 import io.levee.system.TestCluster;
@@ -27,7 +26,7 @@ final class ArchivedNodeTest {
   void theFirstBaseRestoresASingleBrokersDirectoryWithItsName() throws Exception {
     Path restored = root.resolve("restored");
     try (TestBroker node = BrokerSetups.cluster(root, "a").node("a")) {
-      Path archive = node.storeDirectory().resolve("mounted");
+      Path archive = node.directory().resolve("mounted");
       node.withLevee(adapter -> adapter.setArchiveDirectory(archive.toString()));
       node.start();
       LevelDbMessageStore store =
@@ -58,7 +57,7 @@ final class ArchivedNodeTest {
     try (TestBroker alone = BrokerSetups.cluster(root, "b").node("b")) {
       alone.withLevee(adapter -> adapter.setArchiveDirectory(archive));
       assertThatThrownBy(alone::start).hasStackTraceContaining("createIfMissing=true");
-      assertThat(alone.storeDirectory().toFile().list()).containsExactly("levee.lock");
+      assertThat(alone.directory().toFile().list()).containsExactly("levee.lock");
     }
 
     try (TestCluster cluster = BrokerSetups.cluster(root, "a", "b")) {
@@ -67,7 +66,7 @@ final class ArchivedNodeTest {
           .each(node -> node.withLevee(adapter -> adapter.setArchiveDirectory(archive)))
           .start()
           .awaitLeader();
-      assertThat(cluster.node("b").storeDirectory().resolve("store")).isNotEmptyDirectory();
+      assertThat(cluster.node("b").directory().resolve("store")).isNotEmptyDirectory();
     }
   }
 
@@ -79,16 +78,17 @@ final class ArchivedNodeTest {
           node ->
               node.with(broker -> broker.setBrokerName("shared"))
                   .withLevee(adapter -> adapter.setArchiveDirectory(archive)));
-      cluster.node("a").withLevee(adapter -> adapter.setPeers(cluster.peers().get(0))).start();
+      cluster
+          .node("a")
+          .withLevee(adapter -> adapter.setPeers(cluster.peers().get(0).toString()))
+          .start();
       LevelDbMessageStore store =
           (LevelDbMessageStore)
               AdapterInternals.handle(cluster.awaitLeader().adapter()).gate().unguarded();
       assertThat(store.awaitArchived(TestBroker.LIMIT)).isTrue();
 
       cluster.node("b").start();
-      cluster
-          .admin()
-          .add(ClusterOptions.of(cluster.peers().get(1)).peers().get(0), TestBroker.LIMIT);
+      cluster.admin().add(cluster.peers().get(1), TestBroker.LIMIT);
 
       Verification grown = cluster.admin().verify(TestBroker.LIMIT);
       assertThat(grown.nodes()).hasSize(2);

@@ -90,11 +90,11 @@ final class ClusterFailoverTest {
   private static ObjectName mbean(TestBroker node, String service) throws Exception {
     return new ObjectName(
         "org.apache.activemq:type=Broker,brokerName=node-%s,service=%s"
-            .formatted(cluster.id(node), service));
+            .formatted(node.id(), service));
   }
 
   private static void transferTo(TestBroker next) throws Exception {
-    cluster.admin().transfer(cluster.id(next), LIMIT);
+    cluster.admin().transfer(next.id(), LIMIT);
     next.service();
   }
 
@@ -251,7 +251,7 @@ final class ClusterFailoverTest {
     TestBroker first = cluster.awaitLeader();
     TestBroker second = cluster.standbys().get(0);
     CompletableFuture<Void> deposed = TRIPWIRE.arm(Point.BROKER_START, () -> transferTo(first));
-    cluster.admin().transfer(cluster.id(second), LIMIT);
+    cluster.admin().transfer(second.id(), LIMIT);
     deposed.get();
 
     transferTo(second);
@@ -264,13 +264,13 @@ final class ClusterFailoverTest {
   void theLogSaysWhyALeaderStepsDownAndHowFarAReplayIs() throws Exception {
     Logged log = Logged.fromNowOn();
     TestBroker leader = cluster.standbys().get(0);
-    String id = cluster.id(leader);
+    String id = leader.id();
     transferTo(leader);
     assertThat(log.has("leadership to node " + id + ", because an administrator")).isTrue();
     assertThat(log.has("steps down")).isFalse();
     List<TestBroker> standbys = cluster.standbys();
     standbys.forEach(TestBroker::close);
-    String other = cluster.id(standbys.get(0));
+    String other = standbys.get(0).id();
     try {
       String line = "Node %s steps down, because it has lost its majority: no reply from node %s";
       await().atMost(LIMIT).until(() -> log.has(line.formatted(id, other)));
@@ -280,9 +280,7 @@ final class ClusterFailoverTest {
       }
     }
     for (TestBroker standby : standbys) {
-      await()
-          .atMost(LIMIT)
-          .until(() -> log.has(cluster.id(standby) + " has replayed its Raft log"));
+      await().atMost(LIMIT).until(() -> log.has(standby.id() + " has replayed its Raft log"));
     }
     assertThat(drain(url, "resumed")).isEmpty();
   }
@@ -404,10 +402,10 @@ final class ClusterFailoverTest {
           .ignoreExceptions()
           .untilAsserted(
               () -> {
-                assertThat(JMX.getAttribute(view, "NodeId")).isEqualTo(cluster.id(node));
+                assertThat(JMX.getAttribute(view, "NodeId")).isEqualTo(node.id());
                 assertThat(JMX.getAttribute(view, "Role"))
                     .isEqualTo(node.equals(leader) ? "LEADER" : "FOLLOWER");
-                assertThat(JMX.getAttribute(view, "Leader")).isEqualTo(cluster.id(leader));
+                assertThat(JMX.getAttribute(view, "Leader")).isEqualTo(leader.id());
                 assertThat(JMX.getAttribute(view, "Term")).isEqualTo(leader.status().term());
                 assertThat(JMX.getAttribute(view, "Lag")).isEqualTo(0L);
                 JMX.invoke(view, "startScrub", null, null);
@@ -418,7 +416,8 @@ final class ClusterFailoverTest {
                 assertThat((String[]) JMX.getAttribute(view, "FollowerLag"))
                     .hasSize(node.equals(leader) ? 2 : 0);
                 assertThat((String[]) JMX.getAttribute(view, "Members"))
-                    .containsExactlyElementsOf(cluster.peers());
+                    .containsExactlyElementsOf(
+                        cluster.peers().stream().map(Object::toString).toList());
               });
     }
     String manual = Checkout.page("operate/monitor.md");

@@ -101,7 +101,7 @@ final class ReplicatedBrokerTest {
     return broker(
         (broker, replicated) -> {
           LeveePersistenceAdapter single = new LeveePersistenceAdapter();
-          single.setDirectory(node.storeDirectory().toFile());
+          single.setDirectory(node.directory().toFile());
           broker.setPersistenceAdapter(single);
           setting.apply(broker, single);
         });
@@ -170,12 +170,12 @@ final class ReplicatedBrokerTest {
     assertThatThrownBy(() -> BrokerSupervisor.start(() -> broker(setting)))
         .hasMessageContaining(message)
         .hasMessageNotContaining("secret");
-    assertThat(node.storeDirectory()).doesNotExist();
+    assertThat(node.directory()).doesNotExist();
   }
 
   @Test
   void anIncompleteMigrationCannotStartACluster() throws Exception {
-    Path place = Files.createDirectories(node.storeDirectory()).resolve("store");
+    Path place = Files.createDirectories(node.directory()).resolve("store");
     try (MessageStore store = LevelDbMessageStore.open(place, StoreOptions.DEFAULT)) {
       store.collections().declare(BrokerCollections.MIGRATION);
       StoreTransaction note = store.begin();
@@ -185,7 +185,7 @@ final class ReplicatedBrokerTest {
 
     assertThatThrownBy(() -> BrokerSupervisor.start(() -> broker((broker, adapter) -> {})))
         .hasMessageContaining("holds an incomplete migration");
-    assertThat(node.storeDirectory().resolve("replica.properties")).doesNotExist();
+    assertThat(node.directory().resolve("replica.properties")).doesNotExist();
   }
 
   @Test
@@ -216,7 +216,7 @@ final class ReplicatedBrokerTest {
             });
     assertThatThrownBy(renamed::start).hasMessageContaining("belongs to broker 'node-solo'");
 
-    Cluster.detach(node.storeDirectory(), StoreOptions.DEFAULT);
+    Cluster.detach(node.directory(), StoreOptions.DEFAULT);
     BrokerService detached = singleBroker((broker, adapter) -> {});
     detached.start();
     try {
@@ -390,7 +390,7 @@ final class ReplicatedBrokerTest {
   }
 
   private List<Path> storeFiles(String prefix) throws IOException {
-    try (Stream<Path> files = Files.list(node.storeDirectory().resolve("store"))) {
+    try (Stream<Path> files = Files.list(node.directory().resolve("store"))) {
       return files.filter(file -> file.getFileName().toString().startsWith(prefix)).toList();
     }
   }

@@ -65,7 +65,7 @@ final class StartCommandTest {
       leadUntil(point);
       LeveePersistenceAdapter deposed = launched.adapter();
       BrokerService broker = deposed.getBrokerService();
-      cluster.admin().transfer(cluster.id(peer), LIMIT);
+      cluster.admin().transfer(peer.id(), LIMIT);
       peer.service();
       if (point == Point.STARTED) {
         waitUntil(broker::isStopped); // before the start command has added its shutdown hook
@@ -91,7 +91,7 @@ final class StartCommandTest {
     leadUntil(Point.CONNECTORS);
     // A leader binds its port at once, so it can only be taken from a standby.
     LeveePersistenceAdapter restarted = launched.adapter();
-    cluster.admin().transfer(cluster.id(peer), LIMIT);
+    cluster.admin().transfer(peer.id(), LIMIT);
     peer.service();
     launched.resume();
     waitUntil(() -> !launched.adapter().equals(restarted));
@@ -109,7 +109,7 @@ final class StartCommandTest {
   private void leadUntil(Point point) throws Exception {
     if (!launched.isPaused()) {
       launched.pauseAt(point);
-      cluster.admin().transfer(cluster.id(node), LIMIT);
+      cluster.admin().transfer(node.id(), LIMIT);
     }
     waitUntil(() -> launched.isPaused() && peer.supervisor().activeBroker().isEmpty());
   }

@@ -342,7 +342,7 @@ final class ScheduledTransactionTest extends PowerCutCase {
       assertThat(FailoverCase.receive(consumer, sessions.size())).containsOnly("last");
       small.stop();
       try (MessageStore store =
-          LevelDbMessageStore.open(small.storeDirectory().resolve("store"), StoreOptions.DEFAULT)) {
+          LevelDbMessageStore.open(small.directory().resolve("store"), StoreOptions.DEFAULT)) {
         assertThat(store.collections().find(BrokerCollections.PARTS)).isPresent();
         assertThat(store.collections().find(BrokerCollections.jobsOf("JMS")).map(JobEntry::count))
             .hasValue(8 * 99L);

@@ -232,14 +232,13 @@ final class UndoBrokerEditTest {
       session.createProducer(ORDERS).send(later);
       send(session, 3, DeliveryMode.PERSISTENT);
 
-      Levee.Result purge = succeed("purge", leader.storeDirectory(), "orders", "--online", "--yes");
+      Levee.Result purge = succeed("purge", leader.directory(), "orders", "--online", "--yes");
       assertThat(size(leader)).isZero();
       assertThat(purge.text()).contains("--url tcp://");
       Archiving.undoCommands(purge, root).forEach(ArchivedStoreCase::succeed);
       assertThat(drain(leader)).containsExactly(0, 1, 2);
       assertThat(
-              succeed("purge", leader.storeDirectory(), "scheduler://JMS", "--online", "--yes")
-                  .text())
+              succeed("purge", leader.directory(), "scheduler://JMS", "--online", "--yes").text())
           .contains("levee export", "A cluster accepts no import")
           .doesNotContain("levee import");
     }

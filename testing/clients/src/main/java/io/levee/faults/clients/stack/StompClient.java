@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.levee.faults.clients.model.Address;
 import io.levee.faults.clients.model.Item;
-import io.levee.faults.cluster.BrokerCluster;
+import io.levee.system.TestCluster;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
@@ -60,7 +60,7 @@ final class StompClient implements Client {
       try {
         current.sendFrame(
             new StompFrame("SEND", headers, item.toString().getBytes(UTF_8)).format());
-        expect("RECEIPT", current.receive(BrokerCluster.TIMEOUT.toMillis()));
+        expect("RECEIPT", current.receive(TestCluster.TIMEOUT.toMillis()));
       } catch (IOException e) {
         throw lost(e);
       }

@@ -2,7 +2,7 @@ package io.levee.faults.clients.worker;
 
 import io.levee.faults.clients.model.Lane;
 import io.levee.faults.clients.worker.WorkerMain.Command;
-import io.levee.faults.cluster.CampaignFailure;
+import io.levee.system.ClusterFailure;
 import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;
@@ -102,7 +102,7 @@ public final class Workers implements AutoCloseable {
     processes.forEach(
         (version, process) -> {
           if (!process.isAlive()) {
-            throw new CampaignFailure("A worker ended by itself. See " + log(version));
+            throw new ClusterFailure("A worker ended by itself. See " + log(version));
           }
         });
   }

@@ -1,6 +1,6 @@
 package io.levee.faults.cluster.edit;
 
-import io.levee.faults.cluster.CampaignFailure;
+import io.levee.system.ClusterFailure;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -140,7 +140,7 @@ final class EditLoad implements AutoCloseable {
   /** Records that a message was consumed. */
   synchronized void found(int number) {
     if (received.get(number)) {
-      throw new CampaignFailure("Message " + number + " was doubled");
+      throw new ClusterFailure("Message " + number + " was doubled");
     }
     received.set(number);
   }
@@ -182,7 +182,7 @@ final class EditLoad implements AutoCloseable {
   synchronized int requireNoneLost() {
     for (int number = sent.nextSetBit(0); number >= 0; number = sent.nextSetBit(number + 1)) {
       if (number % 3 != 0 && !received.get(number) && !perhapsReceived.get(number)) {
-        throw new CampaignFailure("Message " + number + " was lost, and no delete selected it");
+        throw new ClusterFailure("Message " + number + " was lost, and no delete selected it");
       }
     }
     return sent.cardinality();

@@ -1,17 +1,19 @@
 package io.levee.faults.cluster.edit;
 
-import io.levee.faults.cluster.BrokerCluster;
 import io.levee.faults.cluster.BrokerInspector;
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.CampaignFailure;
-import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.faults.cluster.ClusterCampaign;
+import io.levee.faults.harness.Run;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.engine.backup.OpenedSnapshot;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
+import io.levee.system.ClusterBuilder;
+import io.levee.system.ClusterFailure;
+import io.levee.system.Setups;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
 import jakarta.jms.Connection;
@@ -78,11 +80,16 @@ public final class OnlineEditCampaign implements ClusterCampaign {
 
   @Override
   public String run(Run run) throws Exception {
-    ClusterBuilder builder = BrokerCluster.in(run.directory()).customizer(SmallQueues.class);
+    ClusterBuilder builder =
+        TestCluster.in(run.directory())
+            .with(Setups.DUPLICATES_TO_DEAD_LETTERS)
+            .with(Setups.STATISTICS)
+            // Keeps most of a backlog out of memory.
+            .with(broker -> Setups.defaultPolicy(broker).setMemoryLimit(8 << 20));
     SplittableRandom random = new SplittableRandom(run.seed());
     Map<String, Integer> outcomes = new TreeMap<>();
-    try (BrokerCluster brokers = (replicated ? builder : builder.unreplicated()).build()) {
-      brokers.start();
+    try (TestCluster brokers = (replicated ? builder : builder.unreplicated()).build()) {
+      brokers.launch();
       int sent;
       try (EditLoad load = new EditLoad(brokers.failoverUrl())) {
         load.burst(EditLoad.QUEUE, BURST);
@@ -107,9 +114,9 @@ public final class OnlineEditCampaign implements ClusterCampaign {
   }
 
   private static String interrupt(
-      BrokerCluster brokers, List<String> edit, boolean broker, SplittableRandom random, Run run)
+      TestCluster brokers, List<String> edit, boolean broker, SplittableRandom random, Run run)
       throws Exception {
-    BrokerProcess active = brokers.awaitActive();
+    TestBroker active = brokers.awaitActive();
     long batches = loggedBatches(active);
     long scratch = counts(active).get(SCRATCH);
     try (ChildProcess command = start(edit, active, run)) {
@@ -127,7 +134,7 @@ public final class OnlineEditCampaign implements ClusterCampaign {
       }
       if (broker) {
         active.kill();
-        active.start();
+        active.launch();
         requireStatus(command, run, 0, 1); // 3 would say that nothing was changed
         return "killed broker";
       }
@@ -136,12 +143,12 @@ public final class OnlineEditCampaign implements ClusterCampaign {
     }
     Thread.sleep(1_000);
     if (loggedBatches(active) > batches + 1) {
-      throw new CampaignFailure("The broker went on after the command had ended: " + active.log());
+      throw new ClusterFailure("The broker went on after the command had ended: " + active.log());
     }
     return "killed command";
   }
 
-  private static ChildProcess start(List<String> edit, BrokerProcess broker, Run run)
+  private static ChildProcess start(List<String> edit, TestBroker broker, Run run)
       throws IOException {
     return Launcher.jdkTool("java")
         .arguments("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
@@ -155,38 +162,38 @@ public final class OnlineEditCampaign implements ClusterCampaign {
 
   private static void requireStatus(ChildProcess command, Run run, Integer... allowed)
       throws InterruptedException {
-    if (!command.endsWithin(BrokerCluster.TIMEOUT) || !List.of(allowed).contains(command.join())) {
-      throw new CampaignFailure(
+    if (!command.endsWithin(TestCluster.TIMEOUT) || !List.of(allowed).contains(command.join())) {
+      throw new ClusterFailure(
           "The command hangs or has failed. See " + run.directory().resolve("command.log"));
     }
   }
 
-  private static long loggedBatches(BrokerProcess broker) throws IOException {
+  private static long loggedBatches(TestBroker broker) throws IOException {
     try (Stream<String> lines = Files.lines(broker.log())) {
       return lines.filter(line -> line.contains("Edit by an operator")).count();
     }
   }
 
   /** Waits until the broker's counters equal the store's, and returns them. */
-  private static Map<String, Long> counts(BrokerCluster brokers) throws Exception {
+  private static Map<String, Long> counts(TestCluster brokers) throws Exception {
     long start = System.nanoTime();
     while (true) {
-      BrokerProcess active = brokers.awaitActive();
+      TestBroker active = brokers.awaitActive();
       Map<String, Long> live = counts(active);
       Map<String, Long> stored = storedCounts(active);
       if (stored.get(DLQ) > 0) {
-        throw new CampaignFailure("Healthy messages were dead-lettered: " + stored);
+        throw new ClusterFailure("Healthy messages were dead-lettered: " + stored);
       }
       if (live.equals(stored)) {
         return live;
       }
-      if (System.nanoTime() - start > BrokerCluster.TIMEOUT.toNanos()) {
-        throw new CampaignFailure("The broker counts " + live + ", but its store has " + stored);
+      if (System.nanoTime() - start > TestCluster.TIMEOUT.toNanos()) {
+        throw new ClusterFailure("The broker counts " + live + ", but its store has " + stored);
       }
     }
   }
 
-  private static Map<String, Long> counts(BrokerProcess broker) throws Exception {
+  private static Map<String, Long> counts(TestBroker broker) throws Exception {
     Map<String, Long> counts = new TreeMap<>();
     try (Connection connection = new ActiveMQConnectionFactory(broker.url()).createConnection()) {
       connection.start();
@@ -200,14 +207,14 @@ public final class OnlineEditCampaign implements ClusterCampaign {
         session
             .createProducer(session.createQueue("ActiveMQ.Statistics.Destination." + queue))
             .send(request);
-        MapMessage reply = (MapMessage) consumer.receive(BrokerCluster.TIMEOUT.toMillis());
+        MapMessage reply = (MapMessage) consumer.receive(TestCluster.TIMEOUT.toMillis());
         counts.put(queue, reply.getLong("size"));
       }
     }
     return counts;
   }
 
-  private static Map<String, Long> storedCounts(BrokerProcess broker) {
+  private static Map<String, Long> storedCounts(TestBroker broker) {
     OpenedSnapshot snapshot =
         OpenedSnapshot.paged(broker.directory().resolve("store"), false).orElseThrow();
     Map<String, Long> counts = new TreeMap<>();
@@ -223,7 +230,7 @@ public final class OnlineEditCampaign implements ClusterCampaign {
   }
 
   /** Completes the delete, restarts, and compares the counters with what can be consumed. */
-  private static void finish(BrokerCluster brokers, EditLoad load, Run run) throws Exception {
+  private static void finish(TestCluster brokers, EditLoad load, Run run) throws Exception {
     for (List<String> edit : List.of(DELETE, PURGE)) {
       try (ChildProcess command = start(edit, brokers.awaitActive(), run)) {
         requireStatus(command, run, 0);
@@ -231,7 +238,7 @@ public final class OnlineEditCampaign implements ClusterCampaign {
     }
     Map<String, Long> before = counts(brokers);
     brokers.kill();
-    brokers.start();
+    brokers.launch();
     Map<String, Long> after = counts(brokers);
     Map<String, Long> consumed = new TreeMap<>();
     for (String queue : QUEUES) {
@@ -240,13 +247,13 @@ public final class OnlineEditCampaign implements ClusterCampaign {
       for (Message message : messages) {
         int number = message.getIntProperty("n");
         if (number % 3 == 0 || (queue.equals(PARKED) && number % 3 != 1)) {
-          throw new CampaignFailure("Message " + number + " should not be in " + queue);
+          throw new ClusterFailure("Message " + number + " should not be in " + queue);
         }
         load.found(number);
       }
     }
     if (!before.equals(after) || !after.equals(consumed)) {
-      throw new CampaignFailure(
+      throw new ClusterFailure(
           "The counters were %s before a restart and %s after it, and %s could be consumed"
               .formatted(before, after, consumed));
     }

@@ -1,12 +1,12 @@
 package io.levee.faults.cluster.exactlyonce;
 
-import io.levee.faults.cluster.CampaignFailure;
 import io.levee.faults.cluster.exactlyonce.database.Bookings;
 import io.levee.faults.cluster.exactlyonce.database.DatabaseServer;
 import io.levee.faults.cluster.exactlyonce.database.DatabaseType;
 import io.levee.faults.cluster.exactlyonce.database.ExternalServer;
 import io.levee.faults.cluster.exactlyonce.worker.ConsumerMain;
 import io.levee.faults.cluster.exactlyonce.worker.ConsumerProcess;
+import io.levee.system.ClusterFailure;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,7 +49,7 @@ final class ConsumerCampaign {
       try (var consumer = new ConsumerProcess(options.consumer(), directory, hasEvents)) {
         new ConsumerRounds(consumer, database, bookings, directory, tally)
             .run(ConsumerRound.plan(options), out);
-      } catch (CampaignFailure stuck) {
+      } catch (ClusterFailure stuck) {
         violations.add(stuck.getMessage()); // the audit adds what that has left behind
         if (database instanceof ExternalServer server) {
           server.process().start();

@@ -1,15 +1,15 @@
 package io.levee.faults.cluster.exactlyonce;
 
-import io.levee.faults.cluster.BrokerCluster;
 import io.levee.faults.cluster.exactlyonce.worker.Manager;
 import io.levee.faults.cluster.exactlyonce.worker.WorkerProcess;
+import io.levee.system.TestCluster;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
 /** The brokers and clients of a run. */
 record Deployment(
-    BrokerCluster brokers,
+    TestCluster brokers,
     Map<Manager, WorkerProcess> workers,
     OrderProducer producer,
     InvoiceForwarder forwarder) {

@@ -2,8 +2,6 @@ package io.levee.faults.cluster.exactlyonce;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.exactlyonce.database.Bookings;
 import io.levee.faults.cluster.exactlyonce.database.DatabaseServer;
 import io.levee.faults.cluster.exactlyonce.journal.Histories;
@@ -11,7 +9,9 @@ import io.levee.faults.cluster.exactlyonce.journal.Journal;
 import io.levee.faults.cluster.exactlyonce.journal.JournalReader;
 import io.levee.faults.cluster.exactlyonce.worker.Manager;
 import io.levee.faults.cluster.exactlyonce.worker.WorkerProcess;
-import io.levee.faults.cluster.load.DuplicatesToDeadLetters;
+import io.levee.system.Setups;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -52,7 +52,7 @@ final class ExactlyOnceCampaign {
         JournalReader reader = new JournalReader(journalFile);
         DatabaseServer database = settings.database().start(directory.resolve("database"));
         Bookings bookings = new Bookings(database);
-        BrokerCluster brokers = brokers();
+        TestCluster brokers = brokers();
         InvoiceForwarder forwarder =
             new InvoiceForwarder(url(brokers, Settings.CLERK) + REDELIVERY_DELAYS);
         OrderProducer producer = new OrderProducer(url(brokers, Settings.CLERK), reader)) {
@@ -70,13 +70,13 @@ final class ExactlyOnceCampaign {
     }
   }
 
-  private String url(BrokerCluster brokers, String user) {
+  private String url(TestCluster brokers, String user) {
     return brokers.failoverUrl() + settings.login(user);
   }
 
   /** Prints each broker's first start line, which names its version. */
-  private static void printStarts(BrokerCluster brokers, PrintStream out) throws IOException {
-    for (BrokerProcess node : brokers.nodes()) {
+  private static void printStarts(TestCluster brokers, PrintStream out) throws IOException {
+    for (TestBroker node : brokers.nodes()) {
       STARTED
           .matcher(Files.readString(node.log(), ISO_8859_1))
           .results()
@@ -85,18 +85,19 @@ final class ExactlyOnceCampaign {
     }
   }
 
-  private BrokerCluster brokers() throws IOException {
+  private TestCluster brokers() throws IOException {
     return settings
         .topology()
-        .configure(BrokerCluster.in(directory))
+        .configure(TestCluster.in(directory))
         .classPath(settings.brokerClassPath())
         .users(settings.users())
-        .customizer(settings.delayed() ? WithScheduler.class : DuplicatesToDeadLetters.class)
+        .with(Setups.DUPLICATES_TO_DEAD_LETTERS)
+        .with(settings.delayed() ? Setups.SCHEDULER : broker -> {})
         .build();
   }
 
   private Map<Manager, WorkerProcess> workers(
-      BrokerCluster brokers, DatabaseServer database, JournalReader reader) {
+      TestCluster brokers, DatabaseServer database, JournalReader reader) {
     Map<Manager, WorkerProcess> workers = new EnumMap<>(Manager.class);
     for (Manager manager : Manager.values()) {
       WorkerProcess.Environment environment =
@@ -111,7 +112,7 @@ final class ExactlyOnceCampaign {
     return workers;
   }
 
-  private Result judge(Rounds rounds, Audit audit, JournalReader reader, BrokerCluster brokers)
+  private Result judge(Rounds rounds, Audit audit, JournalReader reader, TestCluster brokers)
       throws Exception {
     FinalState state = audit.run();
     List<String> stuck = new ArrayList<>(rounds.violations());

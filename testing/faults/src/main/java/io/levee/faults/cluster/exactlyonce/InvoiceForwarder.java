@@ -1,7 +1,7 @@
 package io.levee.faults.cluster.exactlyonce;
 
-import io.levee.faults.cluster.CampaignFailure;
 import io.levee.faults.cluster.exactlyonce.worker.Messages;
+import io.levee.system.ClusterFailure;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
@@ -61,7 +61,7 @@ final class InvoiceForwarder implements AutoCloseable {
 
   void checkNotFailed() {
     if (failure != null) {
-      throw new CampaignFailure("A local transaction with delayed sends failed", failure);
+      throw new ClusterFailure("A local transaction with delayed sends failed", failure);
     }
   }
 

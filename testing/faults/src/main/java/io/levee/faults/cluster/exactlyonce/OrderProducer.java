@@ -1,8 +1,8 @@
 package io.levee.faults.cluster.exactlyonce;
 
-import io.levee.faults.cluster.CampaignFailure;
 import io.levee.faults.cluster.exactlyonce.journal.JournalReader;
 import io.levee.faults.cluster.exactlyonce.worker.Messages;
+import io.levee.system.ClusterFailure;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -52,7 +52,7 @@ final class OrderProducer implements AutoCloseable {
 
   void checkNotFailed() {
     if (failure != null) {
-      throw new CampaignFailure("The send of order " + (confirmed() + 1) + " failed", failure);
+      throw new ClusterFailure("The send of order " + (confirmed() + 1) + " failed", failure);
     }
   }
 

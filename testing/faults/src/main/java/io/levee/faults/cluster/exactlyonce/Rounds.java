@@ -1,12 +1,12 @@
 package io.levee.faults.cluster.exactlyonce;
 
-import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.exactlyonce.journal.Entry;
 import io.levee.faults.cluster.exactlyonce.journal.Event;
 import io.levee.faults.cluster.exactlyonce.journal.Journal;
 import io.levee.faults.cluster.exactlyonce.journal.JournalReader;
 import io.levee.faults.cluster.exactlyonce.worker.Manager;
 import io.levee.faults.cluster.exactlyonce.worker.WorkerProcess;
+import io.levee.system.TestBroker;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ final class Rounds {
     for (WorkerProcess worker : deployment.workers().values()) {
       worker.start(seeds.nextLong());
     }
-    deployment.brokers().start();
+    deployment.brokers().launch();
     deployment.producer().start();
     if (settings.delayed()) {
       deployment.forwarder().start(seeds);
@@ -106,11 +106,11 @@ final class Rounds {
   }
 
   private void killBroker() throws IOException, InterruptedException {
-    BrokerProcess active = deployment.brokers().awaitActive();
+    TestBroker active = deployment.brokers().awaitActive();
     note("kill of broker " + active);
     active.kill();
     kills++;
-    active.start();
+    active.launch();
   }
 
   private void awaitRecovery(String after) throws Exception {

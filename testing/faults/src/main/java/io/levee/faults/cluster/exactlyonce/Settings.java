@@ -1,8 +1,8 @@
 package io.levee.faults.cluster.exactlyonce;
 
-import io.levee.faults.cluster.Logins;
 import io.levee.faults.cluster.exactlyonce.database.DatabaseType;
 import io.levee.faults.cluster.exactlyonce.worker.Manager;
+import io.levee.system.Logins;
 import java.util.List;
 import java.util.stream.Stream;
 

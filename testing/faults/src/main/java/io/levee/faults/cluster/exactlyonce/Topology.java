@@ -1,6 +1,6 @@
 package io.levee.faults.cluster.exactlyonce;
 
-import io.levee.faults.cluster.ClusterBuilder;
+import io.levee.system.ClusterBuilder;
 
 /** The ways to run a broker that survives a kill. */
 public enum Topology {

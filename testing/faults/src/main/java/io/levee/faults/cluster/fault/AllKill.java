@@ -1,6 +1,6 @@
 package io.levee.faults.cluster.fault;
 
-import io.levee.faults.cluster.BrokerProcess;
+import io.levee.system.TestBroker;
 import java.io.IOException;
 
 /** Kills all nodes at the same moment. */
@@ -9,7 +9,7 @@ final class AllKill implements Fault {
   @Override
   public String inject(Round round) throws IOException, InterruptedException {
     round.burst();
-    BrokerProcess leader = round.cluster().awaitActive();
+    TestBroker leader = round.cluster().awaitActive();
     round.cluster().kill();
     return round.restartAll(leader);
   }

@@ -1,6 +1,6 @@
 package io.levee.faults.cluster.fault;
 
-import io.levee.faults.cluster.ClusterBuilder;
+import io.levee.system.ClusterBuilder;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,17 +1,18 @@
 package io.levee.faults.cluster.fault;
 
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.CampaignFailure;
-import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.faults.cluster.ClusterCampaign;
-import io.levee.faults.cluster.load.DuplicatesToDeadLetters;
 import io.levee.faults.cluster.load.Load;
+import io.levee.faults.harness.Run;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
 import io.levee.store.SubscriptionInfo;
+import io.levee.system.ClusterBuilder;
+import io.levee.system.ClusterFailure;
+import io.levee.system.Setups;
+import io.levee.system.TestCluster;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -69,15 +70,15 @@ public final class FaultCampaign implements ClusterCampaign {
   @Override
   public String run(Run run) throws IOException, InterruptedException, JMSException {
     ClusterBuilder builder =
-        BrokerCluster.in(run.directory())
-            .customizer(DuplicatesToDeadLetters.class)
+        TestCluster.in(run.directory())
+            .with(Setups.DUPLICATES_TO_DEAD_LETTERS)
             // With a short log, the faults also meet snapshots and purges.
             .adapter("raftLogRetention", "4mb");
     try (Fault fault = faults.get()) {
       fault.prepare(builder, run.directory());
-      try (BrokerCluster cluster = builder.build();
+      try (TestCluster cluster = builder.build();
           Load load = new Load(cluster)) {
-        cluster.start();
+        cluster.launch();
         load.start(run.seed());
         cluster.awaitCaughtUp();
         Map<String, Integer> variants = runRounds(run, fault, cluster, load);
@@ -87,7 +88,7 @@ public final class FaultCampaign implements ClusterCampaign {
   }
 
   /** Consumes the backlogs, checks the history and the replicas, and kills the nodes. */
-  public static String finish(BrokerCluster cluster, Load load)
+  public static String finish(TestCluster cluster, Load load)
       throws InterruptedException, JMSException {
     // The first comparison includes the backlogs.
     long keys = cluster.verify().nodes().get(0).digest().orElseThrow().keys();
@@ -98,7 +99,7 @@ public final class FaultCampaign implements ClusterCampaign {
   }
 
   /** The broker silently skips the second copy of a topic's message, so no client would see it. */
-  private static void requireNothingLeft(BrokerCluster cluster) {
+  private static void requireNothingLeft(TestCluster cluster) {
     cluster.kill();
     Path directory = cluster.nodes().get(0).directory().resolve("store");
     try (MessageStore store = LevelDbMessageStore.openReadOnly(directory, StoreOptions.DEFAULT)) {
@@ -110,7 +111,7 @@ public final class FaultCampaign implements ClusterCampaign {
                     .sum()
                 : info.messageCount();
         if (left > 0) {
-          throw new CampaignFailure(
+          throw new ClusterFailure(
               "%s still has %d messages after the consumers got all that was sent"
                   .formatted(info.destination(), left));
         }
@@ -119,7 +120,7 @@ public final class FaultCampaign implements ClusterCampaign {
   }
 
   private static Map<String, Integer> runRounds(
-      Run run, Fault fault, BrokerCluster cluster, Load load)
+      Run run, Fault fault, TestCluster cluster, Load load)
       throws IOException, InterruptedException, JMSException {
     Map<String, Integer> variants = new TreeMap<>();
     SplittableRandom random = new SplittableRandom(run.seed());

@@ -1,11 +1,12 @@
 package io.levee.faults.cluster.fault;
 
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.CampaignFailure;
-import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.faults.cluster.ClusterCampaign;
+import io.levee.faults.harness.Run;
 import io.levee.faults.system.Prerequisites;
+import io.levee.system.ClusterBuilder;
+import io.levee.system.ClusterFailure;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageProducer;
@@ -54,19 +55,19 @@ public final class FsyncCount implements ClusterCampaign {
 
   @Override
   public String run(Run run) throws IOException, InterruptedException, JMSException {
-    try (BrokerCluster cluster =
-        BrokerCluster.in(run.directory())
+    try (TestCluster cluster =
+        TestCluster.in(run.directory())
             .adapter("electionTimeoutMillis", 5_000)
             .wrappers(id -> strace(trace(run, id)))
             .build()) {
-      BrokerProcess leader = cluster.start();
+      TestBroker leader = cluster.launch();
       try (Connection connection = new ActiveMQConnectionFactory(leader.url()).createConnection()) {
         return measure(run, cluster, connection.createSession(Session.AUTO_ACKNOWLEDGE));
       }
     }
   }
 
-  private static String measure(Run run, BrokerCluster cluster, Session session)
+  private static String measure(Run run, TestCluster cluster, Session session)
       throws IOException, InterruptedException, JMSException {
     MessageProducer producer = session.createProducer(session.createQueue("orders"));
     producer.send(session.createTextMessage("creates the queue"));
@@ -97,11 +98,11 @@ public final class FsyncCount implements ClusterCampaign {
             .formatted(commits, seconds, raftLog, other);
     // A follower that lags syncs several entries at once, so only the sum has a lower limit.
     if (raftLog.values().stream().mapToLong(Long::longValue).sum() < 2L * commits) {
-      throw new CampaignFailure("A majority cannot have synced each commit: " + counts);
+      throw new ClusterFailure("A majority cannot have synced each commit: " + counts);
     }
     if (Collections.max(raftLog.values()) > commits + SLACK
         || Collections.max(other.values()) > CHECKPOINT_SYNCS_PER_SECOND * seconds + SLACK) {
-      throw new CampaignFailure("A node synced more than once per commit: " + counts);
+      throw new ClusterFailure("A node synced more than once per commit: " + counts);
     }
     return counts;
   }

@@ -1,7 +1,7 @@
 package io.levee.faults.cluster.fault;
 
-import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.load.Probe;
+import io.levee.system.TestBroker;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 
@@ -10,7 +10,7 @@ final class LeaderPause implements Fault {
 
   @Override
   public String inject(Round round) throws IOException, InterruptedException, JMSException {
-    BrokerProcess leader = round.cluster().awaitActive();
+    TestBroker leader = round.cluster().awaitActive();
     Probe pinned = round.load().connectProbe(leader);
     round.burst();
     leader.pause();

@@ -1,11 +1,11 @@
 package io.levee.faults.cluster.fault;
 
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.faults.cluster.load.Probe;
 import io.levee.faults.system.Network;
 import io.levee.faults.system.Prerequisites;
 import io.levee.store.cluster.Peer;
+import io.levee.system.ClusterBuilder;
+import io.levee.system.TestBroker;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,7 +57,7 @@ final class Partition implements Fault {
   @Override
   public String inject(Round round) throws IOException, InterruptedException, JMSException {
     Cut cut = cuts.get(round.number() % cuts.size());
-    BrokerProcess leader = round.cluster().awaitActive();
+    TestBroker leader = round.cluster().awaitActive();
     Probe pinned = round.load().connectProbe(leader);
     round.burst();
     for (Peer peer : round.cluster().peers()) {

@@ -1,9 +1,9 @@
 package io.levee.faults.cluster.fault;
 
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.faults.system.Prerequisites;
 import io.levee.faults.system.ScratchFileSystem;
+import io.levee.system.ClusterBuilder;
+import io.levee.system.TestBroker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ final class PowerCut implements Fault {
   @Override
   public String inject(Round round) throws IOException, InterruptedException {
     round.burst();
-    BrokerProcess leader = round.cluster().awaitActive();
+    TestBroker leader = round.cluster().awaitActive();
     round.cluster().pause();
     for (ScratchFileSystem disk : disks.values()) {
       disk.cutPower();

@@ -1,16 +1,16 @@
 package io.levee.faults.cluster.fault;
 
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.CampaignFailure;
 import io.levee.faults.cluster.load.Load;
 import io.levee.faults.cluster.load.Probe;
+import io.levee.system.ClusterFailure;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.SplittableRandom;
 
 /** One fault on a cluster under load, with the steps that several faults share. */
-record Round(int number, BrokerCluster cluster, Load load, SplittableRandom random) {
+record Round(int number, TestCluster cluster, Load load, SplittableRandom random) {
 
   private static final int MIN_BURST_MILLIS = 50;
   private static final int MAX_BURST_MILLIS = 400;
@@ -25,21 +25,21 @@ record Round(int number, BrokerCluster cluster, Load load, SplittableRandom rand
    * Starts the stopped nodes. In every other round the followers go first, so that the leader's
    * disk cannot make up for a commit that they have lost.
    */
-  String restartAll(BrokerProcess leader) throws IOException, InterruptedException {
+  String restartAll(TestBroker leader) throws IOException, InterruptedException {
     load.throttle(true);
-    for (BrokerProcess follower : cluster.others(leader)) {
-      follower.start();
+    for (TestBroker follower : cluster.others(leader)) {
+      follower.launch();
     }
     boolean followersFirst = number % 2 == 1;
     if (followersFirst) {
       cluster.awaitActive();
     }
-    leader.start();
+    leader.launch();
     return followersFirst ? "followers-first" : "together";
   }
 
   /** Waits until a node other than {@code isolated} is active and has confirmed a send. */
-  void awaitSuccessor(BrokerProcess isolated) throws InterruptedException, JMSException {
+  void awaitSuccessor(TestBroker isolated) throws InterruptedException, JMSException {
     load.throttle(true);
     Probe probe = load.connectProbe(cluster.awaitActiveAmong(cluster.others(isolated)));
     probe.send();
@@ -47,10 +47,10 @@ record Round(int number, BrokerCluster cluster, Load load, SplittableRandom rand
   }
 
   /** Waits for the end of a send that reached {@code isolated} when it had no majority. */
-  void requireUnconfirmed(Probe probe, BrokerProcess isolated) throws InterruptedException {
+  void requireUnconfirmed(Probe probe, TestBroker isolated) throws InterruptedException {
     cluster.await("node " + isolated + " to disconnect its clients", probe::isAnswered);
     if (probe.isConfirmed()) {
-      throw new CampaignFailure("Node " + isolated + " confirmed a send without a majority");
+      throw new ClusterFailure("Node " + isolated + " confirmed a send without a majority");
     }
   }
 }

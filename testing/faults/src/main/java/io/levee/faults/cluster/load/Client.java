@@ -1,6 +1,6 @@
 package io.levee.faults.cluster.load;
 
-import io.levee.faults.cluster.CampaignFailure;
+import io.levee.system.ClusterFailure;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -86,7 +86,7 @@ abstract class Client {
     try {
       ended.getNow(null);
     } catch (CompletionException e) {
-      throw new CampaignFailure("Client " + name + " failed: " + e.getCause(), e.getCause());
+      throw new ClusterFailure("Client " + name + " failed: " + e.getCause(), e.getCause());
     }
   }
 

@@ -1,10 +1,10 @@
 package io.levee.faults.cluster.load;
 
 import io.levee.faults.archive.Ledger;
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.CampaignFailure;
 import io.levee.store.MessageStore;
+import io.levee.system.ClusterFailure;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -31,7 +31,7 @@ public final class Load implements AutoCloseable {
   private static final int PROGRESS = 5;
   private static final int SHOWN_VIOLATIONS = 20;
 
-  private final BrokerCluster cluster;
+  private final TestCluster cluster;
   private final String producerUrl;
   private final String consumerUrl;
   private final History history = new History();
@@ -40,12 +40,12 @@ public final class Load implements AutoCloseable {
   private final List<Probe> probes = new ArrayList<>();
 
   /** Prepares a load on {@code cluster}. */
-  public Load(BrokerCluster cluster) {
+  public Load(TestCluster cluster) {
     this(cluster, cluster.failoverUrl(), cluster.failoverUrl());
   }
 
   /** Prepares a load on the given URLs. Each wait fails if a node of {@code cluster} crashes. */
-  public Load(BrokerCluster cluster, String producerUrl, String consumerUrl) {
+  public Load(TestCluster cluster, String producerUrl, String consumerUrl) {
     this.cluster = cluster;
     this.producerUrl = producerUrl;
     this.consumerUrl = consumerUrl;
@@ -98,7 +98,7 @@ public final class Load implements AutoCloseable {
 
   /** Waits until each client has had new confirmations, and checks the history so far. */
   public void awaitProgress() throws InterruptedException {
-    awaitProgress(BrokerCluster.TIMEOUT);
+    awaitProgress(TestCluster.TIMEOUT);
   }
 
   /** As {@link #awaitProgress()}, but fails after {@code limit}. */
@@ -111,7 +111,7 @@ public final class Load implements AutoCloseable {
           "confirmations to client " + client,
           () -> {
             if (System.nanoTime() - start > limit.toNanos()) {
-              throw new CampaignFailure(
+              throw new ClusterFailure(
                   "Client %s did not resume within %d s".formatted(client, limit.toSeconds()));
             }
             return client.confirmations() >= before.get(client) + PROGRESS;
@@ -127,7 +127,7 @@ public final class Load implements AutoCloseable {
   }
 
   /** Connects a client to {@code node} alone. Its message is part of the history. */
-  public Probe connectProbe(BrokerProcess node) throws JMSException, InterruptedException {
+  public Probe connectProbe(TestBroker node) throws JMSException, InterruptedException {
     Probe probe = new Probe("probe-" + probes.size(), node.url(), Target.ARCHIVE, history);
     probes.add(probe);
     probe.start();
@@ -170,7 +170,7 @@ public final class Load implements AutoCloseable {
   private void requireNone(List<Oracle.Violation> violations) {
     Optional<String> description = describe(violations);
     if (description.isPresent()) {
-      throw new CampaignFailure(description.get());
+      throw new ClusterFailure(description.get());
     }
   }
 

@@ -1,8 +1,8 @@
 package io.levee.faults.cluster.network;
 
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.CampaignFailure;
 import io.levee.faults.cluster.load.Deliveries;
+import io.levee.system.ClusterFailure;
+import io.levee.system.TestCluster;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -42,7 +42,7 @@ final class BridgeLoad implements AutoCloseable {
     return deliveries;
   }
 
-  void consumeFrom(BrokerCluster group) throws JMSException {
+  void consumeFrom(TestCluster group) throws JMSException {
     for (String queue : QUEUES) {
       // The client's duplicate filter would hide what is measured here.
       Session session = open(group.failoverUrl() + "&jms.checkForDuplicates=false");
@@ -60,7 +60,7 @@ final class BridgeLoad implements AutoCloseable {
   }
 
   /** Each producer sends to one queue, or to all in turn. */
-  void produceTo(BrokerCluster group, boolean oneQueuePerProducer) throws JMSException {
+  void produceTo(TestCluster group, boolean oneQueuePerProducer) throws JMSException {
     for (int number = 0; number < PRODUCERS; number++) {
       Session session = open(group.failoverUrl());
       String name = "p" + number;
@@ -99,10 +99,10 @@ final class BridgeLoad implements AutoCloseable {
   void stopSending() throws InterruptedException, ExecutionException, TimeoutException {
     sending = false;
     for (Future<?> producer : producers) {
-      producer.get(BrokerCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      producer.get(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
     if (consumerFailure != null) {
-      throw new CampaignFailure("A consumer failed", consumerFailure);
+      throw new ClusterFailure("A consumer failed", consumerFailure);
     }
   }
 

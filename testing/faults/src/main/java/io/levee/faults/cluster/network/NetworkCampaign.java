@@ -1,11 +1,14 @@
 package io.levee.faults.cluster.network;
 
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.CampaignFailure;
-import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.faults.cluster.ClusterCampaign;
 import io.levee.faults.cluster.load.Deliveries;
+import io.levee.faults.harness.Run;
+import io.levee.system.ClusterBuilder;
+import io.levee.system.ClusterFailure;
+import io.levee.system.Setups;
+import io.levee.system.TestBroker;
+import io.levee.system.TestBroker.Setup;
+import io.levee.system.TestCluster;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -14,6 +17,7 @@ import java.util.Enumeration;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.broker.BrokerService;
 
 /**
  * The group "east" forwards two queues to the group "west". Rounds kill the leaders of both in
@@ -58,23 +62,22 @@ public final class NetworkCampaign implements ClusterCampaign {
 
   @Override
   public String run(Run run) throws Exception {
-    try (BrokerCluster west = group(run, "west", BridgeCustomizer.AUDIT_PROPERTY, audited).build();
-        BrokerCluster east =
-            group(run, "east", BridgeCustomizer.TARGET_PROPERTY, west.urls()).build();
+    try (TestCluster west = group(run, "west", auditing(audited)).build();
+        TestCluster east = group(run, "east", forwardingTo(west.urls())).build();
         BridgeLoad load = new BridgeLoad()) {
-      west.start();
-      east.start();
+      west.launch();
+      east.launch();
       load.consumeFrom(west);
       load.produceTo(east, audited);
       SplittableRandom random = new SplittableRandom(run.seed());
       for (int round = 0; round < run.rounds(); round++) {
-        BrokerCluster group = round % 2 == 0 ? east : west;
+        TestCluster group = round % 2 == 0 ? east : west;
         group.awaitCaughtUp();
         awaitTraffic(group, load.deliveries(), random);
-        BrokerProcess leader = group.awaitActive();
+        TestBroker leader = group.awaitActive();
         leader.kill();
-        leader.start();
-        BrokerProcess successor = group.awaitActive();
+        leader.launch();
+        TestBroker successor = group.awaitActive();
         run.out()
             .printf(
                 "  %2d killed %s in %s, now %s leads; %d received, %d duplicated%n",
@@ -91,42 +94,55 @@ public final class NetworkCampaign implements ClusterCampaign {
     }
   }
 
-  private ClusterBuilder group(Run run, String name, String property, Object value) {
+  private static Setup<BrokerService> auditing(boolean audited) {
+    return broker ->
+        broker
+            .getTransportConnectors()
+            .forEach(clients -> clients.setAuditNetworkProducers(audited));
+  }
+
+  private static Setup<BrokerService> forwardingTo(String urls) {
+    String discovery = urls.contains(",") ? "masterslave" : "static"; // the first needs two URLs
+    return broker ->
+        broker.addNetworkConnector(discovery + ":(" + urls + ")?useExponentialBackOff=false");
+  }
+
+  private ClusterBuilder group(Run run, String name, Setup<BrokerService> bridge) {
     ClusterBuilder group =
-        BrokerCluster.in(run.directory().resolve(name))
+        TestCluster.in(run.directory().resolve(name))
             .brokerName(name)
-            .customizer(BridgeCustomizer.class)
-            .jvmOptions("-D" + property + "=" + value);
+            .with(Setups.DUPLICATES_TO_DEAD_LETTERS)
+            .with(bridge);
     return singleNodes ? group.singleNode() : group.adapter("electionTimeoutMillis", 3_000);
   }
 
   private static void awaitTraffic(
-      BrokerCluster group, Deliveries deliveries, SplittableRandom random)
+      TestCluster group, Deliveries deliveries, SplittableRandom random)
       throws InterruptedException {
     int target =
         deliveries.received() + MIN_MESSAGES_PER_ROUND + random.nextInt(MIN_MESSAGES_PER_ROUND);
     group.await(target + " messages to cross the bridge", () -> deliveries.received() >= target);
   }
 
-  private String check(List<BrokerCluster> groups, Deliveries deliveries) throws Exception {
+  private String check(List<TestCluster> groups, Deliveries deliveries) throws Exception {
     try {
       groups.get(0).await("the last messages", () -> deliveries.counts().lost() == 0);
-    } catch (CampaignFailure e) {
-      throw new CampaignFailure(deliveries.counts() + ", such as " + deliveries.someMissing(), e);
+    } catch (ClusterFailure e) {
+      throw new ClusterFailure(deliveries.counts() + ", such as " + deliveries.someMissing(), e);
     }
     int deadLettered = 0;
-    for (BrokerCluster group : groups) {
+    for (TestCluster group : groups) {
       group.verify();
       deadLettered += deadLetters(group);
     }
     String counts = deliveries.counts() + " dead-lettered=" + deadLettered;
     if (audited && deliveries.counts().duplicated() + deadLettered > 0) {
-      throw new CampaignFailure("The audit let duplicates through: " + counts);
+      throw new ClusterFailure("The audit let duplicates through: " + counts);
     }
     return counts;
   }
 
-  private static int deadLetters(BrokerCluster group) throws JMSException {
+  private static int deadLetters(TestCluster group) throws JMSException {
     try (Connection connection =
         new ActiveMQConnectionFactory(group.failoverUrl()).createConnection()) {
       connection.start();

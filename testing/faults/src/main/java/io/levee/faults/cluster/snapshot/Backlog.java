@@ -1,8 +1,8 @@
 package io.levee.faults.cluster.snapshot;
 
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.CampaignFailure;
+import io.levee.system.ClusterFailure;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -35,19 +35,19 @@ final class Backlog {
   }
 
   /** Fills a single store, and makes it the store of {@code node}. */
-  void seed(BrokerProcess node, long count, Path directory)
+  void seed(TestBroker node, long count, Path directory)
       throws IOException, InterruptedException, JMSException {
-    try (BrokerCluster single = BrokerCluster.in(directory).unreplicated().defaultJvm().build()) {
-      BrokerProcess broker = single.start();
+    try (TestCluster single = TestCluster.in(directory).unreplicated().defaultJvm().build()) {
+      TestBroker broker = single.launch();
       append(broker, count, () -> {});
-      broker.stop();
+      broker.terminate();
       Files.createDirectories(node.directory());
       Files.move(broker.directory().resolve("store"), node.directory().resolve("store"));
     }
   }
 
   /** Sends {@code count} messages, and calls {@code afterCommit} after each transaction. */
-  void append(BrokerProcess broker, long count, Runnable afterCommit) throws JMSException {
+  void append(TestBroker broker, long count, Runnable afterCommit) throws JMSException {
     try (Connection connection = connect(broker)) {
       Session session = connection.createSession(Session.SESSION_TRANSACTED);
       MessageProducer producer = session.createProducer(session.createQueue(QUEUE));
@@ -65,12 +65,12 @@ final class Backlog {
   }
 
   /** Consumes the oldest {@code count} messages, and checks their order and every byte. */
-  void consume(BrokerProcess broker, long count) throws JMSException {
+  void consume(TestBroker broker, long count) throws JMSException {
     try (Connection connection = connect(broker)) {
       Session session = connection.createSession(Session.SESSION_TRANSACTED);
       MessageConsumer consumer = session.createConsumer(session.createQueue(QUEUE));
       for (long received = 1; received <= count; received++) {
-        check((BytesMessage) consumer.receive(BrokerCluster.TIMEOUT.toMillis()), head++);
+        check((BytesMessage) consumer.receive(TestCluster.TIMEOUT.toMillis()), head++);
         if (received % PER_TRANSACTION == 0 || received == count) {
           session.commit();
         }
@@ -80,16 +80,16 @@ final class Backlog {
 
   private static void check(BytesMessage message, long expected) throws JMSException {
     if (message == null) {
-      throw new CampaignFailure("Message " + expected + " of the backlog was not dispatched");
+      throw new ClusterFailure("Message " + expected + " of the backlog was not dispatched");
     }
     long number = message.readLong();
     if (number != expected) {
-      throw new CampaignFailure("Expected message " + expected + " of the backlog, got " + number);
+      throw new ClusterFailure("Expected message " + expected + " of the backlog, got " + number);
     }
     byte[] body = new byte[(int) message.getBodyLength() - Long.BYTES];
     message.readBytes(body);
     if (!Arrays.equals(body, body(number))) {
-      throw new CampaignFailure("Message " + number + " of the backlog has another body");
+      throw new ClusterFailure("Message " + number + " of the backlog has another body");
     }
   }
 
@@ -99,7 +99,7 @@ final class Backlog {
     return body;
   }
 
-  private static Connection connect(BrokerProcess broker) throws JMSException {
+  private static Connection connect(TestBroker broker) throws JMSException {
     Connection connection = new ActiveMQConnectionFactory(broker.url()).createConnection();
     connection.start();
     return connection;

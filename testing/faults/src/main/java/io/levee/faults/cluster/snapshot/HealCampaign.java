@@ -1,16 +1,17 @@
 package io.levee.faults.cluster.snapshot;
 
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.CampaignFailure;
 import io.levee.faults.cluster.ClusterCampaign;
 import io.levee.faults.cluster.ClusterHealth;
 import io.levee.faults.cluster.DamagedFiles;
-import io.levee.faults.cluster.load.DuplicatesToDeadLetters;
 import io.levee.faults.cluster.load.Load;
+import io.levee.faults.harness.Run;
 import io.levee.faults.system.Directories;
 import io.levee.store.cluster.ClusterStatus;
 import io.levee.store.cluster.ReplicaStatus;
+import io.levee.system.ClusterFailure;
+import io.levee.system.Setups;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,16 +81,16 @@ public final class HealCampaign implements ClusterCampaign {
   @Override
   public String run(Run run) throws IOException, InterruptedException, JMSException {
     Backlog backlog = new Backlog();
-    try (BrokerCluster cluster =
-        BrokerCluster.in(run.directory())
+    try (TestCluster cluster =
+        TestCluster.in(run.directory())
             .defaultJvm()
             .adapter("electionTimeoutMillis", 3_000)
             .adapter("raftLogRetention", "4mb")
-            .customizer(DuplicatesToDeadLetters.class)
+            .with(Setups.DUPLICATES_TO_DEAD_LETTERS)
             .build()) {
       backlog.seed(cluster.nodes().get(0), waiting, run.directory().resolve("seed"));
       run.out().println("  seeded node a with " + backlog.size() + " messages");
-      cluster.start();
+      cluster.launch();
       cluster.awaitCaughtUp();
       SplittableRandom random = new SplittableRandom(run.seed());
       List<String> heals = new ArrayList<>();
@@ -99,7 +100,7 @@ public final class HealCampaign implements ClusterCampaign {
         load.throttle(false);
         Thread.sleep(baseline.toMillis());
         for (int round = 1; round <= run.rounds(); round++) {
-          BrokerProcess follower = cluster.others(cluster.awaitActive()).get(random.nextInt(2));
+          TestBroker follower = cluster.others(cluster.awaitActive()).get(random.nextInt(2));
           String heal = measure(cluster, load, follower);
           run.out().printf("  round %d, node %s: %s%n", round, follower, heal);
           heals.add(heal);
@@ -113,7 +114,7 @@ public final class HealCampaign implements ClusterCampaign {
     }
   }
 
-  private String measure(BrokerCluster cluster, Load load, BrokerProcess follower)
+  private String measure(TestCluster cluster, Load load, TestBroker follower)
       throws IOException, InterruptedException {
     Sample first = Sample.of(load);
     Thread.sleep(baseline.toMillis());
@@ -122,7 +123,7 @@ public final class HealCampaign implements ClusterCampaign {
     damage(follower);
     long setAside = DamagedFiles.setAsideMillis(follower);
     Sample start = Sample.of(load);
-    follower.start();
+    follower.launch();
     awaitHeal(cluster, () -> DamagedFiles.setAsideMillis(follower) > setAside);
     Sample end = Sample.of(load);
     DamagedFiles.requireAtMostOneSet(follower.directory());
@@ -137,7 +138,7 @@ public final class HealCampaign implements ClusterCampaign {
   }
 
   /** Empties the index's tables and manifest, so that the start notices and needs a whole copy. */
-  private static void damage(BrokerProcess node) throws IOException {
+  private static void damage(TestBroker node) throws IOException {
     Path store = node.directory().resolve("store");
     for (Path file : Directories.list(store)) {
       if (file.toString().matches("\\d+\\.sst|MANIFEST-\\d+")) {
@@ -147,7 +148,7 @@ public final class HealCampaign implements ClusterCampaign {
   }
 
   /** The commit index keeps moving, so the node must reach that of the previous poll. */
-  private static void awaitHeal(BrokerCluster cluster, BooleanSupplier hasSetFilesAside)
+  private static void awaitHeal(TestCluster cluster, BooleanSupplier hasSetFilesAside)
       throws InterruptedException {
     long start = System.nanoTime();
     long committed = Long.MAX_VALUE;
@@ -158,7 +159,7 @@ public final class HealCampaign implements ClusterCampaign {
         return;
       }
       if (System.nanoTime() - start > HEAL_LIMIT.toNanos()) {
-        throw new CampaignFailure(
+        throw new ClusterFailure(
             "No heal within %d minutes:%s"
                 .formatted(HEAL_LIMIT.toMinutes(), ClusterHealth.describe(status)));
       }

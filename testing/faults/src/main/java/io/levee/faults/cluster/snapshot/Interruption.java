@@ -1,8 +1,8 @@
 package io.levee.faults.cluster.snapshot;
 
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.CampaignFailure;
+import io.levee.system.ClusterFailure;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -11,28 +11,26 @@ import java.time.Duration;
 enum Interruption {
   FOLLOWER_KILLED {
     @Override
-    void inject(BrokerCluster cluster, BrokerProcess follower) throws IOException {
+    void inject(TestCluster cluster, TestBroker follower) throws IOException {
       follower.kill();
       requireUnfinished(follower);
-      follower.start();
+      follower.launch();
     }
   },
   LEADER_KILLED {
     @Override
-    void inject(BrokerCluster cluster, BrokerProcess follower)
-        throws IOException, InterruptedException {
-      BrokerProcess leader = cluster.awaitActive();
+    void inject(TestCluster cluster, TestBroker follower) throws IOException, InterruptedException {
+      TestBroker leader = cluster.awaitActive();
       // Paused first, because the follower deletes its partial copy as soon as the stream fails.
       leader.pause();
       requireUnfinished(follower);
       leader.kill();
-      leader.start();
+      leader.launch();
     }
   },
   FOLLOWER_PAUSED {
     @Override
-    void inject(BrokerCluster cluster, BrokerProcess follower)
-        throws IOException, InterruptedException {
+    void inject(TestCluster cluster, TestBroker follower) throws IOException, InterruptedException {
       follower.pause();
       requireUnfinished(follower);
       Thread.sleep(PAUSE.toMillis());
@@ -43,12 +41,12 @@ enum Interruption {
   /** Longer than the 30 s after which the sender gives up a stalled transfer. */
   private static final Duration PAUSE = Duration.ofSeconds(40);
 
-  abstract void inject(BrokerCluster cluster, BrokerProcess follower)
+  abstract void inject(TestCluster cluster, TestBroker follower)
       throws IOException, InterruptedException;
 
-  private static void requireUnfinished(BrokerProcess follower) {
+  private static void requireUnfinished(TestBroker follower) {
     if (!Files.exists(NodeFiles.incoming(follower))) {
-      throw new CampaignFailure("Node " + follower + " had its snapshot before the interruption");
+      throw new ClusterFailure("Node " + follower + " had its snapshot before the interruption");
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.levee.faults.cluster.snapshot;
 
-import io.levee.faults.cluster.BrokerProcess;
+import io.levee.system.TestBroker;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -11,15 +11,15 @@ final class NodeFiles {
   private NodeFiles() {}
 
   /** The directory of a snapshot that is being received. */
-  static Path incoming(BrokerProcess node) {
+  static Path incoming(TestBroker node) {
     return node.directory().resolve("incoming");
   }
 
-  static long incomingBytes(BrokerProcess node) {
+  static long incomingBytes(TestBroker node) {
     return size(incoming(node).toFile());
   }
 
-  static long raftLogBytes(BrokerProcess node) {
+  static long raftLogBytes(TestBroker node) {
     return size(node.directory().resolve("raft").toFile());
   }
 

@@ -1,12 +1,13 @@
 package io.levee.faults.cluster.snapshot;
 
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.CampaignFailure;
 import io.levee.faults.cluster.ClusterCampaign;
-import io.levee.faults.cluster.load.DuplicatesToDeadLetters;
 import io.levee.faults.cluster.load.Load;
+import io.levee.faults.harness.Run;
 import io.levee.store.cluster.Verification;
+import io.levee.system.ClusterFailure;
+import io.levee.system.Setups;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -67,16 +68,16 @@ public final class SnapshotCampaign implements ClusterCampaign {
   @Override
   public String run(Run run) throws Exception {
     Backlog backlog = new Backlog();
-    try (BrokerCluster cluster =
-        BrokerCluster.in(run.directory())
+    try (TestCluster cluster =
+        TestCluster.in(run.directory())
             .defaultJvm() // without C2, hashing gigabytes for verify takes minutes
             .adapter("electionTimeoutMillis", 3_000)
             .adapter("raftLogRetention", retentionBytes)
-            .customizer(DuplicatesToDeadLetters.class)
+            .with(Setups.DUPLICATES_TO_DEAD_LETTERS)
             .build()) {
       backlog.seed(cluster.nodes().get(0), waiting, run.directory().resolve("seed"));
       run.out().println("  seeded node a with " + backlog.size() + " messages");
-      cluster.start();
+      cluster.launch();
       cluster.awaitCaughtUp();
       SplittableRandom random = new SplittableRandom(run.seed());
       LongSummaryStatistics logBytes = new LongSummaryStatistics();
@@ -85,11 +86,11 @@ public final class SnapshotCampaign implements ClusterCampaign {
         load.start(run.seed());
         for (int round = 0; round < run.rounds(); round++) {
           load.awaitProgress();
-          BrokerProcess follower = cluster.others(cluster.awaitActive()).get(random.nextInt(2));
+          TestBroker follower = cluster.others(cluster.awaitActive()).get(random.nextInt(2));
           leaveBehind(cluster, follower, backlog, logBytes);
           Interruption interruption = INTERRUPTIONS.get(round % INTERRUPTIONS.size());
           String install = install(cluster, follower, interruption, random);
-          cluster.admin().transfer(follower.id(), BrokerCluster.TIMEOUT);
+          cluster.admin().transfer(follower.id(), TestCluster.TIMEOUT);
           backlog.consume(cluster.awaitActiveAmong(List.of(follower)), missed);
           run.out().printf("  %d node %s, %s: %s%n", round, follower, interruption, install);
         }
@@ -103,33 +104,27 @@ public final class SnapshotCampaign implements ClusterCampaign {
   }
 
   private void leaveBehind(
-      BrokerCluster cluster,
-      BrokerProcess follower,
-      Backlog backlog,
-      LongSummaryStatistics logBytes)
+      TestCluster cluster, TestBroker follower, Backlog backlog, LongSummaryStatistics logBytes)
       throws Exception {
     follower.kill();
     Thread.sleep(PURGE_DELAY.toMillis());
-    List<BrokerProcess> running = cluster.others(follower);
+    List<TestBroker> running = cluster.others(follower);
     backlog.append(
         cluster.awaitActive(),
         missed,
         () -> running.forEach(node -> logBytes.accept(NodeFiles.raftLogBytes(node))));
     if (logBytes.getMax() > MAX_LOG_IN_RETENTIONS * retentionBytes) {
-      throw new CampaignFailure(
+      throw new ClusterFailure(
           "A Raft log grew to %d bytes while node %s was down. The retention is %d bytes."
               .formatted(logBytes.getMax(), follower, retentionBytes));
     }
   }
 
   private String install(
-      BrokerCluster cluster,
-      BrokerProcess follower,
-      Interruption interruption,
-      SplittableRandom random)
+      TestCluster cluster, TestBroker follower, Interruption interruption, SplittableRandom random)
       throws Exception {
     long bytes = (long) (waiting * Backlog.BODY_BYTES * random.nextDouble(0.1, 0.6));
-    follower.start();
+    follower.launch();
     cluster.await(
         "node " + follower + " to receive " + bytes + " bytes of a snapshot",
         () -> NodeFiles.incomingBytes(follower) >= bytes);

@@ -1,7 +1,7 @@
 package io.levee.faults.cluster.swarm;
 
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.ClusterBuilder;
+import io.levee.system.ClusterBuilder;
+import io.levee.system.TestBroker;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,8 +27,8 @@ final class ClassArchive {
   }
 
   /** Stops {@code node}, whose JVM writes the archive as it exits. All later starts use it. */
-  void createFrom(BrokerProcess node) throws IOException, InterruptedException {
-    node.stop();
+  void createFrom(TestBroker node) throws IOException, InterruptedException {
+    node.terminate();
     Path archive = Files.move(recording, directory.resolve("classes.jsa"));
     Files.writeString(options, "\"-XX:SharedArchiveFile=" + archive + "\"");
   }

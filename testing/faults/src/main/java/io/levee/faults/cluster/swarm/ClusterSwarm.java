@@ -1,9 +1,5 @@
 package io.levee.faults.cluster.swarm;
 
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.CampaignFailure;
-import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.faults.cluster.ClusterCampaign;
 import io.levee.faults.cluster.DamagedFiles;
 import io.levee.faults.cluster.fault.FaultCampaign;
@@ -11,6 +7,11 @@ import io.levee.faults.cluster.load.Load;
 import io.levee.faults.harness.Run;
 import io.levee.faults.system.IoFault;
 import io.levee.faults.system.Network;
+import io.levee.system.ClusterBuilder;
+import io.levee.system.ClusterFailure;
+import io.levee.system.Setups;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import jakarta.jms.JMSException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -83,8 +84,10 @@ public final class ClusterSwarm implements ClusterCampaign {
   @Override
   public String run(Run run) throws IOException, InterruptedException, JMSException {
     ClusterBuilder builder =
-        BrokerCluster.in(run.directory())
-            .customizer(LogOnDataDisk.class)
+        TestCluster.in(run.directory())
+            .with(Setups.DUPLICATES_TO_DEAD_LETTERS)
+            .with(broker -> OverlapAgent.watch(broker.getPersistenceAdapter()))
+            .with(LogOnDataDisk::install)
             .jvmOptions(SHORT_LIVED_JVM)
             .adapter("electionTimeoutMillis", Rig.ELECTION_TIMEOUT_MILLIS)
             .adapter("clientInactivityTimeoutMillis", 2_000)
@@ -102,7 +105,7 @@ public final class ClusterSwarm implements ClusterCampaign {
                 ? new SharedArchive(builder, run.directory(), run.seed())
                 : (plan, round) -> round.run()) {
       machines.create(builder, run.directory());
-      try (BrokerCluster cluster = builder.build();
+      try (TestCluster cluster = builder.build();
           Load load = new Load(cluster)) {
         Rig rig = new Rig(cluster, machines, load, overlap, new Tally(), run.out());
         age(rig, classes, run.seed());
@@ -123,7 +126,7 @@ public final class ClusterSwarm implements ClusterCampaign {
                 FaultCampaign.finish(cluster, load));
         if (run.rounds() >= ROUNDS_THAT_MUST_OVERLAP
             && 2 * rig.tally().count(OVERLAPPED) <= run.rounds()) {
-          throw new CampaignFailure(
+          throw new ClusterFailure(
               "Most rounds had only one batch in flight. Look for errors of overlap-agent in the nodes' logs: "
                   + result);
         }
@@ -135,7 +138,7 @@ public final class ClusterSwarm implements ClusterCampaign {
   private static void age(Rig rig, ClassArchive classes, long seed)
       throws IOException, InterruptedException, JMSException {
     long start = System.nanoTime();
-    rig.cluster().start();
+    rig.cluster().launch();
     rig.load().start(seed);
     rig.load().throttle(false);
     rig.cluster().await("a backlog", () -> rig.load().confirmations() >= AGEING_CONFIRMATIONS);
@@ -150,7 +153,7 @@ public final class ClusterSwarm implements ClusterCampaign {
       throws IOException, InterruptedException {
     ServiceManager services = new ServiceManager();
     rig.cluster().onExit(services::restart);
-    List<BrokerProcess> nodes = rig.cluster().nodes();
+    List<TestBroker> nodes = rig.cluster().nodes();
     for (int index = 0; index < plans.size(); index++) {
       Plan plan = plans.get(index);
       String title = "round " + (index + 1) + ": " + String.join(" ", plan.labels());
@@ -161,7 +164,7 @@ public final class ClusterSwarm implements ClusterCampaign {
       SwarmRound round = new SwarmRound(rig, plan);
       rounds.run(plan, round);
       int heals = 0;
-      for (BrokerProcess node : nodes) {
+      for (TestBroker node : nodes) {
         DamagedFiles.requireAtMostOneSet(node.directory());
         heals += DamagedFiles.setAsideMillis(node) >= startMillis ? 1 : 0;
       }

@@ -1,7 +1,5 @@
 package io.levee.faults.cluster.swarm;
 
-import io.levee.faults.cluster.BrokerCustomizer;
-import io.levee.faults.cluster.load.DuplicatesToDeadLetters;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -17,19 +15,17 @@ import org.apache.activemq.broker.BrokerService;
  * Copies a broker's log to a file on its data disk, while the campaign provides that file. A hung
  * disk then blocks each thread that logs, as it does with a file appender.
  */
-public final class LogOnDataDisk implements BrokerCustomizer {
+final class LogOnDataDisk {
 
   private static final AtomicBoolean INSTALLED = new AtomicBoolean();
+
+  private LogOnDataDisk() {}
 
   static Path file(Path adapterDirectory) {
     return adapterDirectory.resolveSibling("broker.log");
   }
 
-  @Override
-  public void customize(BrokerService broker) throws IOException {
-    // A cluster has one customizer.
-    new DuplicatesToDeadLetters().customize(broker);
-    OverlapAgent.watch(broker.getPersistenceAdapter());
+  static void install(BrokerService broker) throws IOException {
     if (!INSTALLED.getAndSet(true)) {
       Path file = file(broker.getPersistenceAdapter().getDirectory().toPath());
       System.setErr(new PrintStream(new Tee(System.err, file), true, StandardCharsets.UTF_8));

@@ -1,11 +1,11 @@
 package io.levee.faults.cluster.swarm;
 
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.faults.system.Directories;
 import io.levee.faults.system.Network;
 import io.levee.faults.system.Prerequisites;
 import io.levee.faults.system.ScratchFileSystem;
+import io.levee.system.ClusterBuilder;
+import io.levee.system.TestBroker;
 import io.levee.testkit.process.Launcher;
 import java.io.Closeable;
 import java.io.IOException;
@@ -42,17 +42,17 @@ final class Machines implements AutoCloseable {
         .directories(id -> disks.get(id).resolve("node"));
   }
 
-  ScratchFileSystem disk(BrokerProcess node) {
+  ScratchFileSystem disk(TestBroker node) {
     return disks.get(node.id());
   }
 
-  Closeable isolate(BrokerProcess node) throws IOException {
+  Closeable isolate(TestBroker node) throws IOException {
     node.note("partitioned");
     return network.isolate(node.id());
   }
 
   /** Sends SIGSTOP. Returns false if the node has exited, as it may after a disk fault. */
-  static boolean pause(BrokerProcess node) throws IOException, InterruptedException {
+  static boolean pause(TestBroker node) throws IOException, InterruptedException {
     try {
       node.pause();
     } catch (IOException e) {
@@ -64,11 +64,11 @@ final class Machines implements AutoCloseable {
   }
 
   /** Kills the nodes, and discards what they have not synced. */
-  void cutPower(List<BrokerProcess> nodes) throws IOException, InterruptedException {
-    for (BrokerProcess node : nodes) {
+  void cutPower(List<TestBroker> nodes) throws IOException, InterruptedException {
+    for (TestBroker node : nodes) {
       pause(node);
     }
-    for (BrokerProcess node : nodes) {
+    for (TestBroker node : nodes) {
       node.note("power cut");
       disk(node).cutPower();
       node.kill();
@@ -78,27 +78,27 @@ final class Machines implements AutoCloseable {
   }
 
   /** Copies the directory of a stopped or paused node to its disk, with its hard links. */
-  void saveFiles(BrokerProcess node) throws IOException {
+  void saveFiles(TestBroker node) throws IOException {
     Directories.delete(saved(node));
     Launcher.of("cp", "-a", node.directory().toString(), saved(node).toString()).run();
     disk(node).sync();
   }
 
   /** Replaces the directory of a stopped node with the copy of {@link #saveFiles}. */
-  void restoreFiles(BrokerProcess node) throws IOException {
+  void restoreFiles(TestBroker node) throws IOException {
     Directories.delete(node.directory());
     Files.move(saved(node), node.directory());
     disk(node).sync();
   }
 
   /** Empties the directory of a stopped node. */
-  void wipe(BrokerProcess node) throws IOException {
+  void wipe(TestBroker node) throws IOException {
     Directories.delete(node.directory());
     Files.createDirectory(node.directory());
     disk(node).sync();
   }
 
-  private Path saved(BrokerProcess node) {
+  private Path saved(TestBroker node) {
     return disk(node).resolve("saved");
   }
 

@@ -1,6 +1,6 @@
 package io.levee.faults.cluster.swarm;
 
-import io.levee.faults.cluster.ClusterBuilder;
+import io.levee.system.ClusterBuilder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,20 +1,20 @@
 package io.levee.faults.cluster.swarm;
 
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.CampaignFailure;
 import io.levee.faults.cluster.ClusterHealth;
 import io.levee.store.StoreException;
 import io.levee.store.cluster.ClusterStatus;
 import io.levee.store.cluster.ReplicaStatus;
 import io.levee.store.cluster.Verification;
+import io.levee.system.ClusterFailure;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Waits for the cluster to recover by itself. It only asks for the status and for verify. */
-record Recovery(BrokerCluster cluster) {
+record Recovery(TestCluster cluster) {
 
   static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -44,7 +44,7 @@ record Recovery(BrokerCluster cluster) {
         verifyProblem = problem.orElse("equal");
       }
       if (System.nanoTime() - start > LIMIT.toNanos()) {
-        throw new CampaignFailure(
+        throw new ClusterFailure(
             "The cluster did not recover within %d s:%s\n  Last verify: %s"
                 .formatted(LIMIT.toSeconds(), describe(status), verifyProblem));
       }
@@ -72,7 +72,7 @@ record Recovery(BrokerCluster cluster) {
   }
 
   /** Waits until each of {@code nodes} has started far enough to report its status. */
-  void awaitAnswers(List<BrokerProcess> nodes) throws InterruptedException {
+  void awaitAnswers(List<TestBroker> nodes) throws InterruptedException {
     awaitStatus(
         "an answer from " + nodes,
         status -> nodes.stream().allMatch(node -> statusOf(node, status).isPresent()));
@@ -88,14 +88,14 @@ record Recovery(BrokerCluster cluster) {
         return status.get();
       }
       if (System.nanoTime() - start > LIMIT.toNanos()) {
-        throw new CampaignFailure(
+        throw new ClusterFailure(
             "Waited %d s for %s:%s".formatted(LIMIT.toSeconds(), what, describe(status)));
       }
       Thread.sleep(POLL_MILLIS);
     }
   }
 
-  static Optional<ReplicaStatus> statusOf(BrokerProcess node, ClusterStatus status) {
+  static Optional<ReplicaStatus> statusOf(TestBroker node, ClusterStatus status) {
     return status.nodes().stream()
         .filter(each -> each.peer().id().equals(node.id()))
         .findFirst()

@@ -1,15 +1,15 @@
 package io.levee.faults.cluster.swarm;
 
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.load.Load;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 
 /** What all rounds of a run share. */
 record Rig(
-    BrokerCluster cluster,
+    TestCluster cluster,
     Machines machines,
     Load load,
     Overlap overlap,
@@ -39,21 +39,21 @@ record Rig(
   }
 
   void startStoppedNodes() throws IOException {
-    for (BrokerProcess node : cluster.nodes()) {
+    for (TestBroker node : cluster.nodes()) {
       if (!node.isStarted()) {
-        node.start();
+        node.launch();
       }
     }
   }
 
   /** Writes what has happened to the output and to the node's log. */
-  void report(BrokerProcess node, String event) {
+  void report(TestBroker node, String event) {
     node.note(event);
     out.println("    " + node + ": " + event);
   }
 
   /** Makes a change to the node's files durable, and reports it. */
-  void damaged(BrokerProcess node, String description) throws IOException {
+  void damaged(TestBroker node, String description) throws IOException {
     machines.disk(node).sync();
     report(node, description);
     if (description.equals(NodeDamage.NO_FILE)) {

@@ -1,6 +1,6 @@
 package io.levee.faults.cluster.swarm;
 
-import io.levee.faults.cluster.BrokerProcess;
+import io.levee.system.TestBroker;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,11 +9,11 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 
 /** The disk faults that hit a running node. Each has ended, or left its damage, on return. */
-record RunningFaults(Rig rig, BrokerProcess victim, SplittableRandom random) {
+record RunningFaults(Rig rig, TestBroker victim, SplittableRandom random) {
 
   private static final Duration RESUME_LIMIT = Duration.ofSeconds(30);
 
-  void inject(DiskFault fault, BrokerProcess leader) throws IOException, InterruptedException {
+  void inject(DiskFault fault, TestBroker leader) throws IOException, InterruptedException {
     switch (fault) {
       case STORE_RUNNING -> damageStore();
       case FULL -> fillDuringElection(leader);
@@ -32,7 +32,7 @@ record RunningFaults(Rig rig, BrokerProcess victim, SplittableRandom random) {
   }
 
   /** The victim must store a new term: as a voter, or as the leader that wakes up deposed. */
-  private void fillDuringElection(BrokerProcess leader) throws IOException, InterruptedException {
+  private void fillDuringElection(TestBroker leader) throws IOException, InterruptedException {
     leader.pause();
     Closeable full = rig.machines().disk(victim).fill();
     try (full) {

@@ -1,7 +1,7 @@
 package io.levee.faults.cluster.swarm;
 
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.CampaignFailure;
+import io.levee.system.ClusterFailure;
+import io.levee.system.TestBroker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
@@ -15,15 +15,15 @@ final class ServiceManager {
 
   private final Map<String, Integer> exits = new HashMap<>();
 
-  void restart(BrokerProcess node) {
+  void restart(TestBroker node) {
     node.note("exited by itself");
     if (exits.merge(node.id(), 1, Integer::sum) == MAX_EXITS) {
-      throw new CampaignFailure(
+      throw new ClusterFailure(
           "Node %s exited %d times in one round. See %s".formatted(node, MAX_EXITS, node.log()));
     }
     node.kill();
     try {
-      node.start();
+      node.launch();
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot restart node " + node, e);
     }

@@ -6,11 +6,11 @@ import io.levee.faults.archive.ArchiveFault;
 import io.levee.faults.archive.ArchiveOracle;
 import io.levee.faults.archive.ArchiveVolume;
 import io.levee.faults.archive.DamagedFile;
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.CampaignFailure;
-import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.faults.history.Finding;
 import io.levee.leveldb.archive.ArchiveOptions;
+import io.levee.system.ClusterBuilder;
+import io.levee.system.ClusterFailure;
+import io.levee.system.TestBroker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,8 +112,8 @@ final class SharedArchive implements ClusterSwarm.Rounds {
     }
   }
 
-  private static CampaignFailure failure(Finding.Failure e) {
-    return new CampaignFailure(e.finding() + ": " + e.getMessage(), e);
+  private static ClusterFailure failure(Finding.Failure e) {
+    return new ClusterFailure(e.finding() + ": " + e.getMessage(), e);
   }
 
   private ArchiveFault deal() {
@@ -125,7 +125,7 @@ final class SharedArchive implements ClusterSwarm.Rounds {
 
   private void outage(ArchiveFault fault, SwarmRound round)
       throws IOException, InterruptedException {
-    BrokerProcess leader = rig.cluster().awaitActive();
+    TestBroker leader = rig.cluster().awaitActive();
     rig.report(leader, fault.toString());
     volume.interrupt(fault, leader.handle(), random);
     try {
@@ -145,7 +145,7 @@ final class SharedArchive implements ClusterSwarm.Rounds {
   }
 
   private void damage(SwarmRound round) throws IOException, InterruptedException {
-    BrokerProcess leader = rig.cluster().awaitActive();
+    TestBroker leader = rig.cluster().awaitActive();
     DamagedFile file = volume.damage(leader.handle(), ArchiveFault.DAMAGE, random);
     rig.report(leader, "in the archive, " + file);
     oracle.checkDamage(file);
@@ -160,8 +160,7 @@ final class SharedArchive implements ClusterSwarm.Rounds {
   }
 
   private void transferLeadership() throws InterruptedException {
-    BrokerProcess successor =
-        rig.cluster().others(rig.cluster().awaitActive()).get(random.nextInt(2));
+    TestBroker successor = rig.cluster().others(rig.cluster().awaitActive()).get(random.nextInt(2));
     rig.cluster().admin().transfer(successor.id(), Recovery.LIMIT);
   }
 
@@ -184,7 +183,7 @@ final class SharedArchive implements ClusterSwarm.Rounds {
 
   private long countInLogs(Pattern event) throws IOException {
     long count = 0;
-    for (BrokerProcess node : rig.cluster().nodes()) {
+    for (TestBroker node : rig.cluster().nodes()) {
       try (Stream<String> lines = Files.lines(node.log(), ISO_8859_1)) {
         count += lines.filter(event.asPredicate()).count();
       }

@@ -1,8 +1,8 @@
 package io.levee.faults.cluster.swarm;
 
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.ClusterBuilder;
+import io.levee.system.ClusterBuilder;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -13,18 +13,18 @@ import java.util.SplittableRandom;
 final class SwarmRound {
 
   private final Rig rig;
-  private final BrokerCluster cluster;
+  private final TestCluster cluster;
   private final Plan plan;
   private final SplittableRandom random;
 
-  private BrokerProcess leader;
-  private BrokerProcess victim;
+  private TestBroker leader;
+  private TestBroker victim;
 
   /** A follower other than the victim. It is the one that lags. */
-  private BrokerProcess third;
+  private TestBroker third;
 
   /** The remaining node, which has all commits and an intact disk. */
-  private BrokerProcess intact;
+  private TestBroker intact;
 
   private boolean overlapped;
   private int inFlightAtOutage;
@@ -65,7 +65,7 @@ final class SwarmRound {
     if (plan.disk() == DiskFault.STORE_RUNNING && plan.outage() == Plan.Outage.NONE) {
       // Only a start reads some files. In a later round their damage would be on a second node.
       victim.kill();
-      victim.start();
+      victim.launch();
       rig.recovery().await();
     }
   }
@@ -82,16 +82,16 @@ final class SwarmRound {
 
   private void prelude() throws IOException, InterruptedException {
     if (plan.prelude() == Plan.Prelude.TRANSFER) {
-      BrokerProcess successor = oneOf(cluster.others(cluster.awaitActive()));
+      TestBroker successor = oneOf(cluster.others(cluster.awaitActive()));
       cluster.admin().transfer(successor.id(), Recovery.LIMIT);
     } else if (plan.prelude() == Plan.Prelude.MEMBER_CHANGE) {
       int index = random.nextInt(cluster.nodes().size());
-      BrokerProcess node = cluster.nodes().get(index);
+      TestBroker node = cluster.nodes().get(index);
       rig.report(node, "remove and add");
       cluster.admin().remove(node.id(), Recovery.LIMIT);
       node.kill();
       rig.machines().wipe(node);
-      node.start();
+      node.launch();
       rig.recovery().awaitAnswers(List.of(node));
       cluster.admin().add(cluster.peers().get(index), Recovery.LIMIT);
     }
@@ -105,7 +105,7 @@ final class SwarmRound {
             .orElseThrow()
             .nodeId();
     leader = cluster.nodes().get(ClusterBuilder.NODE_IDS.indexOf(id));
-    List<BrokerProcess> followers = new ArrayList<>(cluster.others(leader));
+    List<TestBroker> followers = new ArrayList<>(cluster.others(leader));
     third = followers.remove(random.nextInt(followers.size()));
     victim = plan.onLeader() ? leader : followers.get(0);
     intact = plan.onLeader() ? followers.get(0) : leader;
@@ -141,7 +141,7 @@ final class SwarmRound {
         rig.report(victim, "roll the directory back");
       }
       case TORN_TAILS -> {
-        for (BrokerProcess node : cluster.nodes()) {
+        for (TestBroker node : cluster.nodes()) {
           rig.damaged(node, new NodeDamage(node.directory(), random).tearRaftLog());
         }
       }
@@ -158,8 +158,8 @@ final class SwarmRound {
   /** The victim and a lagging node get the chance to elect a leader that lacks commits. */
   private void restart() throws IOException, InterruptedException {
     if (plan.lagging() && !intact.isStarted()) {
-      victim.start();
-      third.start();
+      victim.launch();
+      third.launch();
       rig.recovery().awaitAnswers(List.of(victim, third));
       Thread.sleep(Rig.ELECTION_MILLIS);
     }
@@ -172,7 +172,7 @@ final class SwarmRound {
     }
     rig.recovery().awaitAnswers(List.of(victim));
     Thread.sleep(random.nextInt(Rig.ELECTION_TIMEOUT_MILLIS));
-    BrokerProcess node = random.nextBoolean() ? victim : oneOf(cluster.others(victim));
+    TestBroker node = random.nextBoolean() ? victim : oneOf(cluster.others(victim));
     int millis = random.nextInt(Rig.ELECTION_TIMEOUT_MILLIS, Rig.ELECTION_MILLIS);
     rig.report(node, "then " + Plan.label(plan.sequel()));
     switch (plan.sequel()) {
@@ -194,7 +194,7 @@ final class SwarmRound {
     rig.startStoppedNodes();
   }
 
-  private BrokerProcess oneOf(List<BrokerProcess> nodes) {
+  private TestBroker oneOf(List<TestBroker> nodes) {
     return nodes.get(random.nextInt(nodes.size()));
   }
 }

@@ -1,9 +1,9 @@
 package io.levee.faults.cluster.swarm;
 
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.ClusterHealth;
 import io.levee.store.cluster.ClusterStatus;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
  * Damages two nodes of a stopped cluster and starts it. If it stays without a leader, the status
  * must name the damage. The run then goes on with the intact files.
  */
-record TwoNodeDamage(Rig rig, List<BrokerProcess> victims, SplittableRandom random) {
+record TwoNodeDamage(Rig rig, List<TestBroker> victims, SplittableRandom random) {
 
   /** A start reads these files, so the cluster stops at once or not at all. */
   private static final List<DiskFault> FAULTS =
@@ -21,11 +21,11 @@ record TwoNodeDamage(Rig rig, List<BrokerProcess> victims, SplittableRandom rand
   private static final long PATIENCE_MILLIS = 4L * Rig.ELECTION_MILLIS;
 
   void inject() throws IOException, InterruptedException {
-    BrokerCluster cluster = rig.cluster();
-    for (BrokerProcess node : cluster.nodes()) {
+    TestCluster cluster = rig.cluster();
+    for (TestBroker node : cluster.nodes()) {
       rig.machines().saveFiles(node);
     }
-    for (BrokerProcess victim : victims) {
+    for (TestBroker victim : victims) {
       DiskFault fault = FAULTS.get(random.nextInt(FAULTS.size()));
       rig.damaged(victim, new NodeDamage(victim.directory(), random).apply(fault, false));
     }
@@ -47,7 +47,7 @@ record TwoNodeDamage(Rig rig, List<BrokerProcess> victims, SplittableRandom rand
     cluster.kill();
     // Going back to the saved files is safe only if no client has had a confirmation since.
     if (rig.load().confirmations() == confirmations) {
-      for (BrokerProcess node : cluster.nodes()) {
+      for (TestBroker node : cluster.nodes()) {
         rig.machines().restoreFiles(node);
       }
     }

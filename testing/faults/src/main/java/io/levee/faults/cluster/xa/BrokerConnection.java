@@ -1,9 +1,9 @@
 package io.levee.faults.cluster.xa;
 
 import io.levee.dtx.narayana.NamedResource;
-import io.levee.faults.cluster.BrokerCluster;
 import io.levee.faults.cluster.xa.Moment.Call;
 import io.levee.faults.cluster.xa.Moment.Timing;
+import io.levee.system.TestCluster;
 import jakarta.jms.JMSException;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
@@ -27,7 +27,7 @@ final class BrokerConnection implements AutoCloseable {
    *
    * @param name unique among the open connections; letters, digits and hyphens
    */
-  BrokerConnection(String name, BrokerCluster cluster, Reconnect reconnect, Tripwire tripwire)
+  BrokerConnection(String name, TestCluster cluster, Reconnect reconnect, Tripwire tripwire)
       throws JMSException {
     TripwireTransport.register(name, tripwire);
     String urls = cluster.urls().replace("tcp:", name + ":");

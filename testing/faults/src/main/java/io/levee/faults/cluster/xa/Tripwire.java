@@ -1,6 +1,6 @@
 package io.levee.faults.cluster.xa;
 
-import io.levee.faults.cluster.BrokerCluster;
+import io.levee.system.TestCluster;
 import java.util.concurrent.BrokenBarrierException;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
@@ -13,13 +13,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class Tripwire {
 
-  private final BrokerCluster cluster;
+  private final TestCluster cluster;
   private final Moment moment;
   private final CyclicBarrier kill;
   private final AtomicBoolean armed = new AtomicBoolean();
   private volatile boolean tripped;
 
-  Tripwire(BrokerCluster cluster, Moment moment, CyclicBarrier kill) {
+  Tripwire(TestCluster cluster, Moment moment, CyclicBarrier kill) {
     this.cluster = cluster;
     this.moment = moment;
     this.kill = kill;
@@ -35,7 +35,7 @@ final class Tripwire {
       return false;
     }
     try {
-      kill.await(2 * BrokerCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      kill.await(2 * TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       if (timing == Moment.Timing.AFTER) {
         cluster.awaitActive();
       }

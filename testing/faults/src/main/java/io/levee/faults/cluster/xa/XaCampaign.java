@@ -1,11 +1,12 @@
 package io.levee.faults.cluster.xa;
 
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.CampaignFailure;
 import io.levee.faults.cluster.ClusterCampaign;
-import io.levee.faults.cluster.load.DuplicatesToDeadLetters;
+import io.levee.faults.harness.Run;
 import io.levee.faults.xa.Coordinator;
 import io.levee.faults.xa.Database;
+import io.levee.system.ClusterFailure;
+import io.levee.system.Setups;
+import io.levee.system.TestCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,12 +37,12 @@ public final class XaCampaign implements ClusterCampaign {
     Coordinator.open(log);
     Database database = new Database(run.directory());
     database.create();
-    try (BrokerCluster cluster =
-        BrokerCluster.in(run.directory())
+    try (TestCluster cluster =
+        TestCluster.in(run.directory())
             .adapter("electionTimeoutMillis", 3_000)
-            .customizer(DuplicatesToDeadLetters.class)
+            .with(Setups.DUPLICATES_TO_DEAD_LETTERS)
             .build()) {
-      cluster.start();
+      cluster.launch();
       XaRecovery recovery = new XaRecovery(cluster, database, log);
       try {
         return rounds(run, cluster, database, recovery);
@@ -51,8 +52,8 @@ public final class XaCampaign implements ClusterCampaign {
     }
   }
 
-  private static String rounds(
-      Run run, BrokerCluster cluster, Database database, XaRecovery recovery) throws Exception {
+  private static String rounds(Run run, TestCluster cluster, Database database, XaRecovery recovery)
+      throws Exception {
     SplittableRandom random = new SplittableRandom(run.seed());
     List<Attempt.Outcome> outcomes = new ArrayList<>();
     List<String> faults = new ArrayList<>();
@@ -70,7 +71,7 @@ public final class XaCampaign implements ClusterCampaign {
       mostAttempts = Math.max(mostAttempts, round.mostAttempts());
     }
     if (!faults.isEmpty()) {
-      throw new CampaignFailure(String.join("\n", faults));
+      throw new ClusterFailure(String.join("\n", faults));
     }
     cluster.verify();
     return "kills=%d transactions=%d committed=%d rolled-back=%d one-phase-unknown=%d most-attempts=%d"

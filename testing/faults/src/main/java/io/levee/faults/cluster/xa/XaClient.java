@@ -1,8 +1,6 @@
 package io.levee.faults.cluster.xa;
 
 import com.arjuna.ats.jta.transaction.Transaction;
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.CampaignFailure;
 import io.levee.faults.cluster.xa.Attempt.Outcome;
 import io.levee.faults.cluster.xa.KillPoint.Ending;
 import io.levee.faults.cluster.xa.Moment.Call;
@@ -11,6 +9,8 @@ import io.levee.faults.xa.Body;
 import io.levee.faults.xa.Coordinator;
 import io.levee.faults.xa.Database;
 import io.levee.faults.xa.StubResource;
+import io.levee.system.ClusterFailure;
+import io.levee.system.TestCluster;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -41,7 +41,7 @@ final class XaClient {
   };
 
   private final Role role;
-  private final BrokerCluster cluster;
+  private final TestCluster cluster;
   private final Tripwire tripwire;
   private final SplittableRandom random;
   private final TransactionManager transactions = Coordinator.transactions();
@@ -50,7 +50,7 @@ final class XaClient {
   private MessageConsumer consumer;
   private MessageProducer producer;
 
-  XaClient(Role role, BrokerCluster cluster, Tripwire tripwire, SplittableRandom random) {
+  XaClient(Role role, TestCluster cluster, Tripwire tripwire, SplittableRandom random) {
     this.role = role;
     this.cluster = cluster;
     this.tripwire = tripwire;
@@ -63,14 +63,14 @@ final class XaClient {
     connect();
     try (Database.Desk desk = database.openDesk()) {
       if (attempt(Ending.COMMIT, desk) != Outcome.COMMITTED) {
-        throw new CampaignFailure(role + " cannot commit even without a fault");
+        throw new ClusterFailure(role + " cannot commit even without a fault");
       }
       if (!ending.inRecovery()) {
         tripwire.arm();
       }
       attempt(ending, desk);
       if (!ending.inRecovery() && !tripwire.hasTripped()) {
-        throw new CampaignFailure(role + " did not reach the kill point: " + attempts);
+        throw new ClusterFailure(role + " did not reach the kill point: " + attempts);
       }
       carryOn(desk);
     } finally {
@@ -82,7 +82,7 @@ final class XaClient {
   private void carryOn(Database.Desk desk) throws Exception {
     do {
       if (attempts.size() == maxAttempts()) {
-        throw new CampaignFailure(role + " cannot commit on the new leader: " + attempts);
+        throw new ClusterFailure(role + " cannot commit on the new leader: " + attempts);
       }
       if (role.reconnect() == Reconnect.NEW_CONNECTION || connection.isClosed()) {
         connection.close();
@@ -148,9 +148,9 @@ final class XaClient {
   }
 
   private long receive() throws JMSException {
-    BytesMessage order = (BytesMessage) consumer.receive(BrokerCluster.TIMEOUT.toMillis());
+    BytesMessage order = (BytesMessage) consumer.receive(TestCluster.TIMEOUT.toMillis());
     if (order == null) {
-      throw new CampaignFailure(role + " got no further order after " + attempts);
+      throw new ClusterFailure(role + " got no further order after " + attempts);
     }
     tripwire.pass(Call.FIRST_OPERATION, Timing.AFTER);
     return order.readLong();

@@ -1,11 +1,11 @@
 package io.levee.faults.cluster.xa;
 
 import com.arjuna.ats.arjuna.recovery.RecoveryManager;
-import io.levee.faults.cluster.BrokerCluster;
 import io.levee.faults.cluster.BrokerInspector;
 import io.levee.faults.xa.Coordinator;
 import io.levee.faults.xa.Database;
 import io.levee.faults.xa.Decisions;
+import io.levee.system.TestCluster;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ final class XaRecovery {
 
   private static final String IN_LOG = "in Narayana's log: ";
 
-  private final BrokerCluster cluster;
+  private final TestCluster cluster;
   private final Database database;
   private final Path log;
   private final XAResource databaseResource;
@@ -34,7 +34,7 @@ final class XaRecovery {
 
   private volatile XAResource[] resources = {};
 
-  XaRecovery(BrokerCluster cluster, Database database, Path log) throws SQLException {
+  XaRecovery(TestCluster cluster, Database database, Path log) throws SQLException {
     this.cluster = cluster;
     this.database = database;
     this.log = log;

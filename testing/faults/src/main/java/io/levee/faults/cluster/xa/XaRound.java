@@ -1,11 +1,11 @@
 package io.levee.faults.cluster.xa;
 
-import io.levee.faults.cluster.BrokerCluster;
 import io.levee.faults.cluster.BrokerInspector;
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.CampaignFailure;
 import io.levee.faults.xa.Body;
 import io.levee.faults.xa.Database;
+import io.levee.system.ClusterFailure;
+import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -31,7 +31,7 @@ final class XaRound {
 
   private static final String DEAD_LETTERS = "ActiveMQ.DLQ";
 
-  private final BrokerCluster cluster;
+  private final TestCluster cluster;
   private final Database database;
   private final XaRecovery recovery;
 
@@ -42,7 +42,7 @@ final class XaRound {
   private final Map<Role, List<Attempt>> attempts = new LinkedHashMap<>();
 
   XaRound(
-      BrokerCluster cluster,
+      TestCluster cluster,
       Database database,
       XaRecovery recovery,
       List<KillPoint> points,
@@ -57,11 +57,11 @@ final class XaRound {
   /** Returns what was wrong after recovery. The killed node is running again. */
   List<String> run(SplittableRandom random) throws Exception {
     cluster.awaitCaughtUp();
-    BrokerProcess leader = cluster.awaitActive();
+    TestBroker leader = cluster.awaitActive();
     offerOrders(leader);
     work(new CyclicBarrier(roles.size(), () -> kill(leader)), random);
     List<String> faults = new ArrayList<>(recover(new CyclicBarrier(1, () -> kill(leader))));
-    leader.start();
+    leader.launch();
     faults.addAll(compare());
     return faults;
   }
@@ -79,9 +79,9 @@ final class XaRound {
     return attempts.values().stream().mapToInt(List::size).max().orElse(0);
   }
 
-  private static void kill(BrokerProcess leader) {
+  private static void kill(TestBroker leader) {
     if (!leader.isActive()) {
-      throw new CampaignFailure("Node " + leader + " lost the leadership before it was killed");
+      throw new ClusterFailure("Node " + leader + " lost the leadership before it was killed");
     }
     leader.kill();
   }
@@ -95,7 +95,7 @@ final class XaRound {
         XaClient client = new XaClient(role, cluster, tripwire, random.split());
         running.put(role, threads.submit(() -> client.run(database)));
       }
-      long limit = 4 * BrokerCluster.TIMEOUT.toSeconds();
+      long limit = 4 * TestCluster.TIMEOUT.toSeconds();
       for (Role role : roles) {
         attempts.put(role, running.get(role).get(limit, TimeUnit.SECONDS));
       }
@@ -115,14 +115,14 @@ final class XaRound {
     }
     int prepared = new BrokerInspector(cluster).prepared().size();
     if (prepared != roles.size()) {
-      throw new CampaignFailure(
+      throw new ClusterFailure(
           "Expected %d prepared branches before recovery, found %d"
               .formatted(roles.size(), prepared));
     }
     tripwire.arm();
     List<String> left = recovery.run(point.recoveryClient(), tripwire);
     if (!tripwire.hasTripped()) {
-      throw new CampaignFailure("Recovery did not reach the kill point " + point);
+      throw new ClusterFailure("Recovery did not reach the kill point " + point);
     }
     return left;
   }
@@ -146,7 +146,7 @@ final class XaRound {
     return faults;
   }
 
-  private void offerOrders(BrokerProcess leader) throws JMSException {
+  private void offerOrders(TestBroker leader) throws JMSException {
     try (Connection connection = new ActiveMQConnectionFactory(leader.url()).createConnection()) {
       Session session = connection.createSession(Session.SESSION_TRANSACTED);
       MessageProducer producer = session.createProducer(null);

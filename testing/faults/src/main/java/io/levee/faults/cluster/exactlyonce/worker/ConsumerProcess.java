@@ -1,7 +1,7 @@
 package io.levee.faults.cluster.exactlyonce.worker;
 
-import io.levee.faults.cluster.CampaignFailure;
 import io.levee.faults.cluster.exactlyonce.worker.CommitPause.Aim;
+import io.levee.system.ClusterFailure;
 import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;
@@ -96,8 +96,8 @@ public final class ConsumerProcess implements AutoCloseable {
   }
 
   /** Returns the error for a goal that the process has missed. */
-  public CampaignFailure failure(String goal) {
-    return new CampaignFailure("The consumer did not %s. See %s".formatted(goal, log()));
+  public ClusterFailure failure(String goal) {
+    return new ClusterFailure("The consumer did not %s. See %s".formatted(goal, log()));
   }
 
   /** Returns the rest of the next line that starts with {@code word}. */
@@ -110,7 +110,7 @@ public final class ConsumerProcess implements AutoCloseable {
       }
       throw failure(goal);
     } catch (TimeoutException e) {
-      throw new CampaignFailure(failure(goal).getMessage(), e);
+      throw new ClusterFailure(failure(goal).getMessage(), e);
     }
   }
 

@@ -1,8 +1,8 @@
 package io.levee.faults.cluster.exactlyonce.worker;
 
-import io.levee.faults.cluster.CampaignFailure;
 import io.levee.faults.cluster.exactlyonce.journal.JournalReader;
 import io.levee.faults.cluster.exactlyonce.worker.WorkerMain.Command;
+import io.levee.system.ClusterFailure;
 import io.levee.testkit.ForkedJvm;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -110,7 +110,7 @@ public final class WorkerProcess {
   /** Throws if the process has ended with an error. */
   public void checkNotCrashed() throws IOException {
     if (!isAlive() && jvm.exitCode() != 0) {
-      throw new CampaignFailure(
+      throw new ClusterFailure(
           "Worker %s ended by itself. See %s. Its output: %s"
               .formatted(manager.id(), log(), jvm.readAll()));
     }

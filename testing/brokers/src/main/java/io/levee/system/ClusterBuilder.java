@@ -1,6 +1,9 @@
-package io.levee.faults.cluster;
+package io.levee.system;
 
+import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.store.cluster.Peer;
+import io.levee.system.TestBroker.Setup;
+import io.levee.system.TestBroker.Store;
 import io.levee.testkit.process.Launcher;
 import io.levee.testkit.process.Ports;
 import java.io.IOException;
@@ -12,10 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
+import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.store.PersistenceAdapter;
 
-/** The settings of a {@link BrokerCluster}. By default it has three nodes on loopback. */
+/**
+ * The settings of a {@link TestCluster} of forked nodes with log files. By default it has three
+ * nodes on loopback.
+ */
 public final class ClusterBuilder {
 
   /** The ids of the nodes. */
@@ -35,6 +41,9 @@ public final class ClusterBuilder {
   private final Map<String, String> adapter = new LinkedHashMap<>(Map.of("diskReserve", "0"));
   private final List<String> jvmOptions = new ArrayList<>();
   private final List<String> schemes = new ArrayList<>(List.of("tcp"));
+  private final List<Setup<BrokerService>> setups = new ArrayList<>();
+  private List<String> users = List.of();
+  private Class<? extends PersistenceAdapter> adapterType = LeveePersistenceAdapter.class;
   private List<String> ids = NODE_IDS;
   private boolean replicated = true;
   private boolean quickStart = true;
@@ -85,7 +94,8 @@ public final class ClusterBuilder {
   /** Runs the brokers on a store other than Levee. It cannot be replicated. */
   public ClusterBuilder otherAdapter(Class<? extends PersistenceAdapter> type) {
     adapter.remove("diskReserve");
-    return jvmOptions("-D" + BrokerMain.ADAPTER_PROPERTY + "=" + type.getName());
+    adapterType = type;
+    return this;
   }
 
   /** Adds connectors for other protocols, such as {@code amqp}, whose jars the brokers need. */
@@ -112,14 +122,16 @@ public final class ClusterBuilder {
     return this;
   }
 
-  /** Has {@code type} change each broker before it starts. */
-  public ClusterBuilder customizer(Class<? extends BrokerCustomizer> type) {
-    return jvmOptions("-D" + BrokerMain.CUSTOMIZER_PROPERTY + "=" + type.getName());
+  /** Adds a change to each broker before each of its starts. It runs in the broker's process. */
+  public ClusterBuilder with(Setup<BrokerService> setup) {
+    setups.add(setup);
+    return this;
   }
 
   /** Admits only these users, with their {@link Logins}. An empty list admits every client. */
   public ClusterBuilder users(List<String> names) {
-    return jvmOptions("-D" + BrokerMain.USERS_PROPERTY + "=" + String.join(",", names));
+    users = List.copyOf(names);
+    return this;
   }
 
   /** Sets each node's address, by node id. */
@@ -147,33 +159,49 @@ public final class ClusterBuilder {
   }
 
   /** Chooses the ports. No process is started yet. */
-  public BrokerCluster build() throws IOException {
+  public TestCluster build() throws IOException {
     Files.createDirectories(directory);
     List<Peer> peers = new ArrayList<>();
     for (String id : ids) {
       peers.add(new Peer(id, hosts.apply(id), Ports.free()));
     }
-    List<BrokerProcess> nodes = new ArrayList<>();
-    for (Peer peer : peers) {
-      String id = peer.id();
-      Map<String, String> urls = new LinkedHashMap<>();
-      schemes.forEach(
-          scheme -> urls.put(scheme, scheme + "://" + peer.host() + ":" + Ports.free()));
-      Path data = directories.apply(id);
-      Launcher launcher =
-          java(id).arguments(brokerName, data.toString(), String.join(",", urls.values()));
-      if (replicated) {
-        launcher.arguments("nodeId=" + id);
-        launcher.arguments(
-            "peers=" + peers.stream().map(Peer::toString).collect(Collectors.joining(",")));
-      }
-      adapter.forEach((property, value) -> launcher.arguments(property + "=" + value));
-      nodes.add(new BrokerProcess(id, urls, data, directory.resolve(id + ".log"), launcher));
-    }
-    return new BrokerCluster(nodes, peers);
+    return new TestCluster(peers.stream().map(peer -> node(peer, peers)).toList(), peers);
   }
 
-  private Launcher java(String id) {
+  private TestBroker node(Peer peer, List<Peer> peers) {
+    String id = peer.id();
+    Path data = directories.apply(id);
+    BrokerSpec spec = new BrokerSpec(Store.LEVEE, data.resolve("broker"));
+    spec.adapterClass = adapterType.getName();
+    spec.supervised =
+        adapterType == LeveePersistenceAdapter.class; // the supervisor accepts no other
+    spec.bindsAtStart = true;
+    schemes.forEach(
+        scheme -> spec.urls.put(scheme, scheme + "://" + peer.host() + ":" + Ports.free()));
+    if (replicated) {
+      spec.adapterProperties.put("nodeId", id);
+      spec.adapterProperties.put("peers", TestCluster.join(peers));
+    }
+    spec.adapterProperties.putAll(adapter);
+    spec.brokerSetups.add(Setups.campaignNode(brokerName, spec.supervised));
+    spec.brokerSetups.addAll(setups);
+    if (!users.isEmpty()) {
+      spec.brokerSetups.add(Logins.require(users));
+    }
+    // Copied, so that a later change to this builder does not reach the node.
+    String path = classPath;
+    List<String> wrapper = wrappers.apply(id);
+    UnaryOperator<Launcher> change = launchers;
+    return new TestBroker(id, spec)
+        .storeIn(data.resolve("levee"))
+        .forked(allJvmOptions())
+        .forkedBy(
+            options ->
+                change.apply(Launcher.java(path, options, ForkedBroker.class).wrapper(wrapper)),
+            directory.resolve(id + ".log"));
+  }
+
+  private String[] allJvmOptions() {
     List<String> options = new ArrayList<>(JVM_OPTIONS);
     if (quickStart) {
       options.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
@@ -182,7 +210,6 @@ public final class ClusterBuilder {
     // A killed JVM leaves its temporary files behind.
     options.add("-Djava.io.tmpdir=" + directory);
     options.addAll(jvmOptions);
-    return launchers.apply(
-        Launcher.java(classPath, options, BrokerMain.class).wrapper(wrappers.apply(id)));
+    return options.toArray(String[]::new);
   }
 }

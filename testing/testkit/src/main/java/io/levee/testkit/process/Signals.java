@@ -1,6 +1,5 @@
-package io.levee.faults.system;
+package io.levee.testkit.process;
 
-import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
