@@ -1,6 +1,19 @@
 package io.levee.faults;
 
+import io.levee.faults.check.Delivery;
+import io.levee.faults.check.Progress;
+import io.levee.faults.cluster.BrokerCheck;
+import io.levee.faults.cluster.Brokers;
+import io.levee.faults.cluster.fault.BrokerFault;
+import io.levee.faults.cluster.fault.FsyncCount;
+import io.levee.faults.cluster.load.Queues;
+import io.levee.faults.cluster.snapshot.Backlog;
+import io.levee.faults.cluster.snapshot.CopyFault;
+import io.levee.faults.cluster.swarm.AgedCluster;
+import io.levee.faults.cluster.swarm.DiskFault;
+import io.levee.faults.cluster.swarm.SharedArchive;
 import io.levee.faults.harness.Campaign;
+import io.levee.faults.harness.Need;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -32,7 +45,95 @@ public final class Campaigns {
 
   /** Faults of brokers, their disks and their network. */
   private static List<Campaign<?>> brokers() {
-    return List.of();
+    return List.of(
+        cluster("leader-kill", 100, "SIGKILL of the active one of three replicated brokers")
+            .faults(BrokerFault.KILL),
+        cluster("leader-pause", 30, "SIGSTOP of the leader").faults(BrokerFault.PAUSE),
+        cluster("partition", 30, "the leader is cut off from both followers")
+            .faults(BrokerFault.PARTITION),
+        cluster("one-way-partition", 30, "packets to or from the leader are dropped")
+            .faults(
+                BrokerFault.PACKETS_FROM_LEADER,
+                BrokerFault.PACKETS_TO_LEADER,
+                BrokerFault.CONNECTIONS_FROM_LEADER),
+        cluster("all-kill", 20, "SIGKILL of all nodes").faults(BrokerFault.ALL_KILL),
+        cluster("cluster-power-cut", 20, "shutdown of all nodes' file systems")
+            .faults(BrokerFault.POWER_CUT),
+        cluster(
+                "failover",
+                60,
+                "each of these faults, clean restarts and resets of connections, in turn")
+            .faults(BrokerFault.values()),
+        delivering(
+                new Campaign<>(
+                    "large-messages",
+                    20,
+                    "leader kills under messages of 10 to 100 MB",
+                    Brokers::replicated))
+            .workload(Queues::largeMessages)
+            .faults(BrokerFault.KILL),
+        delivering(
+                new Campaign<>(
+                    "large-transactions",
+                    20,
+                    "leader kills under transactions of up to 20,000 messages",
+                    Brokers::replicated))
+            .workload(Queues::largeTransactions)
+            .faults(BrokerFault.KILL),
+        new Campaign<>(
+                "fsync-count",
+                1,
+                "no fault: counts each node's syncs per commit",
+                Brokers::replicated)
+            .workload(FsyncCount::new)
+            .options(FsyncCount.COMMITS)
+            .needs(Need.STRACE),
+        cluster("snapshot", 3, "interrupted installs of a snapshot; needs 10 GB of disk")
+            .workload(Backlog::new)
+            .options(Backlog.WAITING)
+            .faults(CopyFault.FOLLOWER_KILLED, CopyFault.LEADER_KILLED, CopyFault.FOLLOWER_PAUSED),
+        cluster("heal", 1, "times the heal of a damaged follower; needs 10 GB of disk")
+            .workload(Backlog::new)
+            .options(Backlog.WAITING, CopyFault.BASELINE)
+            .faults(CopyFault.DAMAGED),
+        clusterSwarm("cluster-swarm", "a disk fault on one node, combined with other faults"),
+        clusterSwarm("cluster-archive-swarm", "the same with an archive, and faults on its disk")
+            .workload(SharedArchive::new)
+            .plan(SharedArchive::plan)
+            .needs(Need.STRACE),
+        delivering(
+                new Campaign<>(
+                    "standby-archive",
+                    40,
+                    "takeovers of a standby pair, during faults on its archive's disk",
+                    run -> Brokers.quick(run, Brokers.Shape.STANDBY)))
+            .workload(Queues::usual)
+            .workload(SharedArchive::new)
+            .faults(BrokerFault.KILL, BrokerFault.RESTART, BrokerFault.POWER_CUT)
+            .plan(SharedArchive::plan)
+            .needs(Need.DISKS, Need.STRACE));
+  }
+
+  private static Campaign<Brokers> cluster(String name, int rounds, String summary) {
+    return delivering(new Campaign<>(name, rounds, summary, Brokers::replicated))
+        .workload(Queues::usual);
+  }
+
+  private static Campaign<AgedCluster> clusterSwarm(String name, String summary) {
+    return new Campaign<>(name, 300, summary, AgedCluster::new)
+        .workload(Queues::usual)
+        .faults(DiskFault.deck())
+        .shuffled()
+        .checks(
+            AgedCluster.CHECK,
+            Delivery.CHECK,
+            BrokerCheck.REPLICAS_EQUAL,
+            BrokerCheck.NOTHING_LEFT);
+  }
+
+  private static Campaign<Brokers> delivering(Campaign<Brokers> campaign) {
+    return campaign.checks(
+        Progress.EVENTUALLY, Delivery.CHECK, BrokerCheck.REPLICAS_EQUAL, BrokerCheck.NOTHING_LEFT);
   }
 
   /** Edits, bridges and restarts under JMS clients. */

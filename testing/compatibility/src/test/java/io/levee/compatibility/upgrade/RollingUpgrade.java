@@ -4,13 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.compatibility.LeveeCommand;
 import io.levee.compatibility.Resources;
-import io.levee.faults.cluster.load.Load;
+import io.levee.faults.check.Delivery;
+import io.levee.faults.check.Progress;
+import io.levee.faults.cluster.load.Queues;
+import io.levee.faults.harness.Workload.Pace;
+import io.levee.faults.history.History;
 import io.levee.ratis.log.ReplicationFormat;
 import io.levee.system.TestBroker;
 import io.levee.system.TestCluster;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -36,7 +42,8 @@ abstract class RollingUpgrade {
   private int oldFormat;
   private MixedCluster cluster;
   private TestCluster brokers;
-  private Load load;
+  private History history;
+  private Queues load;
   private DeferredWork deferred;
 
   @ParameterizedTest
@@ -50,16 +57,20 @@ abstract class RollingUpgrade {
         cluster.start(node, old);
       }
       brokers.awaitActive();
-      try (Load clients = new Load(brokers);
+      try (History record = new History(Files.createTempFile(directory, "history", ".txt"));
+          Queues clients = new Queues(() -> brokers, record, new SplittableRandom(1));
           DeferredWork work = new DeferredWork(brokers.failoverUrl())) {
         load = clients;
         deferred = work;
-        load.start(1);
+        history = record;
+        load.start();
+        awaitProgress();
         deferred.prepare("throughout");
         upgrade();
         deferred.commit("throughout");
         deferred.assertEachArrivedOnceAndInOrder();
         load.finish();
+        assertThat(new Delivery(history).violations()).isEmpty();
         brokers.verify();
       }
     }
@@ -101,13 +112,24 @@ abstract class RollingUpgrade {
 
     cluster.restart(second, current);
     cluster.awaitFormat(last, ReplicationFormat.CURRENT);
-    load.awaitProgress();
+    awaitProgress();
+  }
+
+  private void awaitProgress() throws InterruptedException {
+    Progress.EVENTUALLY.await(
+        history,
+        load.clients(),
+        () -> {
+          brokers.checkNotCrashed();
+          load.requireNoError();
+        });
+    assertThat(new Delivery(history).violationsSoFar()).isEmpty();
   }
 
   /** Keeps a stopped follower down until only a copy of the store can bring it back. */
   private void startFromSnapshot(TestBroker node, Release release, TestBroker leader)
       throws Exception {
-    load.awaitProgress(); // commits whatever the node may have received last
+    awaitProgress(); // commits whatever the node may have received last
     long missed = cluster.commitIndex();
     deferred.fillLog();
     cluster.awaitPurged(leader, missed);
@@ -119,10 +141,10 @@ abstract class RollingUpgrade {
   private void handOver(TestBroker successor, String name) throws Exception {
     deferred.prepare(name);
     deferred.schedule(name);
-    load.throttle(false);
+    load.setPace(Pace.FULL);
     cluster.transferTo(successor);
-    load.awaitProgress();
-    load.throttle(true);
+    awaitProgress();
+    load.setPace(Pace.LIGHT);
     deferred.commit(name);
   }
 

@@ -2,9 +2,10 @@ package io.levee.faults.check;
 
 import io.levee.faults.harness.Check;
 import io.levee.faults.harness.Run;
-import io.levee.faults.harness.Workload;
 import io.levee.faults.history.Finding;
+import io.levee.faults.history.History;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -21,31 +22,34 @@ public record Progress(Duration limit) implements Check<Object> {
   }
 
   /** Waits until each client has had new confirmations. A fault can call it too. */
-  public void await(Run run) throws Exception {
+  public void await(Run run) throws InterruptedException {
+    await(run.history(), clients(run), run::requireAlive);
+  }
+
+  /** For a test outside a campaign. The wait keeps calling {@code watch}, which may throw. */
+  public void await(History history, List<String> clients, Runnable watch)
+      throws InterruptedException {
+    long start = System.nanoTime();
     Map<String, Long> behind = new TreeMap<>();
-    for (Workload workload : run.workloads()) {
-      workload
-          .clients()
-          .forEach(client -> behind.put(client, run.history().commits(client) + COMMITS));
+    clients.forEach(client -> behind.put(client, history.commits(client) + COMMITS));
+    while (!behind.isEmpty()) {
+      watch.run();
+      if (System.nanoTime() - start > limit.toNanos()) {
+        throw Finding.STALLED.failure(
+            "The clients %s did not resume within %d s"
+                .formatted(behind.keySet(), limit.toSeconds()));
+      }
+      Thread.sleep(20);
+      behind.entrySet().removeIf(client -> history.commits(client.getKey()) >= client.getValue());
     }
-    run.reaches(
-        limit,
-        () -> {
-          behind
-              .entrySet()
-              .removeIf(client -> run.history().commits(client.getKey()) >= client.getValue());
-          return behind.isEmpty();
-        });
-    Finding.STALLED.unless(
-        behind.isEmpty(),
-        "The clients %s did not resume within %d s".formatted(behind.keySet(), limit.toSeconds()));
   }
 
   /** Returns the commits of all clients so far. */
   public static long commits(Run run) {
-    return run.workloads().stream()
-        .flatMap(each -> each.clients().stream())
-        .mapToLong(run.history()::commits)
-        .sum();
+    return clients(run).stream().mapToLong(run.history()::commits).sum();
+  }
+
+  private static List<String> clients(Run run) {
+    return run.workloads().stream().flatMap(each -> each.clients().stream()).toList();
   }
 }

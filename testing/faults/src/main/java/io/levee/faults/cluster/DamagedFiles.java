@@ -1,7 +1,7 @@
 package io.levee.faults.cluster;
 
+import io.levee.faults.history.Finding;
 import io.levee.faults.system.Directories;
-import io.levee.system.ClusterFailure;
 import io.levee.system.TestBroker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,14 +29,15 @@ public final class DamagedFiles {
       roots = files.filter(file -> file.getFileName().toString().startsWith(DIRECTORY)).toList();
     }
     if (roots.size() > 1) {
-      throw new ClusterFailure("A node keeps several sets of damaged files: " + roots);
+      throw Finding.SPACE_NOT_FREED.failure("A node keeps several sets of damaged files: " + roots);
     }
     for (Path root : roots) {
       List<Path> files = Directories.list(root);
       for (String name : ONCE_IN_A_SET) {
         List<Path> copies = files.stream().filter(file -> file.endsWith(name)).toList();
         if (copies.size() > 1) {
-          throw new ClusterFailure(root + " holds several sets of damaged files: " + copies);
+          throw Finding.SPACE_NOT_FREED.failure(
+              root + " holds several sets of damaged files: " + copies);
         }
       }
     }

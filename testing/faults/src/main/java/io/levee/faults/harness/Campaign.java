@@ -36,6 +36,7 @@ public final class Campaign<T extends Topology> {
   final Set<Need> needs = EnumSet.noneOf(Need.class);
   Plan<T> plan = (round, all, random) -> all.isEmpty() ? all : List.of(all.get(round % all.size()));
   int seriesLength = Integer.MAX_VALUE;
+  boolean shuffled;
   int variants = 1;
   int threadsPerJob = 1;
 
@@ -57,6 +58,12 @@ public final class Campaign<T extends Topology> {
     for (Fault<? super T> fault : more) {
       faults.add(fault);
     }
+    return this;
+  }
+
+  /** Lets the seed choose the order of the faults. A fault that is listed twice comes twice. */
+  public Campaign<T> shuffled() {
+    shuffled = true;
     return this;
   }
 
@@ -108,7 +115,7 @@ public final class Campaign<T extends Topology> {
     all.addAll(needs);
     faults.forEach(fault -> all.addAll(fault.needs()));
     return "%s%nFaults: %s%nNeeds: %s"
-        .formatted(summary, faults.stream().map(Fault::label).toList(), all);
+        .formatted(summary, faults.stream().map(Fault::label).distinct().toList(), all);
   }
 
   @Override

@@ -14,12 +14,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
@@ -138,6 +140,9 @@ public final class Runner<T extends Topology> {
         throw new IllegalArgumentException(campaign.name() + " has no fault " + name);
       }
       selected.addAll(named);
+    }
+    if (campaign.shuffled) {
+      Collections.shuffle(selected, new Random(options.seed()));
     }
     Set<Need> met = EnumSet.noneOf(Need.class);
     for (Fault<? super T> fault : selected) {

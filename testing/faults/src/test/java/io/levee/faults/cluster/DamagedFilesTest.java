@@ -2,7 +2,7 @@ package io.levee.faults.cluster;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.levee.system.ClusterFailure;
+import io.levee.faults.history.Finding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +19,6 @@ class DamagedFilesTest {
     Files.createDirectories(directory.resolve("damaged/2/store"));
 
     assertThatThrownBy(() -> DamagedFiles.requireAtMostOneSet(directory))
-        .isInstanceOf(ClusterFailure.class);
+        .isInstanceOf(Finding.Failure.class);
   }
 }

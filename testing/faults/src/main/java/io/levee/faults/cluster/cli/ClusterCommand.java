@@ -5,12 +5,7 @@ import io.levee.faults.CommandLine;
 import io.levee.faults.Main;
 import io.levee.faults.cluster.ClusterCampaign;
 import io.levee.faults.cluster.edit.OnlineEditCampaign;
-import io.levee.faults.cluster.fault.FaultCampaign;
-import io.levee.faults.cluster.fault.FsyncCount;
 import io.levee.faults.cluster.network.NetworkCampaign;
-import io.levee.faults.cluster.snapshot.HealCampaign;
-import io.levee.faults.cluster.snapshot.SnapshotCampaign;
-import io.levee.faults.cluster.swarm.ClusterSwarm;
 import io.levee.faults.cluster.xa.XaCampaign;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -28,14 +23,8 @@ public final class ClusterCommand implements CampaignCommand {
   private boolean archive;
 
   private static List<ClusterCampaign> campaigns() {
-    List<ClusterCampaign> all = new ArrayList<>(FaultCampaign.all());
-    all.add(new FsyncCount());
+    List<ClusterCampaign> all = new ArrayList<>();
     all.add(new XaCampaign());
-    all.add(SnapshotCampaign.full());
-    all.add(SnapshotCampaign.small());
-    all.add(HealCampaign.full());
-    all.add(HealCampaign.small());
-    all.add(new ClusterSwarm(false));
     all.add(NetworkCampaign.withDefaults());
     all.add(NetworkCampaign.withAudit());
     all.add(new OnlineEditCampaign(true));
@@ -59,11 +48,6 @@ public final class ClusterCommand implements CampaignCommand {
     }
     campaign = campaigns().get(index);
     CommandLine line = new CommandLine(words, Set.of("--archive"));
-    archive = line.flag("--archive");
-    if (archive && !(campaign instanceof ClusterSwarm)) {
-      throw new IllegalArgumentException("Only the swarm takes --archive");
-    }
-    campaign = archive ? new ClusterSwarm(true) : campaign;
     rounds = line.number("--rounds", 1).orElse(campaign.fullRounds());
     seed = line.number("--seed", 0).orElseGet(CommandLine::randomSeed);
     line.requireNoMore(1);

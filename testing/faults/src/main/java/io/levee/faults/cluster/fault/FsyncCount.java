@@ -1,33 +1,30 @@
 package io.levee.faults.cluster.fault;
 
-import io.levee.faults.cluster.ClusterCampaign;
+import io.levee.faults.cluster.Brokers;
+import io.levee.faults.harness.Option;
 import io.levee.faults.harness.Run;
-import io.levee.faults.system.Prerequisites;
+import io.levee.faults.harness.Workload;
+import io.levee.faults.history.Finding;
 import io.levee.system.ClusterBuilder;
-import io.levee.system.ClusterFailure;
-import io.levee.system.TestBroker;
-import io.levee.system.TestCluster;
 import jakarta.jms.Connection;
-import jakarta.jms.JMSException;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.apache.activemq.ActiveMQConnectionFactory;
 
-/** Counts each node's syncs with strace while one producer sends. A round is one commit. */
-public final class FsyncCount implements ClusterCampaign {
+/** Counts each node's syncs with strace while one producer sends. */
+public final class FsyncCount implements Workload {
+  public static final Option COMMITS = Option.count("--commits", 1_000, "sends that are counted");
 
   private static final String CALLS = "fsync,fdatasync,msync,sync_file_range,syncfs,sync";
   private static final Pattern CALL = Pattern.compile("^\\d+ +\\w+\\(");
-
   private static final String RAFT_SEGMENT = "/log_inprogress_";
 
   /** Off the commit path, the store checkpoints every 2 seconds with three syncs. */
@@ -36,96 +33,78 @@ public final class FsyncCount implements ClusterCampaign {
   /** Allows for a new log segment or a compaction. */
   private static final int SLACK = 20;
 
-  @Override
-  public String name() {
-    return "fsync-count";
+  private final Run run;
+  private final Brokers brokers;
+
+  public FsyncCount(Run run, Brokers brokers) {
+    this.run = run;
+    this.brokers = brokers;
+    // With -D, the JVM stays the direct child, so it can be killed.
+    brokers
+        .settings()
+        .adapter("electionTimeoutMillis", 5_000)
+        .wrappers(
+            id ->
+                List.of(
+                    "strace",
+                    "-Dfqqy",
+                    "--seccomp-bpf",
+                    "--signal=none",
+                    "--trace=" + CALLS,
+                    "--output=" + trace(id)));
   }
 
   @Override
-  public int fullRounds() {
-    return 1_000;
-  }
+  public void start() {}
 
   @Override
-  public void checkPrerequisites() throws IOException {
-    if (!Prerequisites.exists("strace")) {
-      throw new IOException("strace is not installed");
-    }
-  }
-
-  @Override
-  public String run(Run run) throws IOException, InterruptedException, JMSException {
-    try (TestCluster cluster =
-        TestCluster.in(run.directory())
-            .adapter("electionTimeoutMillis", 5_000)
-            .wrappers(id -> strace(trace(run, id)))
-            .build()) {
-      TestBroker leader = cluster.launch();
-      try (Connection connection = new ActiveMQConnectionFactory(leader.url()).createConnection()) {
-        return measure(run, cluster, connection.createSession(Session.AUTO_ACKNOWLEDGE));
-      }
-    }
-  }
-
-  private static String measure(Run run, TestCluster cluster, Session session)
-      throws IOException, InterruptedException, JMSException {
-    MessageProducer producer = session.createProducer(session.createQueue("orders"));
-    producer.send(session.createTextMessage("creates the queue"));
-    cluster.awaitCaughtUp();
-    long start = System.nanoTime();
+  public void finish() throws Exception {
+    int commits = run.options().number(COMMITS);
     Map<String, Integer> before = new HashMap<>();
+    long start;
+    try (Connection connection =
+        new ActiveMQConnectionFactory(brokers.active().url()).createConnection()) {
+      Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
+      MessageProducer producer = session.createProducer(session.createQueue("orders"));
+      producer.send(session.createTextMessage("creates the queue"));
+      brokers.recover();
+      start = System.nanoTime();
+      for (String id : ClusterBuilder.NODE_IDS) {
+        before.put(id, syncs(id).size());
+      }
+      for (int commit = 0; commit < commits; commit++) {
+        producer.send(session.createTextMessage("order " + commit));
+      }
+      brokers.recover();
+    }
+    double allowed =
+        CHECKPOINT_SYNCS_PER_SECOND * Duration.ofNanos(System.nanoTime() - start).toSeconds()
+            + SLACK;
+    long sum = 0;
     for (String id : ClusterBuilder.NODE_IDS) {
-      before.put(id, syncs(run, id).size());
+      List<String> calls = syncs(id).stream().skip(before.get(id)).toList();
+      long raftLog = calls.stream().filter(call -> call.contains(RAFT_SEGMENT)).count();
+      long other = calls.size() - raftLog;
+      String counts =
+          "node %s: commits=%d raft-log-syncs=%d other-syncs=%d"
+              .formatted(id, commits, raftLog, other);
+      run.print(counts);
+      Finding.WRONG_SYNCS.unless(
+          raftLog <= commits + SLACK && other <= allowed,
+          "More than one sync per commit on " + counts);
+      sum += raftLog;
     }
-    for (int commit = 0; commit < run.rounds(); commit++) {
-      producer.send(session.createTextMessage("order " + commit));
-    }
-    cluster.awaitCaughtUp();
-    Map<String, Long> raftLog = new TreeMap<>();
-    Map<String, Long> other = new TreeMap<>();
-    for (String id : ClusterBuilder.NODE_IDS) {
-      List<String> calls = syncs(run, id).stream().skip(before.get(id)).toList();
-      raftLog.put(id, calls.stream().filter(call -> call.contains(RAFT_SEGMENT)).count());
-      other.put(id, calls.size() - raftLog.get(id));
-    }
-    return check(run.rounds(), (System.nanoTime() - start) / 1_000_000_000, raftLog, other);
-  }
-
-  private static String check(
-      int commits, long seconds, Map<String, Long> raftLog, Map<String, Long> other) {
-    String counts =
-        "commits=%d seconds=%d raft-log-syncs=%s other-syncs=%s"
-            .formatted(commits, seconds, raftLog, other);
     // A follower that lags syncs several entries at once, so only the sum has a lower limit.
-    if (raftLog.values().stream().mapToLong(Long::longValue).sum() < 2L * commits) {
-      throw new ClusterFailure("A majority cannot have synced each commit: " + counts);
-    }
-    if (Collections.max(raftLog.values()) > commits + SLACK
-        || Collections.max(other.values()) > CHECKPOINT_SYNCS_PER_SECOND * seconds + SLACK) {
-      throw new ClusterFailure("A node synced more than once per commit: " + counts);
-    }
-    return counts;
+    Finding.WRONG_SYNCS.unless(
+        sum >= 2L * commits,
+        "With %d syncs, a majority cannot have synced each commit".formatted(sum));
   }
 
-  private static List<String> syncs(Run run, String id) throws IOException {
-    return Files.readAllLines(trace(run, id)).stream().filter(CALL.asPredicate()).toList();
+  private List<String> syncs(String id) throws IOException {
+    return Files.readAllLines(trace(id)).stream().filter(CALL.asPredicate()).toList();
   }
 
-  /** With {@code -D}, the JVM stays the direct child, so it can be killed. */
-  private static List<String> strace(Path trace) {
-    return List.of(
-        "strace",
-        "-D",
-        "-f",
-        "--seccomp-bpf",
-        "-qq",
-        "-y",
-        "--signal=none",
-        "--trace=" + CALLS,
-        "--output=" + trace);
-  }
-
-  private static Path trace(Run run, String id) {
+  private Path trace(String id) {
     return run.directory().resolve(id + ".strace");
   }
 }

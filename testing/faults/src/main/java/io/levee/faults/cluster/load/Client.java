@@ -1,13 +1,14 @@
 package io.levee.faults.cluster.load;
 
-import io.levee.system.ClusterFailure;
+import io.levee.faults.history.Event;
+import io.levee.faults.history.Finding;
+import io.levee.faults.history.History;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import jakarta.jms.TransactionRolledBackException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.RedeliveryPolicy;
@@ -15,14 +16,14 @@ import org.apache.activemq.util.ServiceSupport;
 
 /** A thread with one JMS connection, which it keeps through all faults. */
 abstract class Client {
-
-  private final String name;
+  final String name;
+  final History history;
   private final ActiveMQConnection connection;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
-  private final AtomicLong confirmations = new AtomicLong();
 
-  Client(String name, String url) throws JMSException {
+  Client(String name, String url, History history) throws JMSException {
     this.name = name;
+    this.history = history;
     ActiveMQConnectionFactory factory = new ActiveMQConnectionFactory(url);
     factory.setWatchTopicAdvisories(false);
     // A message must not be dead-lettered because several faults in a row hit its transaction.
@@ -46,36 +47,20 @@ abstract class Client {
       run(connection);
       connection.close();
       ended.complete(null);
-    } catch (JMSException | InterruptedException | RuntimeException e) {
+    } catch (JMSException | InterruptedException | RuntimeException | OutOfMemoryError e) {
       ended.completeExceptionally(e);
     }
   }
 
   /** Commits, and tells a lost reply from a rollback. */
-  final Outcome commit(Session session) throws JMSException {
+  static Event commit(Session session) throws JMSException {
     try {
       session.commit();
-      return confirmed();
+      return Event.COMMITTED;
     } catch (TransactionRolledBackException e) {
       // The failover transport uses this exception for both. Only the text differs.
-      return e.getMessage().contains("in doubt") ? Outcome.IN_DOUBT : Outcome.ROLLED_BACK;
+      return e.getMessage().contains("in doubt") ? Event.UNKNOWN : Event.ROLLED_BACK;
     }
-  }
-
-  final Outcome confirmed() {
-    confirmations.incrementAndGet();
-    return Outcome.CONFIRMED;
-  }
-
-  final long confirmations() {
-    return confirmations.get();
-  }
-
-  /** Returns whether the client has finished. Throws if an error has ended it. */
-  final boolean hasEnded() {
-    boolean done = isDone();
-    requireNoError();
-    return done;
   }
 
   final boolean isDone() {
@@ -86,21 +71,14 @@ abstract class Client {
     try {
       ended.getNow(null);
     } catch (CompletionException e) {
-      throw new ClusterFailure("Client " + name + " failed: " + e.getCause(), e.getCause());
+      throw e.getCause() instanceof Finding.Failure found
+          ? found
+          : Finding.FAILED.failure("Client " + name, e.getCause());
     }
   }
 
   /** Drops the connection. A regular close would wait for a broker. */
   final void abort() {
     ServiceSupport.dispose(connection.getTransport());
-  }
-
-  final String name() {
-    return name;
-  }
-
-  @Override
-  public final String toString() {
-    return name;
   }
 }

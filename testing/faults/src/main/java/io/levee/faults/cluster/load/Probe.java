@@ -1,5 +1,7 @@
 package io.levee.faults.cluster.load;
 
+import io.levee.faults.history.Event;
+import io.levee.faults.history.History;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageProducer;
@@ -8,16 +10,13 @@ import java.util.concurrent.CountDownLatch;
 
 /** A client that connects first, and sends one message on command. */
 public final class Probe extends Client {
-
   private final Target target;
-  private final History history;
   private final CountDownLatch released = new CountDownLatch(1);
   private volatile boolean connected;
 
   Probe(String name, String url, Target target, History history) throws JMSException {
-    super(name, url);
+    super(name, url, history);
     this.target = target;
-    this.history = history;
   }
 
   @Override
@@ -26,9 +25,9 @@ public final class Probe extends Client {
     MessageProducer producer = session.createProducer(target.destination());
     connected = true;
     released.await();
-    int number = history.beginSend(Payloads.items(target, name(), 0));
-    producer.send(Payloads.create(session, name(), 0));
-    history.endSend(number, confirmed());
+    String send = history.begin(name, Event.SEND, Payloads.items(target, name, 0));
+    producer.send(Payloads.create(session, name, 0));
+    history.end(name, send, Event.COMMITTED);
   }
 
   boolean isConnected() {
@@ -42,7 +41,7 @@ public final class Probe extends Client {
 
   /** Returns whether the broker has confirmed the message. */
   public boolean isConfirmed() {
-    return confirmations() > 0;
+    return history.commits(name) > 0;
   }
 
   /** Returns whether the send has returned or failed. */

@@ -5,9 +5,10 @@ import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.faults.archive.Ledger.Moment;
 import io.levee.faults.archive.StoredMessages;
-import io.levee.faults.cluster.load.History.Operation;
-import io.levee.faults.cluster.load.Oracle.Kind;
-import io.levee.faults.cluster.load.Oracle.Violation;
+import io.levee.faults.check.Delivery.Violation;
+import io.levee.faults.history.Finding;
+import io.levee.faults.history.Item;
+import io.levee.faults.history.Operation;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.StoredMessage;
@@ -20,7 +21,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.activemq.command.ActiveMQDestination;
 
 /**
@@ -28,7 +31,7 @@ import org.apache.activemq.command.ActiveMQDestination;
  * decide. An operation that was under way at the moment must have taken effect wholly or not at
  * all.
  */
-record RestoreOracle(List<Operation> sends, List<Operation> receipts) {
+record RestoreOracle(List<Operation> operations) {
 
   /** Returns the messages of each route in their stored order, and checks their bodies. */
   static List<Item> read(MessageStore store) throws IOException, JMSException {
@@ -63,62 +66,58 @@ record RestoreOracle(List<Operation> sends, List<Operation> receipts) {
 
   List<Violation> violations(List<Item> content, Moment moment) {
     Predicate<Operation> possible =
-        each ->
-            each.outcome() != Outcome.ROLLED_BACK
-                && each.began().toEpochMilli() <= moment.committedMillis();
+        each -> !each.isRolledBack() && each.began().toEpochMilli() <= moment.committedMillis();
     Predicate<Operation> certain =
-        each ->
-            each.outcome() == Outcome.CONFIRMED
-                && each.time().toEpochMilli() < moment.untilMillis();
+        each -> each.isCommitted() && each.ended().toEpochMilli() < moment.untilMillis();
     Set<Item> stored = new HashSet<>(content);
-    Set<Item> sent = items(sends, certain);
-    Set<Item> maybeSent = items(sends, possible);
-    Set<Item> consumed = items(receipts, certain);
-    Set<Item> maybeConsumed = items(receipts, possible);
+    Set<Item> sent = items(certain, Operation::sends);
+    Set<Item> maybeSent = items(possible, Operation::sends);
+    Set<Item> consumed = items(certain, Operation::receives);
+    Set<Item> maybeConsumed = items(possible, Operation::receives);
     Predicate<Item> missing = item -> !stored.contains(item) && !maybeConsumed.contains(item);
-
     List<Violation> found = new ArrayList<>();
-    add(found, Kind.PHANTOM, content, item -> !maybeSent.contains(item));
-    add(found, Kind.REDELIVERED_AFTER_ACK, content, consumed::contains);
-    for (Operation send : sends) {
-      if (certain.test(send)) {
-        add(found, Kind.LOST, send.items(), missing);
-      } else if (send.items().stream().anyMatch(stored::contains)) {
-        add(found, Kind.PARTIAL_SEND, send.items(), missing);
+    add(found, Finding.PHANTOM, content, item -> !maybeSent.contains(item));
+    add(found, Finding.DOUBLED, content, consumed::contains);
+    for (Operation each : operations) {
+      if (certain.test(each)) {
+        add(found, Finding.LOST, each.sends(), missing);
+      } else if (each.sends().stream().anyMatch(stored::contains)) {
+        add(found, Finding.TORN, each.sends(), missing);
       }
-    }
-    for (Operation receipt : receipts) {
-      if (receipt.outcome() == Outcome.CONFIRMED
-          && receipt.items().stream().anyMatch(stored::contains)) {
+      if (each.isCommitted() && each.receives().stream().anyMatch(stored::contains)) {
         add(
             found,
-            Kind.PARTIAL_ACK,
-            receipt.items(),
+            Finding.TORN,
+            each.receives(),
             item -> sent.contains(item) && !stored.contains(item));
       }
     }
-    findReordering(content, found);
+    Map<String, Item> newest = new HashMap<>();
+    for (Item item : content) {
+      Item before = newest.put(item.queue() + "/" + item.producer(), item);
+      if (before != null && before.sequence() >= item.sequence()) {
+        found.add(
+            new Violation(
+                before.equals(item) ? Finding.DOUBLED : Finding.OUT_OF_ORDER,
+                item,
+                "after " + before));
+      }
+    }
     return found;
   }
 
-  private static void findReordering(List<Item> content, List<Violation> found) {
-    Map<String, Item> newest = new HashMap<>();
-    for (Item item : content) {
-      Item before = newest.put(item.route() + "/" + item.producer(), item);
-      if (before != null && before.sequence() >= item.sequence()) {
-        Kind kind = before.equals(item) ? Kind.DUPLICATED : Kind.OUT_OF_ORDER;
-        found.add(new Violation(kind, List.of(item)));
-      }
-    }
+  private Set<Item> items(Predicate<Operation> test, Function<Operation, List<Item>> part) {
+    return operations.stream()
+        .filter(test)
+        .map(part)
+        .flatMap(List::stream)
+        .collect(Collectors.toSet());
   }
 
-  private static Set<Item> items(List<Operation> operations, Predicate<Operation> test) {
-    Set<Item> items = new HashSet<>();
-    operations.stream().filter(test).forEach(operation -> items.addAll(operation.items()));
-    return items;
-  }
-
-  private static void add(List<Violation> found, Kind kind, List<Item> all, Predicate<Item> test) {
-    all.stream().filter(test).forEach(item -> found.add(new Violation(kind, List.of(item))));
+  private static void add(
+      List<Violation> found, Finding finding, List<Item> all, Predicate<Item> test) {
+    all.stream()
+        .filter(test)
+        .forEach(item -> found.add(new Violation(finding, item, "in the restored store")));
   }
 }

@@ -1,6 +1,10 @@
 package io.levee.faults.cluster.snapshot;
 
-import io.levee.system.ClusterFailure;
+import io.levee.faults.cluster.Brokers;
+import io.levee.faults.harness.Option;
+import io.levee.faults.harness.Run;
+import io.levee.faults.harness.Workload;
+import io.levee.faults.history.Finding;
 import io.levee.system.TestBroker;
 import io.levee.system.TestCluster;
 import jakarta.jms.BytesMessage;
@@ -20,7 +24,9 @@ import org.apache.activemq.ActiveMQConnectionFactory;
  * A queue of numbered messages whose random bodies follow from their numbers. Each call talks to
  * one broker, and fails if that broker does not stay the leader.
  */
-final class Backlog {
+public final class Backlog implements Workload {
+  public static final Option WAITING =
+      Option.count("--waiting", 1_000_000, "messages of 1 KiB in the backlog");
 
   static final int BODY_BYTES = 1_024;
 
@@ -30,20 +36,47 @@ final class Backlog {
   private long head;
   private long tail;
 
+  /** Of the Raft log. */
+  final long retentionBytes;
+
+  private final Run run;
+  private final Brokers brokers;
+
+  /** Fills a single store, and makes it the store of the cluster's first node. */
+  public Backlog(Run run, Brokers brokers) throws IOException, InterruptedException, JMSException {
+    this.run = run;
+    this.brokers = brokers;
+    int count = run.options().number(WAITING);
+    retentionBytes = count < 1_000_000 ? 4 << 20 : 8 << 20;
+    // Without C2, hashing gigabytes for verify takes minutes.
+    brokers
+        .settings()
+        .defaultJvm()
+        .adapter("electionTimeoutMillis", 3_000)
+        .adapter("raftLogRetention", retentionBytes);
+    Path first = Files.createDirectories(brokers.cluster().nodes().get(0).directory());
+    try (TestCluster single =
+        TestCluster.in(run.directory().resolve("seed")).unreplicated().defaultJvm().build()) {
+      TestBroker broker = single.launch();
+      append(broker, count, () -> {});
+      broker.terminate();
+      Files.move(broker.directory().resolve("store"), first.resolve("store"));
+    }
+  }
+
   long size() {
     return tail - head;
   }
 
-  /** Fills a single store, and makes it the store of {@code node}. */
-  void seed(TestBroker node, long count, Path directory)
-      throws IOException, InterruptedException, JMSException {
-    try (TestCluster single = TestCluster.in(directory).unreplicated().defaultJvm().build()) {
-      TestBroker broker = single.launch();
-      append(broker, count, () -> {});
-      broker.terminate();
-      Files.createDirectories(node.directory());
-      Files.move(broker.directory().resolve("store"), node.directory().resolve("store"));
-    }
+  @Override
+  public void start() {
+    run.print("seeded node a with " + size() + " messages");
+  }
+
+  /** Equal replicas and an intact backlog on one of them show that the copies are complete. */
+  @Override
+  public void finish() throws Exception {
+    consume(brokers.active(), size());
   }
 
   /** Sends {@code count} messages, and calls {@code afterCommit} after each transaction. */
@@ -80,16 +113,17 @@ final class Backlog {
 
   private static void check(BytesMessage message, long expected) throws JMSException {
     if (message == null) {
-      throw new ClusterFailure("Message " + expected + " of the backlog was not dispatched");
+      throw Finding.LOST.failure("Message " + expected + " of the backlog was not dispatched");
     }
     long number = message.readLong();
     if (number != expected) {
-      throw new ClusterFailure("Expected message " + expected + " of the backlog, got " + number);
+      throw Finding.OUT_OF_ORDER.failure(
+          "Expected message " + expected + " of the backlog, got " + number);
     }
     byte[] body = new byte[(int) message.getBodyLength() - Long.BYTES];
     message.readBytes(body);
     if (!Arrays.equals(body, body(number))) {
-      throw new ClusterFailure("Message " + number + " of the backlog has another body");
+      throw Finding.ALTERED.failure("Message " + number + " of the backlog has another body");
     }
   }
 

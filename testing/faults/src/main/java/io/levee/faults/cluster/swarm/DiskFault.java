@@ -1,11 +1,14 @@
 package io.levee.faults.cluster.swarm;
 
+import io.levee.faults.harness.Fault;
+import io.levee.faults.harness.Need;
+import io.levee.faults.harness.Round;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.List;
+import java.util.Set;
 
-/** What happens to the victim's disk. */
-enum DiskFault {
+/** What happens to the victim's disk. A {@link Plan} adds the round's other faults. */
+public enum DiskFault implements Fault<AgedCluster> {
   /** A closed segment of the Raft log. */
   RAFT_LOG_OLD(3),
   /** An entry of the newest segment, other than its last one. */
@@ -36,10 +39,21 @@ enum DiskFault {
   }
 
   /** Returns each fault as often as its weight says. */
-  static List<DiskFault> deck() {
+  public static DiskFault[] deck() {
     return Arrays.stream(values())
         .flatMap(fault -> Collections.nCopies(fault.weight, fault).stream())
-        .toList();
+        .toArray(DiskFault[]::new);
+  }
+
+  @Override
+  public Set<Need> needs() {
+    return Set.of(Need.DISKS, Need.NETWORK);
+  }
+
+  @Override
+  public Heal inject(Round<? extends AgedCluster> round) throws Exception {
+    new SwarmRound(round, Plan.draw(this, round.random())).run();
+    return Heal.NONE;
   }
 
   boolean hitsRunningNode() {

@@ -1,10 +1,10 @@
 package io.levee.faults.cluster.swarm;
 
-import java.util.ArrayList;
+import io.levee.faults.harness.Fault;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 /**
  * The faults of one round, in the order in which they happen. It depends only on the seed.
@@ -54,21 +54,7 @@ record Plan(
     POWER_CUT
   }
 
-  /** Deals the disk faults from shuffled decks, so that a run of one deck's length has them all. */
-  static List<Plan> draw(long seed, int rounds) {
-    SplittableRandom random = new SplittableRandom(seed);
-    List<DiskFault> deck = new ArrayList<>();
-    List<Plan> plans = new ArrayList<>();
-    while (plans.size() < rounds) {
-      if (deck.isEmpty()) {
-        deck.addAll(DiskFault.deck());
-      }
-      plans.add(draw(deck.remove(random.nextInt(deck.size())), random));
-    }
-    return plans;
-  }
-
-  private static Plan draw(DiskFault disk, SplittableRandom random) {
+  static Plan draw(DiskFault disk, SplittableRandom random) {
     while (true) {
       Plan plan =
           new Plan(
@@ -117,27 +103,16 @@ record Plan(
     return seed % 5 != 0;
   }
 
-  /** The names under which the round is counted. The disk fault is first. */
+  /** The names under which the round is counted, apart from the disk fault. */
   List<String> labels() {
-    List<String> labels = new ArrayList<>();
-    labels.add(label(disk));
-    labels.add(onLeader ? "on-leader" : "on-follower");
-    if (prelude != Prelude.NONE) {
-      labels.add(label(prelude));
-    }
-    if (lagging) {
-      labels.add("lagging");
-    }
-    if (outage != Outage.NONE) {
-      labels.add(label(outage));
-    }
-    if (sequel != Sequel.NONE) {
-      labels.add("then-" + label(sequel));
-    }
-    return labels;
-  }
-
-  static String label(Enum<?> value) {
-    return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    return Stream.of(
+            onLeader ? "on-leader" : "on-follower",
+            prelude,
+            lagging ? "lagging" : "none",
+            outage,
+            "then-" + sequel)
+        .map(Fault::label)
+        .filter(label -> !label.endsWith("none"))
+        .toList();
   }
 }

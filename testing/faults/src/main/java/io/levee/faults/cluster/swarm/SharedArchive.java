@@ -1,22 +1,25 @@
 package io.levee.faults.cluster.swarm;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.levee.faults.archive.ArchiveFault;
 import io.levee.faults.archive.ArchiveOracle;
 import io.levee.faults.archive.ArchiveVolume;
 import io.levee.faults.archive.DamagedFile;
+import io.levee.faults.cluster.Brokers;
+import io.levee.faults.cluster.Recovery;
+import io.levee.faults.cluster.load.Queues;
+import io.levee.faults.harness.Fault;
+import io.levee.faults.harness.Round;
+import io.levee.faults.harness.Run;
+import io.levee.faults.harness.Workload;
 import io.levee.faults.history.Finding;
 import io.levee.leveldb.archive.ArchiveOptions;
-import io.levee.system.ClusterBuilder;
-import io.levee.system.ClusterFailure;
 import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -24,167 +27,152 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The archive that all nodes share. Every second round has a fault on its disk, and after each
- * round it must catch up and restore what the clients have recorded.
+ * The archive that all brokers share. After each round it must catch up, and restore what the
+ * clients of {@link Queues} have recorded.
  */
-final class SharedArchive implements ClusterSwarm.Rounds {
+public final class SharedArchive implements Workload {
 
+  /** A fault on the archive's disk, which lasts through the round's other faults if it can. */
+  public record DiskOutage(ArchiveFault fault) implements Fault<Brokers> {
+    @Override
+    public Heal inject(Round<? extends Brokers> round) throws Exception {
+      return round.run().workload(SharedArchive.class).inject(fault, round);
+    }
+
+    @Override
+    public String toString() {
+      return fault.toString();
+    }
+  }
+
+  private static final List<ArchiveFault> FAULTS =
+      List.copyOf(EnumSet.range(ArchiveFault.FULL, ArchiveFault.DAMAGE));
   private static final long DISK_BYTES = 4L << 30;
 
-  /** A few rounds, so that leaders write bases and prune what their predecessors wrote. */
+  /** A few rounds, so that brokers write bases and prune what their predecessors wrote. */
   private static final long RETENTION_MILLIS = 45_000;
 
-  /** The leader archives once a second. */
+  /** A broker archives once a second. */
   private static final long STALL_MILLIS = 1_200;
 
   private static final Duration COMMIT_LIMIT = Duration.ofSeconds(30);
-  private static final int RANDOM_RESTORES = 2;
   private static final Pattern GAP = Pattern.compile(" has a gap, because ");
   private static final Pattern SNAPSHOT = Pattern.compile(" has copied \\d+ bytes from ");
 
+  private final Run run;
+  private final Brokers brokers;
   private final ArchiveVolume volume;
-  private final ArchiveOptions options;
-  private final Path restored;
+  private final ArchiveOracle oracle;
   private final SplittableRandom random;
-  private final List<ArchiveFault> deck = new ArrayList<>();
-  private Rig rig;
-  private ArchiveOracle oracle;
-  private int rounds;
+  private boolean mayReportGap;
   private long reportedGaps;
 
-  SharedArchive(ClusterBuilder cluster, Path directory, long seed) throws IOException {
-    volume = ArchiveVolume.mounted(directory.resolve("archive-disk"), DISK_BYTES);
-    options = ArchiveOptions.of(volume.archive()).withRetentionMillis(RETENTION_MILLIS);
-    restored = directory.resolve("restored");
-    random = new SplittableRandom(~seed);
-    cluster
-        .adapter("archiveDirectory", volume.archive().toAbsolutePath())
+  /** Its snapshots during an outage can lose commits; -1 in a round without one. */
+  private long snapshotsBeforeOutage = -1;
+
+  public SharedArchive(Run run, Brokers brokers) throws IOException {
+    this.run = run;
+    this.brokers = brokers;
+    random = run.random();
+    volume = ArchiveVolume.mounted(run.directory().resolve("archive-disk"), DISK_BYTES);
+    oracle =
+        new ArchiveOracle(
+            ArchiveOptions.of(volume.archive()).withRetentionMillis(RETENTION_MILLIS),
+            run.directory().resolve("restored"),
+            (restored, moment) -> run.workload(Queues.class).compare(restored, moment),
+            result -> run.count("archive", result));
+    brokers
+        .settings()
+        .adapter("archiveDirectory", volume.archive())
         .adapter("archiveRetentionMillis", RETENTION_MILLIS);
   }
 
-  @Override
-  public void begin(Rig aged) throws IOException, InterruptedException {
-    rig = aged;
-    oracle =
-        new ArchiveOracle(
-            options,
-            restored,
-            rig.load()::compare,
-            result -> rig.tally().add("archive-" + result, 1));
-    try {
-      check(false);
-    } catch (Finding.Failure e) {
-      throw failure(e);
-    }
+  /** Gives each round the next fault, and every second one a fault of the archive before that. */
+  public static <T extends Brokers> List<Fault<? super T>> plan(
+      int round, List<Fault<? super T>> faults, SplittableRandom unused) {
+    // The offset pairs each fault with each fault of the archive.
+    Fault<? super T> fault = faults.get((round + round / (2 * faults.size())) % faults.size());
+    return round % 2 == 0
+        ? List.of(fault)
+        : List.of(new DiskOutage(FAULTS.get(round / 2 % FAULTS.size())), fault);
   }
 
   @Override
-  public void run(Plan plan, SwarmRound round) throws IOException, InterruptedException {
-    // The damage can hit commits that are not archived yet.
-    boolean mayReportGap =
-        plan.disk() == DiskFault.STORE_RUNNING || plan.disk() == DiskFault.STORE_STOPPED;
-    if (mayReportGap) {
-      oracle.allowLoss();
+  public void start() {}
+
+  private Fault.Heal inject(ArchiveFault fault, Round<?> round) throws Exception {
+    TestBroker writer = brokers.active();
+    writer.note(fault.toString());
+    // A broker that cannot read its archive takes it for lost.
+    mayReportGap |= fault != ArchiveFault.FULL && fault != ArchiveFault.HUNG;
+    if (fault == ArchiveFault.DAMAGE) {
+      DamagedFile file = volume.damage(writer.handle(), fault, random);
+      run.print("in the archive, " + file);
+      oracle.checkDamage(file);
+      oracle.restoreNewest();
+      volume.remove(file);
+      return Fault.Heal.NONE;
     }
-    try {
-      if (++rounds % 2 == 1) {
-        round.run();
-      } else {
-        ArchiveFault fault = deal();
-        rig.tally().add(fault.toString(), 1);
-        // A leader that cannot read its archive takes it for lost.
-        mayReportGap |= fault != ArchiveFault.FULL && fault != ArchiveFault.HUNG;
-        if (fault == ArchiveFault.DAMAGE) {
-          damage(round);
-        } else {
-          long snapshots = countInLogs(SNAPSHOT);
-          outage(fault, round);
-          // A snapshot has no backlog, and a full disk gives it up. That node may lead next.
-          if (countInLogs(SNAPSHOT) > snapshots || plan.disk() == DiskFault.FULL) {
-            oracle.allowLoss();
-            mayReportGap = true;
-          }
-        }
+    snapshotsBeforeOutage = countInLogs(SNAPSHOT);
+    if (round.faults().contains(DiskFault.FULL)) {
+      allowLoss(); // a full disk gives up the backlog
+    }
+    volume.interrupt(fault, writer.handle(), random);
+    commit(COMMIT_LIMIT);
+    Thread.sleep(STALL_MILLIS);
+    if (fault.holdsThreads()) { // so the round's kills and pauses have to wait
+      commit(COMMIT_LIMIT);
+      if (brokers.shape() == Brokers.Shape.CLUSTER) {
+        TestCluster cluster = brokers.cluster();
+        cluster
+            .admin()
+            .transfer(cluster.others(brokers.active()).get(random.nextInt(2)).id(), Recovery.LIMIT);
+        commit(COMMIT_LIMIT);
       }
-      check(mayReportGap);
-    } catch (Finding.Failure e) {
-      throw failure(e);
-    }
-  }
-
-  private static ClusterFailure failure(Finding.Failure e) {
-    return new ClusterFailure(e.finding() + ": " + e.getMessage(), e);
-  }
-
-  private ArchiveFault deal() {
-    if (deck.isEmpty()) {
-      deck.addAll(EnumSet.range(ArchiveFault.FULL, ArchiveFault.DAMAGE));
-    }
-    return deck.remove(random.nextInt(deck.size()));
-  }
-
-  private void outage(ArchiveFault fault, SwarmRound round)
-      throws IOException, InterruptedException {
-    TestBroker leader = rig.cluster().awaitActive();
-    rig.report(leader, fault.toString());
-    volume.interrupt(fault, leader.handle(), random);
-    try {
-      commit();
-      Thread.sleep(STALL_MILLIS);
-      if (fault.holdsThreads()) { // so the round's kills and pauses have to wait
-        commit();
-        transferLeadership();
-        commit();
-        volume.resume();
-      }
-      round.run();
-      commit();
-    } finally {
       volume.resume();
     }
+    return () -> {
+      brokers.recover();
+      commit(COMMIT_LIMIT);
+      volume.resume();
+    };
   }
 
-  private void damage(SwarmRound round) throws IOException, InterruptedException {
-    TestBroker leader = rig.cluster().awaitActive();
-    DamagedFile file = volume.damage(leader.handle(), ArchiveFault.DAMAGE, random);
-    rig.report(leader, "in the archive, " + file);
-    oracle.checkDamage(file);
-    oracle.restoreNewest();
-    volume.remove(file);
-    round.run();
+  /** Accepts a recorded gap in this round. */
+  void allowLoss() {
+    oracle.allowLoss();
+    mayReportGap = true;
   }
 
-  private void commit() throws InterruptedException {
-    rig.burst(COMMIT_LIMIT);
-    rig.idle();
+  private void commit(Duration limit) throws Exception {
+    AgedCluster.burst(run, limit);
+    run.setPace(Pace.IDLE);
   }
 
-  private void transferLeadership() throws InterruptedException {
-    TestBroker successor = rig.cluster().others(rig.cluster().awaitActive()).get(random.nextInt(2));
-    rig.cluster().admin().transfer(successor.id(), Recovery.LIMIT);
-  }
-
-  private void check(boolean mayReportGap) throws IOException, InterruptedException {
+  @Override
+  public void resume() throws Exception {
+    if (snapshotsBeforeOutage >= 0 && countInLogs(SNAPSHOT) > snapshotsBeforeOutage) {
+      allowLoss(); // a snapshot has no backlog, and that node may lead next
+    }
     Instant recovered = Instant.now();
-    rig.burst(Recovery.LIMIT);
-    rig.idle();
+    commit(Recovery.LIMIT);
     oracle.settle(range -> range.lastTime().isAfter(recovered), Recovery.LIMIT);
     oracle.restoreNewest();
-    for (int i = 0; i < RANDOM_RESTORES; i++) {
-      oracle.restoreAtRandom(random);
-    }
-    long before = reportedGaps;
-    reportedGaps = countInLogs(GAP);
-    rig.tally().add("archive-reported-gaps", Math.toIntExact(reportedGaps - before));
-    if (reportedGaps > before && !mayReportGap) {
-      throw Finding.ARCHIVE_GAP.failure("a node's log says that the archive has a gap");
-    }
+    oracle.restoreAtRandom(random);
+    oracle.restoreAtRandom(random);
+    long gaps = countInLogs(GAP) - reportedGaps;
+    run.tally().add("archive", "reported-gaps", gaps);
+    Finding.ARCHIVE_GAP.unless(
+        gaps == 0 || mayReportGap, "A node's log says that the archive has a gap");
+    reportedGaps += gaps;
+    mayReportGap = false;
+    snapshotsBeforeOutage = -1;
   }
 
   private long countInLogs(Pattern event) throws IOException {
     long count = 0;
-    for (TestBroker node : rig.cluster().nodes()) {
-      try (Stream<String> lines = Files.lines(node.log(), ISO_8859_1)) {
+    for (TestBroker node : brokers.cluster().nodes()) {
+      try (Stream<String> lines = Files.lines(node.log(), StandardCharsets.ISO_8859_1)) {
         count += lines.filter(event.asPredicate()).count();
       }
     }
@@ -192,7 +180,12 @@ final class SharedArchive implements ClusterSwarm.Rounds {
   }
 
   @Override
+  public void finish() {}
+
+  @Override
   public void close() throws IOException {
+    volume.resume(); // a broker cannot end while it waits for the disk
+    brokers.cluster().close();
     volume.close();
   }
 }

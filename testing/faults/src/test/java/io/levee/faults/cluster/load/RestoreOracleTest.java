@@ -1,12 +1,11 @@
 package io.levee.faults.cluster.load;
 
-import static io.levee.faults.cluster.load.Outcome.CONFIRMED;
-import static io.levee.faults.cluster.load.Outcome.ROLLED_BACK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.faults.archive.Ledger.Moment;
-import io.levee.faults.cluster.load.History.Operation;
-import io.levee.faults.cluster.load.Oracle.Violation;
+import io.levee.faults.history.Event;
+import io.levee.faults.history.Item;
+import io.levee.faults.history.Operation;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -14,45 +13,38 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RestoreOracleTest {
-
   private final RestoreOracle oracle =
       new RestoreOracle(
-          List.of(operation("12", CONFIRMED, 10), operation("3", ROLLED_BACK, 10)),
-          List.of(operation("12", ROLLED_BACK, 20), operation("12", CONFIRMED, 30)));
+          List.of(
+              operation("12", "", Event.COMMITTED, 10),
+              operation("3", "", Event.ROLLED_BACK, 10),
+              operation("", "12", Event.ROLLED_BACK, 20),
+              operation("", "12", Event.COMMITTED, 30)));
 
   @ParameterizedTest
   @CsvSource({
-    "9, '', ''",
-    "9, 12, PHANTOM",
-    "12, '', ''",
-    "12, 12, ''",
-    "12, 1, PARTIAL_SEND",
-    "16, '', LOST",
-    "16, 123, PHANTOM",
-    "16, 21, OUT_OF_ORDER",
-    "16, 112, DUPLICATED",
-    "26, 12, ''",
-    "26, '', LOST",
-    "32, 12, ''",
-    "32, '', ''",
-    "32, 2, PARTIAL_ACK",
-    "36, '', ''",
-    "36, 12, REDELIVERED_AFTER_ACK"
+    "9, '', ''", "9, 12, PHANTOM", "12, '', ''", "12, 12, ''", "12, 1, TORN", "16, '', LOST",
+        "16, 123, PHANTOM",
+    "16, 21, OUT_OF_ORDER", "16, 112, DOUBLED", "26, 12, ''", "26, '', LOST", "32, 12, ''",
+        "32, '', ''", "32, 2, TORN",
+    "36, '', ''", "36, 12, DOUBLED"
   })
   void theTimesDecideWhatARestoredStoreMayHold(long millis, String content, String expected) {
-    List<Violation> found = oracle.violations(items(content), new Moment(1, millis, millis));
-
     assertThat(
-            found.stream().map(each -> each.kind().name()).distinct().collect(Collectors.joining()))
+            oracle.violations(items(content), new Moment(1, millis, millis)).stream()
+                .map(each -> each.finding().name())
+                .distinct()
+                .collect(Collectors.joining()))
         .isEqualTo(expected);
   }
 
-  private static Operation operation(String digits, Outcome outcome, long began) {
+  private static Operation operation(String sends, String receives, Event outcome, long began) {
+    Instant start = Instant.ofEpochMilli(began);
     return new Operation(
-        items(digits), outcome, Instant.ofEpochMilli(began), Instant.ofEpochMilli(began + 5));
+        "t", "c", items(sends), items(receives), outcome, start, start.plusMillis(5));
   }
 
   private static List<Item> items(String digits) {
-    return digits.chars().mapToObj(digit -> new Item(Route.QUEUE, "p", digit - '0')).toList();
+    return digits.chars().mapToObj(digit -> new Item("q", "p", digit - '0')).toList();
   }
 }

@@ -1,22 +1,22 @@
-package io.levee.faults.cluster.swarm;
+package io.levee.faults.cluster;
 
-import io.levee.faults.cluster.ClusterHealth;
+import io.levee.faults.history.Finding;
 import io.levee.store.StoreException;
 import io.levee.store.cluster.ClusterStatus;
 import io.levee.store.cluster.ReplicaStatus;
 import io.levee.store.cluster.Verification;
-import io.levee.system.ClusterFailure;
 import io.levee.system.TestBroker;
 import io.levee.system.TestCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Waits for the cluster to recover by itself. It only asks for the status and for verify. */
-record Recovery(TestCluster cluster) {
+public record Recovery(TestCluster cluster) {
 
-  static final Duration LIMIT = Duration.ofMinutes(2);
+  public static final Duration LIMIT = Duration.ofMinutes(2);
 
   private static final Duration VERIFY_LIMIT = Duration.ofSeconds(20);
   private static final long POLL_MILLIS = 400;
@@ -25,30 +25,37 @@ record Recovery(TestCluster cluster) {
    * Waits until all nodes are healthy and equal. It repeats a failed verify, which may be the first
    * read of damaged data and so start a heal.
    */
-  void await() throws InterruptedException {
+  public void await() throws InterruptedException {
+    awaitHealthy(LIMIT, () -> verify().orElse(""));
+  }
+
+  /** Waits until all nodes are healthy, and {@code problem} then returns an empty text. */
+  public void awaitHealthy(Duration limit, Supplier<String> problem) throws InterruptedException {
     long start = System.nanoTime();
     long committed = Long.MAX_VALUE;
-    String verifyProblem = "none has run";
+    String last = "none has run";
     while (true) {
       cluster.checkNotCrashed();
       Optional<ClusterStatus> status = cluster.status();
-      Optional<Long> current =
-          status.flatMap(ClusterStatus::leader).map(ReplicaStatus::commitIndex);
+      long current =
+          status
+              .flatMap(ClusterStatus::leader)
+              .map(ReplicaStatus::commitIndex)
+              .orElse(Long.MAX_VALUE);
       // Under load the commit index keeps moving, so that of the previous poll is enough.
-      long index = Math.min(committed, current.orElse(Long.MAX_VALUE));
+      long index = Math.min(committed, current);
       if (isHealthy(status, index)) {
-        Optional<String> problem = verify();
-        if (problem.isEmpty() && isHealthy(cluster.status(), index)) {
+        last = problem.get();
+        if (last.isEmpty() && isHealthy(cluster.status(), index)) {
           return;
         }
-        verifyProblem = problem.orElse("equal");
       }
-      if (System.nanoTime() - start > LIMIT.toNanos()) {
-        throw new ClusterFailure(
-            "The cluster did not recover within %d s:%s\n  Last verify: %s"
-                .formatted(LIMIT.toSeconds(), describe(status), verifyProblem));
+      if (System.nanoTime() - start > limit.toNanos()) {
+        throw Finding.STALLED.failure(
+            "The cluster did not recover within %d s:%s\n  Last check: %s"
+                .formatted(limit.toSeconds(), describe(status), last));
       }
-      committed = current.orElse(Long.MAX_VALUE);
+      committed = current;
       Thread.sleep(POLL_MILLIS);
     }
   }
@@ -72,13 +79,13 @@ record Recovery(TestCluster cluster) {
   }
 
   /** Waits until each of {@code nodes} has started far enough to report its status. */
-  void awaitAnswers(List<TestBroker> nodes) throws InterruptedException {
+  public void awaitAnswers(List<TestBroker> nodes) throws InterruptedException {
     awaitStatus(
         "an answer from " + nodes,
         status -> nodes.stream().allMatch(node -> statusOf(node, status).isPresent()));
   }
 
-  ClusterStatus awaitStatus(String what, Predicate<ClusterStatus> condition)
+  public ClusterStatus awaitStatus(String what, Predicate<ClusterStatus> condition)
       throws InterruptedException {
     long start = System.nanoTime();
     while (true) {
@@ -88,14 +95,14 @@ record Recovery(TestCluster cluster) {
         return status.get();
       }
       if (System.nanoTime() - start > LIMIT.toNanos()) {
-        throw new ClusterFailure(
+        throw Finding.STALLED.failure(
             "Waited %d s for %s:%s".formatted(LIMIT.toSeconds(), what, describe(status)));
       }
       Thread.sleep(POLL_MILLIS);
     }
   }
 
-  static Optional<ReplicaStatus> statusOf(TestBroker node, ClusterStatus status) {
+  public static Optional<ReplicaStatus> statusOf(TestBroker node, ClusterStatus status) {
     return status.nodes().stream()
         .filter(each -> each.peer().id().equals(node.id()))
         .findFirst()
