@@ -10,8 +10,6 @@ import io.levee.faults.store.disk.DiskFullCampaign;
 import io.levee.faults.store.disk.IoErrorCampaign;
 import io.levee.faults.store.repair.RepairCampaign;
 import io.levee.faults.store.space.SpaceCampaign;
-import io.levee.faults.store.worker.JobKillCampaign;
-import io.levee.faults.store.worker.WorkerKillCampaign;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -95,8 +93,6 @@ public record Arguments(
     List<Campaign> all =
         List.of(
             new KillCampaign(),
-            new WorkerKillCampaign(),
-            new JobKillCampaign(),
             new PowerCutCampaign(),
             new IoErrorCampaign(),
             new DamageCampaign(),

@@ -14,6 +14,10 @@ import io.levee.faults.cluster.swarm.DiskFault;
 import io.levee.faults.cluster.swarm.SharedArchive;
 import io.levee.faults.harness.Campaign;
 import io.levee.faults.harness.Need;
+import io.levee.faults.jobs.JobFault;
+import io.levee.faults.jobs.JobHost;
+import io.levee.faults.jobs.Jobs;
+import io.levee.faults.jobs.Mix;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -35,7 +39,24 @@ public final class Campaigns {
 
   /** Work queues, repairs and disk space of an embedded store. */
   private static List<Campaign<?>> jobs() {
-    return List.of();
+    return List.of(
+        new Campaign<>(
+                "worker-kill", 50, "SIGKILL of queue workers; effects happen once", JobHost::new)
+            .workload((run, host) -> new Jobs(run, host, Mix.BUSY))
+            .faults(JobFault.KILL)
+            .checks(Delivery.CHECK)
+            .series(50, 1, 1),
+        new Campaign<>(
+                "job-kill", 50, "the same with delayed and process-killing jobs", JobHost::new)
+            .workload((run, host) -> new Jobs(run, host, Mix.MIXED))
+            .faults(JobFault.KILL)
+            .checks(Delivery.CHECK)
+            .series(50, 1, 1),
+        new Campaign<>("job-power-cut", 60, "both kinds of jobs on ext4 and XFS", JobHost::new)
+            .workload((run, host) -> new Jobs(run, host, Mix.values()[run.number() / 2 % 2]))
+            .faults(JobFault.POWER_CUT)
+            .checks(Delivery.CHECK)
+            .series(15, 4, 1));
   }
 
   /** Orders that XA transactions turn into rows and invoices. */

@@ -14,7 +14,7 @@ final class StoreCommand implements CampaignCommand {
   private static final String USAGE =
       "Usage: fault-campaign [--seed N] [--jobs N] [--index NAME] [--baseline DIR] [--keep DIR]"
           + " [--checkout DIR] [--round N] [--from N]"
-          + " (all | kill | worker-kill | job-kill | power-cut | io-error | damage | repair"
+          + " (all | kill | power-cut | io-error | damage | repair"
           + " | disk-full | space | backup | swarm | archive-swarm | archive-copy)[=ROUNDS]...";
 
   private Arguments arguments;

@@ -74,16 +74,6 @@ class ShortCampaignsTest {
   }
 
   @Test
-  void killedQueueWorkersHaveEachEffectOnce() throws InterruptedException {
-    assertGood("worker-kill=3");
-  }
-
-  @Test
-  void killedMixedJobsAreNeverEarlyAndOnlyBadOnesAreDeadLettered() throws InterruptedException {
-    assertGood("job-kill=5");
-  }
-
-  @Test
   void damage() throws InterruptedException {
     assertGood("damage=80");
   }

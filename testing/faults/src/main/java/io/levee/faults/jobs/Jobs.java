@@ -1,0 +1,147 @@
+package io.levee.faults.jobs;
+
+import io.levee.faults.check.Delivery;
+import io.levee.faults.harness.Run;
+import io.levee.faults.harness.Workload;
+import io.levee.faults.history.Finding;
+import io.levee.faults.history.History;
+import io.levee.faults.history.Item;
+import io.levee.faults.system.Child;
+import io.levee.faults.system.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/**
+ * Jobs on work queues, each with an effect in the transaction that acknowledges it. After each
+ * fault, every job must be waiting, dead-lettered or done, and have had its effect once if it is
+ * done and otherwise never.
+ */
+public final class Jobs implements Workload {
+  /** A commit must return within 30 s. */
+  private static final Duration SILENCE_LIMIT = Duration.ofSeconds(35);
+
+  private static final int SIGKILL_STATUS = 137;
+
+  private final Run run;
+  private final JobHost host;
+  private final Mix mix;
+  private final Steps steps;
+  private final Path scratch;
+  private final int writeBufferBytes;
+  private final AtomicBoolean lapsed = new AtomicBoolean();
+  private Child process;
+  private int starts;
+
+  public Jobs(Run run, JobHost host, Mix mix) throws IOException {
+    this.run = run;
+    this.host = host;
+    this.mix = mix;
+    steps = new Steps(run.history(), mix.backoffMillis.get(0));
+    scratch = run.newMemoryDirectory();
+    // 64 to 256 KiB keep checkpoints, segment reuse and relocation busy.
+    writeBufferBytes = (64 << 10) << run.random().nextInt(3);
+  }
+
+  /** Each round starts a process of its own. */
+  @Override
+  public void start() {}
+
+  /** Returns when the process has done some jobs. It is restarted if a job kills it before that. */
+  void work(SplittableRandom random) throws Exception {
+    long goal = done() + 1 + random.nextInt(mix.maxJobsPerRound);
+    launch();
+    while (done() < goal) {
+      long before = done();
+      Finding.STALLED.unless(
+          run.reaches(SILENCE_LIMIT, () -> done() > before || process.hasEnded()),
+          "%s did no job for %d s".formatted(process, SILENCE_LIMIT.toSeconds()));
+      if (process.hasEnded()) {
+        judgeEnd(JobsMain.KILLED_BY_JOB);
+        launch();
+      }
+    }
+    LockSupport.parkNanos(random.nextInt(20_000_000));
+  }
+
+  private long done() {
+    return run.history().commits(Attempt.CLIENT);
+  }
+
+  private void launch() throws IOException {
+    process =
+        host.launch(
+            run.build()
+                .launcher(
+                    List.of(),
+                    JobsMain.class,
+                    run.history().file().toString(),
+                    mix.name(),
+                    "start-" + ++starts,
+                    host.store().toString(),
+                    Integer.toString(writeBufferBytes)),
+            line -> {
+              // On a loaded machine a renewal can come too late.
+              lapsed.compareAndSet(false, line.contains("the lease expired"));
+              return false;
+            });
+  }
+
+  private void judgeEnd(int expectedStatus) throws InterruptedException {
+    int status = process.awaitExit(Run.LIMIT);
+    if (status == JobsMain.KILLED_BY_JOB) {
+      run.count("jobs", "killed-the-process");
+    } else {
+      Finding.CRASHED.unless(status == expectedStatus, process + " ended with status " + status);
+    }
+    steps.follow(lapsed.getAndSet(false));
+  }
+
+  /** Examines a copy, so that the next process has to recover the store itself. */
+  @Override
+  public void resume() throws IOException, InterruptedException {
+    if (starts == 0) {
+      return;
+    }
+    judgeEnd(SIGKILL_STATUS);
+    Directories.copy(host.store(), scratch.resolve("copy"));
+    try (JobAudit audit = audit(scratch.resolve("copy"))) {
+      if (mix == Mix.BUSY) { // a browse does not show delayed jobs
+        judgeAsIfLast(audit::record);
+      }
+      judgeAsIfLast(audit::drainAndRecord);
+    }
+  }
+
+  /** Judges a copy of the history, to which {@code ending} has added what the store holds. */
+  private void judgeAsIfLast(Consumer<History> ending) throws IOException {
+    Path file = scratch.resolve("history.txt");
+    Files.copy(run.history().file(), file, StandardCopyOption.REPLACE_EXISTING);
+    try (History copy = new History(file)) {
+      ending.accept(copy);
+      Delivery.report(run.history(), new Delivery(copy).violations());
+    }
+  }
+
+  @Override
+  public void finish() {
+    try (JobAudit audit = audit(host.store())) {
+      audit.drainAndRecord(run.history());
+      for (Item job : audit.deadLetters()) {
+        run.tally().add("jobs", mix.kills(job.sequence()) ? "dead-for-killing" : "dead", 1);
+      }
+    }
+    run.tally().add("jobs", "done", done());
+  }
+
+  private JobAudit audit(Path store) {
+    return new JobAudit(store, JobsMain.options(writeBufferBytes), mix, run.history());
+  }
+}

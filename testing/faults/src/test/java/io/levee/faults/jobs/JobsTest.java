@@ -1,0 +1,82 @@
+package io.levee.faults.jobs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.levee.faults.Campaigns;
+import io.levee.faults.Command;
+import io.levee.faults.history.History;
+import io.levee.faults.jobs.Steps.Step;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class JobsTest {
+  private History history;
+  private Steps steps;
+
+  @BeforeEach
+  void open(@TempDir Path work) throws IOException {
+    history = new History(work.resolve("history.txt"));
+    steps = new Steps(history, 100);
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    history.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"worker-kill --rounds=3", "job-kill --rounds=5"})
+  @Tag("slow")
+  @Tag("harnesses")
+  void aFewRoundsAreGood(String command) {
+    String words = command + " --seed=" + Long.getLong("levee.faults.seed", 1);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+    int status =
+        Command.run(
+            Campaigns.all(), List.of(words.split(" ", -1)), new PrintStream(out, true, UTF_8));
+
+    assertThat(status).as("%s", out.toString(UTF_8)).isEqualTo(Command.GOOD);
+  }
+
+  @Test
+  void aStartBeforeTheDueTimeIsEarly() {
+    Steps.write(history, Step.DUE, 5, 0, 1_000);
+    Steps.write(history, Step.STARTS, 5, 1, 999);
+
+    assertThatThrownBy(() -> steps.follow(false)).hasMessageEndingWith("1 ms before it was due");
+  }
+
+  @Test
+  void aRetryWaitsForItsBackoffUnlessALeaseExpired() {
+    Steps.write(history, Step.FAILS, 1, 1, 1_000);
+    Steps.write(history, Step.STARTS, 1, 2, 1_001);
+    steps.follow(true);
+    Steps.write(history, Step.FAILS, 1, 2, 2_000);
+    Steps.write(history, Step.STARTS, 1, 3, 2_099);
+
+    assertThatThrownBy(() -> steps.follow(false))
+        .hasMessage("Attempt 3 at job 1 started 1 ms before the end of its backoff");
+  }
+
+  @Test
+  void aJobMayKillTheProcessOnlyAFewTimes() {
+    for (int kill = 0; kill <= Steps.MAX_KILLS; kill++) {
+      Steps.write(history, Step.KILLS, 10, 1, 0);
+    }
+
+    assertThatThrownBy(() -> steps.follow(false)).hasMessageEndingWith("the process 8 times");
+  }
+}
