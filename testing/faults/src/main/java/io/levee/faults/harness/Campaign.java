@@ -3,6 +3,7 @@ package io.levee.faults.harness;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 
@@ -25,6 +26,12 @@ public final class Campaign<T extends Topology> {
         int round, List<Fault<? super T>> faults, SplittableRandom random);
   }
 
+  /** Runs a series on another machine, with {@link Runner#runOnly}. */
+  public interface Host {
+    /** Copies the findings and counts to {@code run}. */
+    void run(Run run) throws Exception;
+  }
+
   private final String name;
   private final String summary;
   final int rounds;
@@ -37,6 +44,7 @@ public final class Campaign<T extends Topology> {
   Plan<T> plan = (round, all, random) -> all.isEmpty() ? all : List.of(all.get(round % all.size()));
   int seriesLength = Integer.MAX_VALUE;
   boolean shuffled;
+  Optional<Host> host = Optional.empty();
   int variants = 1;
   int threadsPerJob = 1;
 
@@ -102,6 +110,11 @@ public final class Campaign<T extends Topology> {
     this.seriesLength = length;
     this.variants = variants;
     this.threadsPerJob = threadsPerJob;
+    return this;
+  }
+
+  public Campaign<T> hostedBy(Host chosen) {
+    host = Optional.of(chosen);
     return this;
   }
 

@@ -23,7 +23,7 @@ public final class Options {
   static final Option ONLY =
       Option.text(
           "--only", "LIST", "only these faults, or those whose names begin so, with commas");
-  static final Option JOBS = Option.count("--jobs", 2, "series that run at once");
+  public static final Option JOBS = Option.count("--jobs", 2, "series that run at once");
   static final Option FROM =
       Option.number("--from", 0, "skips the series before the one with this round");
   static final Option CHECKOUT =

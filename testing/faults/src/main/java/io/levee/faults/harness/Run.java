@@ -1,5 +1,6 @@
 package io.levee.faults.harness;
 
+import io.levee.faults.history.Entry;
 import io.levee.faults.history.Finding;
 import io.levee.faults.history.History;
 import io.levee.faults.system.Build;
@@ -127,6 +128,15 @@ public final class Run {
   public void print(String text) {
     history.note(text);
     runner.out.println("    " + text);
+  }
+
+  /**
+   * Runs the rounds of this series again as the row {@code control}, below the directory {@code
+   * name}, and returns its findings.
+   */
+  public List<Entry> repeatAs(Campaign<?> control, String name) throws Exception {
+    Path work = Files.createDirectory(directory.resolve(name));
+    return new Runner<>(control, options(), work, runner.out).runOnly(number, build()).findings();
   }
 
   /** Has each {@link #await} and the end of each round call {@code watch}, which may throw. */

@@ -62,6 +62,7 @@ public final class Runner<T extends Topology> {
   private Path scratch;
   private Path memory;
   private Build build;
+  private boolean nested;
 
   /** The series have their directories in {@code work}. */
   public Runner(Campaign<T> campaign, Options options, Path work, PrintStream out) {
@@ -101,7 +102,7 @@ public final class Runner<T extends Topology> {
           (long) number * length < options.rounds();
           number++) {
         int series = number;
-        all.add(() -> runSeries(series, listener));
+        all.add(() -> conclude(runSeries(series), listener));
       }
       for (Future<Boolean> series : pool.invokeAll(all)) {
         bad += series.get() ? 0 : 1;
@@ -124,6 +125,30 @@ public final class Runner<T extends Topology> {
         bad,
         Duration.ofNanos(System.nanoTime() - start).toSeconds());
     return bad == 0;
+  }
+
+  /**
+   * Runs one series on behalf of another runner: inside a {@link Campaign.Host}, or as a control.
+   * It prints no summary, and keeps the directory.
+   */
+  public Result runOnly(int series, Build given) throws Exception {
+    nested = true;
+    scratch = work;
+    memory = work;
+    build = given;
+    try {
+      selectFaults();
+      return runSeries(series);
+    } finally {
+      for (AutoCloseable each : shared.values()) {
+        each.close();
+      }
+    }
+  }
+
+  /** Returns the counts of all series so far. */
+  public Tally tally() {
+    return tally;
   }
 
   private void selectFaults() throws IOException {
@@ -164,8 +189,7 @@ public final class Runner<T extends Topology> {
     }
   }
 
-  private boolean runSeries(int series, Consumer<Result> listener)
-      throws IOException, InterruptedException {
+  private Result runSeries(int series) throws IOException, InterruptedException {
     int first = series * length;
     List<List<? extends Fault<? super T>>> plans = new ArrayList<>();
     for (int round = first; round < Math.min(options.rounds(), (long) first + length); round++) {
@@ -182,7 +206,11 @@ public final class Runner<T extends Topology> {
               history,
               plans.stream().<Fault<?>>flatMap(List::stream).toList());
       try {
-        runRounds(run, first, plans);
+        if (campaign.host.isPresent() && !nested) {
+          campaign.host.get().run(run);
+        } else {
+          runRounds(run, first, plans);
+        }
       } catch (InterruptedException e) {
         throw e;
       } catch (Exception | AssertionError | LinkageError e) {
@@ -196,13 +224,17 @@ public final class Runner<T extends Topology> {
         Directories.delete(inMemory);
       }
     }
-    if (!findings.isEmpty()) {
-      print(findings, first, directory);
+    return new Result(series, findings, directory);
+  }
+
+  private boolean conclude(Result result, Consumer<Result> listener) throws IOException {
+    if (!result.findings().isEmpty()) {
+      print(result.findings(), result.series() * length, result.directory());
     } else if (!options.flag(Options.KEEP)) {
-      Directories.delete(directory);
+      Directories.delete(result.directory());
     }
-    listener.accept(new Result(series, findings, directory));
-    return findings.isEmpty();
+    listener.accept(result);
+    return result.findings().isEmpty();
   }
 
   private void runRounds(Run run, int first, List<List<? extends Fault<? super T>>> plans)

@@ -1,5 +1,10 @@
 package io.levee.faults.harness;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -19,6 +24,22 @@ public final class Tally {
 
   public synchronized long get(String group, Object what) {
     return groups.getOrDefault(group, Map.of()).getOrDefault(what.toString(), 0L);
+  }
+
+  /** Writes the counts for {@link #addAll} in another process. */
+  public synchronized void write(Path file) throws IOException {
+    List<String> lines = new ArrayList<>();
+    groups.forEach(
+        (group, counts) ->
+            counts.forEach((what, count) -> lines.add(group + "\t" + what + "\t" + count)));
+    Files.write(file, lines);
+  }
+
+  public void addAll(Path file) throws IOException {
+    for (String line : Files.readAllLines(file)) {
+      String[] fields = line.split("\t", 3);
+      add(fields[0], fields[1], Long.parseLong(fields[2]));
+    }
   }
 
   /** Returns a line for each group. */

@@ -101,6 +101,11 @@ public final class Build {
     return entries;
   }
 
+  /** Returns the build that this JVM runs, without a copy, for a child of {@link #launcher}. */
+  public static Build inherited(Path scratch) {
+    return new Build(scratch, System.getProperty("java.class.path"), OPTIONS);
+  }
+
   private static boolean isProduct(Path entry) {
     return PRODUCT.matcher(entry.getFileName().toString()).matches();
   }
