@@ -31,8 +31,8 @@
     <module>integrations/narayana</module>
     <module>integrations/micrometer</module>
     <module>jms-adapter</module>
+    <!-- Early, because they start the longest chain of modules in a parallel build. -->
     <module>testing/brokers</module>
-    <!-- Early, because it starts the longest chain of modules in a parallel build. -->
     <module>testing/faults</module>
     <module>integrations/monitor</module>
     <module>integrations/spring-boot</module>
