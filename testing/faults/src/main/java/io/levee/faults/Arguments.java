@@ -8,8 +8,6 @@ import io.levee.faults.store.crash.PowerCutCampaign;
 import io.levee.faults.store.damage.DamageCampaign;
 import io.levee.faults.store.disk.DiskFullCampaign;
 import io.levee.faults.store.disk.IoErrorCampaign;
-import io.levee.faults.store.repair.RepairCampaign;
-import io.levee.faults.store.space.SpaceCampaign;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -96,9 +94,7 @@ public record Arguments(
             new PowerCutCampaign(),
             new IoErrorCampaign(),
             new DamageCampaign(),
-            new RepairCampaign(),
             new DiskFullCampaign(),
-            new SpaceCampaign(),
             new BackupCampaign());
     if (word.equals("all")) {
       return all.stream().map(campaign -> new Selection(campaign, campaign.fullRounds())).toList();

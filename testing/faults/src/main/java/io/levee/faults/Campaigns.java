@@ -18,6 +18,9 @@ import io.levee.faults.jobs.JobFault;
 import io.levee.faults.jobs.JobHost;
 import io.levee.faults.jobs.Jobs;
 import io.levee.faults.jobs.Mix;
+import io.levee.faults.repair.Repair;
+import io.levee.faults.repair.RepairSample;
+import io.levee.faults.space.AgedStore;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -56,7 +59,24 @@ public final class Campaigns {
             .workload((run, host) -> new Jobs(run, host, Mix.values()[run.number() / 2 % 2]))
             .faults(JobFault.POWER_CUT)
             .checks(Delivery.CHECK)
-            .series(15, 4, 1));
+            .series(15, 4, 1),
+        new Campaign<>(
+                "repair",
+                400,
+                "damage to one file of a large store, then levee repair",
+                RepairSample::create)
+            .options(RepairSample.MESSAGES)
+            .faults(Repair.values())
+            // Flips and zeroes are twice as frequent as deletions.
+            .plan((round, all, random) -> List.of(all.get(random.nextInt(5) % all.size())))
+            .series(50, RepairSample.VARIANTS, 1),
+        new Campaign<>(
+                "space",
+                36,
+                "no fault: disk use a minute after a drain; needs 3 GB of disk",
+                AgedStore::new)
+            .checks(AgedStore.SPACE_IS_FREED)
+            .series(1, 1, 3));
   }
 
   /** Orders that XA transactions turn into rows and invoices. */

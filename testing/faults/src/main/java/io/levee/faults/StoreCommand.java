@@ -14,8 +14,8 @@ final class StoreCommand implements CampaignCommand {
   private static final String USAGE =
       "Usage: fault-campaign [--seed N] [--jobs N] [--index NAME] [--baseline DIR] [--keep DIR]"
           + " [--checkout DIR] [--round N] [--from N]"
-          + " (all | kill | power-cut | io-error | damage | repair"
-          + " | disk-full | space | backup | swarm | archive-swarm | archive-copy)[=ROUNDS]...";
+          + " (all | kill | power-cut | io-error | damage"
+          + " | disk-full | backup | swarm | archive-swarm | archive-copy)[=ROUNDS]...";
 
   private Arguments arguments;
 

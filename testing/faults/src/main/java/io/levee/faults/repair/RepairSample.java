@@ -1,6 +1,11 @@
-package io.levee.faults.store.repair;
+package io.levee.faults.repair;
 
-import io.levee.faults.store.BadRoundException;
+import io.levee.engine.IndexType;
+import io.levee.faults.harness.Option;
+import io.levee.faults.harness.Options;
+import io.levee.faults.harness.Run;
+import io.levee.faults.harness.Topology;
+import io.levee.faults.history.Finding;
 import io.levee.faults.system.Directories;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
@@ -34,7 +39,15 @@ import java.util.SplittableRandom;
  * A store with a backlog in four queues, beside a queue that is consumed. Header and body of a
  * message follow from its number, so the sample knows what a repaired store should hold.
  */
-final class RepairSample {
+public final class RepairSample implements Topology {
+
+  private static final int FULL_MESSAGES = 100_000;
+
+  /** A smaller store gets smaller files, so that it has as many of each kind. */
+  public static final Option MESSAGES = Option.count("--messages", FULL_MESSAGES, "in each store");
+
+  /** Each shape, closed and killed. */
+  public static final int VARIANTS = 2 * Shape.values().length;
 
   /** The sizes of the bodies, which are random bytes. */
   enum Shape {
@@ -72,31 +85,60 @@ final class RepairSample {
 
   private final Shape shape;
   private final Path directory;
+  private final StoreOptions options;
+  private final boolean killed;
   private final BitSet live = new BitSet();
   private final BitSet consumed = new BitSet();
 
-  private RepairSample(Shape shape, Path directory) {
-    this.shape = shape;
+  /** A killed sample is a copy that was taken while the store was open. */
+  RepairSample(Path directory, StoreOptions options, Shape shape, boolean killed) {
     this.directory = directory;
+    this.options = options;
+    this.shape = shape;
+    this.killed = killed;
   }
 
-  /**
-   * Writes a store of {@code messages}. A killed one is a copy that was taken while it was open.
-   */
-  static RepairSample write(
-      Path directory, StoreOptions options, Shape shape, int messages, boolean killed, long seed)
-      throws IOException, BadRoundException {
-    RepairSample sample = new RepairSample(shape, directory);
+  /** Writes the store of a series in this process, so {@code --checkout} has no effect. */
+  public static RepairSample create(Run run) throws IOException {
+    int messages = run.options().number(MESSAGES);
+    StoreOptions options =
+        StoreOptions.DEFAULT
+            .withDiskReserveBytes(0)
+            .withWriteBufferBytes(
+                StoreOptions.DEFAULT.writeBufferBytes() * messages / FULL_MESSAGES);
+    RepairSample sample =
+        new RepairSample(
+            run.directory().resolve("store"),
+            run.options()
+                .optional(Options.INDEX)
+                .map(IndexType::parse)
+                .map(options::withIndex)
+                .orElse(options),
+            Shape.values()[run.number() % VARIANTS / 2],
+            run.number() % 2 == 1);
+    sample.write(messages, run.random());
+    return sample;
+  }
+
+  void write(int messages, SplittableRandom random) throws IOException {
     Path running = killed ? directory.resolveSibling("running") : directory;
     try (MessageStore store = LevelDbMessageStore.open(running, options)) {
-      sample.fill(store, messages, new SplittableRandom(seed));
+      fill(store, messages, random);
       store.flush();
       if (killed) {
-        sample.copyWhileOpen(running);
+        copyWhileOpen(running);
       }
     }
     Directories.delete(directory.resolveSibling("running"));
-    return sample;
+  }
+
+  @Override
+  public String toString() {
+    return shape + (killed ? ", killed" : ", closed");
+  }
+
+  StoreOptions options() {
+    return options;
   }
 
   Shape shape() {
@@ -136,7 +178,7 @@ final class RepairSample {
   }
 
   /** Background work goes on meanwhile, so it copies until the files have held still. */
-  private void copyWhileOpen(Path running) throws IOException, BadRoundException {
+  private void copyWhileOpen(Path running) throws IOException {
     for (int attempt = 0; attempt < COPY_ATTEMPTS; attempt++) {
       try {
         List<String> before = listing(running);
@@ -168,7 +210,7 @@ final class RepairSample {
   }
 
   /** Reads every message in {@code store}. A changed or doubled one makes the round bad. */
-  Contents read(Path store) throws BadRoundException {
+  Contents read(Path store) {
     BitSet found = new BitSet();
     int misplaced = 0;
     try (MessageStore opened = LevelDbMessageStore.openReadOnly(store, StoreOptions.DEFAULT)) {
@@ -180,11 +222,14 @@ final class RepairSample {
           page = opened.browse(info.destination(), PageRequest.after(after, PAGE_SIZE));
           for (StoredMessage message : page.items()) {
             int number = ByteBuffer.wrap(message.header().toArray()).getInt(Long.BYTES);
-            if (number <= previous
-                || found.get(number)
-                || !opened.readBody(message).equals(Bytes.copyOf(body(number)))) {
-              throw new BadRoundException(
-                  "WRONG", message.position() + " is changed, doubled or out of order");
+            if (found.get(number)) {
+              throw Finding.DOUBLED.failure(
+                  "Message " + number + " is also at " + message.position());
+            } else if (number <= previous) {
+              throw Finding.OUT_OF_ORDER.failure(
+                  message.position() + " is older than the one before");
+            } else if (!opened.readBody(message).equals(Bytes.copyOf(body(number)))) {
+              throw Finding.ALTERED.failure("The body at " + message.position() + " has changed");
             }
             found.set(number);
             misplaced += info.destination().equals(queueOf(number)) ? 0 : 1;

@@ -1,4 +1,4 @@
-package io.levee.faults.store.space;
+package io.levee.faults.space;
 
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
@@ -17,10 +17,10 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 /**
- * The child of the {@link SpaceCampaign}. It ages a backlog in a store with default options, drains
- * part of it, prints how many body bytes are left, and keeps the store open until its input ends.
+ * The child of an {@link AgedStore}. It ages a backlog in a store with default options, drains part
+ * of it, prints how many body bytes are left, and keeps the store open until its input ends.
  */
-public final class SpaceWorkload {
+final class SpaceMain {
 
   static final String LIVE = "live bytes: ";
 
@@ -69,7 +69,7 @@ public final class SpaceWorkload {
   private final List<Destination> queues;
   private final SplittableRandom random = new SplittableRandom(0);
 
-  private SpaceWorkload(MessageStore store, Shape shape) {
+  private SpaceMain(MessageStore store, Shape shape) {
     this.store = store;
     this.shape = shape;
     this.queues =
@@ -81,7 +81,7 @@ public final class SpaceWorkload {
     Shape shape =
         Shape.of(Integer.parseInt(args[1]), new SplittableRandom(Long.parseLong(args[2])));
     try (MessageStore store = LevelDbMessageStore.open(Path.of(args[0]), StoreOptions.DEFAULT)) {
-      SpaceWorkload workload = new SpaceWorkload(store, shape);
+      SpaceMain workload = new SpaceMain(store, shape);
       long sent = workload.fill();
       while (workload.consume(FAST, 1_000) > 0) {
         Thread.sleep(1);

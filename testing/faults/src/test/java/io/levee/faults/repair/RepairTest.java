@@ -1,13 +1,11 @@
-package io.levee.faults.store.repair;
+package io.levee.faults.repair;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.faults.Arguments;
-import io.levee.faults.Main;
-import io.levee.faults.store.BadRoundException;
-import io.levee.faults.store.Testbed;
-import io.levee.faults.system.Damage.Operation;
+import io.levee.faults.Campaigns;
+import io.levee.faults.Command;
+import io.levee.faults.system.Damage;
 import io.levee.faults.system.Directories;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.StoreRepair;
@@ -21,14 +19,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The short form of the repair campaign, and repairs of the recorded format 1 stores. */
-class RepairCampaignTest {
+class RepairTest {
 
   private static final Path FIXTURES =
       Path.of("../compatibility/src/test/resources/fixtures/format-1");
@@ -38,27 +35,18 @@ class RepairCampaignTest {
   @Test
   @Tag("slow")
   @Tag("harnesses")
-  void aFewRoundsOnSmallStoresOfEveryShape() throws IOException, InterruptedException {
-    Arguments arguments =
-        new Arguments(
-            Long.getLong("levee.faults.seed", 1),
-            2,
-            Arguments.defaultIndex(),
-            OptionalInt.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Path.of("target/bad-rounds"),
-            List.of(
-                new Arguments.Selection(
-                    new RepairCampaign(4_000), Integer.getInteger("levee.faults.rounds", 24))));
-    ByteArrayOutputStream output = new ByteArrayOutputStream();
-    try (Testbed testbed =
-        new Testbed(
-            Testbed.ownClassPath(), work, Optional.empty(), Optional.empty(), arguments.index())) {
-      int status = Main.runCampaigns(testbed, arguments, new PrintStream(output, true, UTF_8));
-      System.out.print(output.toString(UTF_8));
-      assertThat(status).as("%s", output.toString(UTF_8)).isEqualTo(Main.GOOD);
-    }
+  void aFewRoundsOnSmallStoresOfEveryShape() {
+    List<String> words =
+        List.of(
+            "repair",
+            "--messages=4000",
+            "--rounds=" + Integer.getInteger("levee.faults.rounds", 24),
+            "--seed=" + Long.getLong("levee.faults.seed", 1));
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+    int status = Command.run(Campaigns.all(), words, new PrintStream(out, true, UTF_8));
+
+    assertThat(status).as("%s", out.toString(UTF_8)).isEqualTo(Command.GOOD);
   }
 
   @Test
@@ -68,19 +56,18 @@ class RepairCampaignTest {
     assertThat(messages).isPositive();
 
     for (String file : List.of("000007.log", "000007.mirror", "MANIFEST-000006")) {
-      assertLossless(new RepairFault(Operation.FLIP, Path.of(file), 50, 0x55), store, messages);
+      assertLossless(Repair.FLIP, file, store, messages);
     }
-    assertLossless(new RepairFault(Operation.ZERO, Path.of("000007.log"), 0, 0), store, messages);
-    assertLossless(new RepairFault(Operation.DELETE, Path.of("CURRENT"), 0, 0), store, messages);
-    assertLossless(new RepairFault(Operation.DELETE, Path.of("000007.log"), 0, 0), store, messages);
+    assertLossless(Repair.ZERO, "000007.log", store, messages);
+    assertLossless(Repair.DELETE, "CURRENT", store, messages);
+    assertLossless(Repair.DELETE, "000007.log", store, messages);
   }
 
   @Test
   void aFlipInATableIsNotCorrectedAndIsReported() throws IOException {
     Path store = unzip("library-killed.zip");
 
-    RepairReport report =
-        repair(new RepairFault(Operation.FLIP, Path.of("000005.sst"), 50, 0x55), store);
+    RepairReport report = repair(Repair.FLIP, "000005.sst", store);
 
     assertThat(report.lossless()).isFalse();
     assertThat(report.damage()).singleElement().asString().startsWith("000005.sst is damaged");
@@ -88,11 +75,11 @@ class RepairCampaignTest {
   }
 
   @Test
-  void theSearchForCopiesFindsEveryMessageInTheCommitLog() throws IOException, BadRoundException {
+  void theSearchForCopiesFindsEveryMessageInTheCommitLog() throws IOException {
     Path store = work.resolve("store");
     StoreOptions options = StoreOptions.DEFAULT.withDiskReserveBytes(0);
-    RepairSample sample =
-        RepairSample.write(store, options, RepairSample.Shape.MIXED, 200, true, 1);
+    RepairSample sample = new RepairSample(store, options, RepairSample.Shape.MIXED, true);
+    sample.write(200, new SplittableRandom(1));
     for (Path name : Directories.list(store)) {
       if (name.toString().matches("\\d+\\.(log|sst)")) {
         Files.delete(store.resolve(name));
@@ -112,17 +99,18 @@ class RepairCampaignTest {
     long messages = repair(store).saved();
 
     for (String file : List.of("000009.sst", "2000000000.values")) {
-      RepairReport report = repair(new RepairFault(Operation.DELETE, Path.of(file), 0, 0), store);
+      RepairReport report = repair(Repair.DELETE, file, store);
       assertThat(report.lossless()).as(file).isFalse();
       assertThat(report.damage()).contains(file + " is missing.");
       assertThat(report.saved()).as(file).isBetween(1L, messages);
     }
   }
 
-  private void assertLossless(RepairFault fault, Path store, long messages) throws IOException {
-    RepairReport report = repair(fault, store);
-    assertThat(report.lossless()).as("%s: %s", fault, report.lines()).isTrue();
-    assertThat(report.saved()).as("%s", fault).isEqualTo(messages);
+  private void assertLossless(Repair fault, String file, Path store, long messages)
+      throws IOException {
+    RepairReport report = repair(fault, file, store);
+    assertThat(report.lossless()).as("%s %s: %s", fault, file, report.lines()).isTrue();
+    assertThat(report.saved()).as("%s %s", fault, file).isEqualTo(messages);
   }
 
   private Path unzip(String name) throws IOException {
@@ -130,8 +118,11 @@ class RepairCampaignTest {
     return work.resolve("store");
   }
 
-  private RepairReport repair(RepairFault fault, Path store) throws IOException {
-    fault.apply(store, work.resolve("damaged"));
+  private RepairReport repair(Repair fault, String file, Path store) throws IOException {
+    Repair.link(store, work.resolve("damaged"), Path.of(file));
+    for (Damage damage : fault.at(Path.of(file), (int) Files.size(store.resolve(file)), 50, 0x55)) {
+      damage.applyTo(work.resolve("damaged"));
+    }
     return repair(work.resolve("damaged"));
   }
 

@@ -1,2 +1,2 @@
 /** The campaign {@code space}: disk use must follow the backlog. */
-package io.levee.faults.store.space;
+package io.levee.faults.space;

@@ -1,2 +1,2 @@
 /** The campaign {@code repair}: a repair must report every message that it loses. */
-package io.levee.faults.store.repair;
+package io.levee.faults.repair;

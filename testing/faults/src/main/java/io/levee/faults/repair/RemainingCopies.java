@@ -1,4 +1,4 @@
-package io.levee.faults.store.repair;
+package io.levee.faults.repair;
 
 import io.levee.faults.system.Directories;
 import java.io.IOException;

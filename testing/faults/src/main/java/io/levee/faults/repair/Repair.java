@@ -1,0 +1,181 @@
+package io.levee.faults.repair;
+
+import io.levee.engine.Engine;
+import io.levee.faults.harness.Fault;
+import io.levee.faults.harness.Round;
+import io.levee.faults.harness.Run;
+import io.levee.faults.history.Finding;
+import io.levee.faults.repair.RepairSample.Contents;
+import io.levee.faults.system.Damage;
+import io.levee.faults.system.Directories;
+import io.levee.leveldb.StoreCheck;
+import io.levee.leveldb.StoreRepair;
+import io.levee.leveldb.engine.LevelDbEngine;
+import io.levee.store.NameResolver;
+import io.levee.store.ProgressListener;
+import io.levee.store.RepairReport;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+
+/**
+ * Damages one file in a copy of the sample, repairs it, and compares the result and the report with
+ * what was stored. A message may be lost only if the damaged place held its only copy.
+ */
+public enum Repair implements Fault<RepairSample> {
+  /** Flips some bits of one byte. */
+  FLIP,
+  /** Zeroes a block of 4 KiB. */
+  ZERO,
+  DELETE;
+
+  private static final int BLOCK_BYTES = 4096;
+  private static final int EDGE_BYTES = 64;
+
+  /** How often each {@link Damage#kind} of file is hit. */
+  private static final Map<String, Integer> WEIGHTS =
+      Map.of(
+          "N.sst",
+          5,
+          "segment-N",
+          4,
+          "N.log",
+          3,
+          "MANIFEST-N",
+          2,
+          "CURRENT",
+          1,
+          "levee.tail",
+          1,
+          "levee.closed",
+          1);
+
+  @Override
+  public Heal inject(Round<? extends RepairSample> round) throws IOException {
+    Run run = round.run();
+    RepairSample sample = round.topology();
+    List<Damage> damage = choose(sample.directory(), round.random());
+    Path file = damage.get(0).file();
+    Path damaged = run.directory().resolve("damaged");
+    Path repaired = run.directory().resolve("repaired");
+    link(sample.directory(), damaged, file);
+    for (Damage each : damage) {
+      each.applyTo(damaged);
+    }
+    String trial = "%s (%s): ".formatted(damage, sample);
+    run.history().note(trial);
+
+    Directories.delete(repaired);
+    List<String> before = RepairSample.listing(damaged);
+    RepairReport report =
+        StoreRepair.repair(
+            damaged, repaired, sample.options(), NameResolver.NONE, ProgressListener.NONE);
+    Finding.DESTROYED_EVIDENCE.unless(
+        before.equals(RepairSample.listing(damaged)), trial + "the repair changed its source");
+    try (Engine engine =
+        LevelDbEngine.openReadOnly(repaired, sample.options().engineOptions()).engine()) {
+      List<String> faults = StoreCheck.faults(engine);
+      Finding.INCONSISTENT.unless(faults.isEmpty(), trial + faults);
+    }
+    Contents contents = sample.read(repaired);
+    int lost = contents.missing().cardinality();
+    boolean changed = lost > 0 || contents.consumedAgain() > 0 || contents.misplaced() > 0;
+    Finding.UNREPORTED.unless(
+        !(changed && report.lossless())
+            && (!report.exact() || lost <= report.lost())
+            && contents.consumedAgain() <= report.mayRedeliver(),
+        "%s%d lost, %d consumed again, %d in another queue, but the report says %s"
+            .formatted(
+                trial, lost, contents.consumedAgain(), contents.misplaced(), report.lines()));
+    if (lost > 0) {
+      Finding.LOST.unless(
+          lost <= reach(file) / sample.shape().leastStoredBytes() + 2,
+          trial + lost + " messages, more than fit into the damaged place: " + report.lines());
+      long held = RemainingCopies.count(sample, contents.missing(), damaged, file);
+      Finding.LOST.unless(
+          held == 0, trial + "other files hold " + held + " of " + lost + " lost messages");
+    }
+    String kept =
+        contents.consumedAgain() > 0 ? "redelivers" : report.lossless() ? "whole" : "doubt";
+    run.count("repairs after " + Fault.label(this), lost > 0 ? "only-copy" : kept);
+    return Heal.NONE;
+  }
+
+  /** Chooses a kind of file, then a file, then a region, so that small parts are hit as well. */
+  private List<Damage> choose(Path store, SplittableRandom random) throws IOException {
+    Map<String, List<Path>> byKind = new TreeMap<>();
+    for (Path file : Directories.files(store)) {
+      if (Files.size(store.resolve(file)) > 0) {
+        byKind.computeIfAbsent(Damage.kind(file), kind -> new ArrayList<>()).add(file);
+      }
+    }
+    List<List<Path>> kinds = new ArrayList<>();
+    byKind.forEach(
+        (kind, all) -> kinds.addAll(Collections.nCopies(WEIGHTS.getOrDefault(kind, 0), all)));
+    List<Path> files = kinds.get(random.nextInt(kinds.size()));
+    Path file = files.get(random.nextInt(3) == 0 ? files.size() - 1 : random.nextInt(files.size()));
+    byte[] bytes = Files.readAllBytes(store.resolve(file));
+    return at(file, bytes.length, aim(bytes, random), random.nextInt(1, 256));
+  }
+
+  /** Returns this damage at an offset of a file. Only a flip reads {@code bits}. */
+  List<Damage> at(Path file, int fileBytes, int offset, int bits) {
+    int block = offset - offset % BLOCK_BYTES;
+    return switch (this) {
+      case FLIP ->
+          BitSet.valueOf(new long[] {bits}).stream()
+              .mapToObj(bit -> new Damage(Damage.Operation.FLIP, file, offset, 1, bit))
+              .toList();
+      case ZERO ->
+          List.of(
+              new Damage(
+                  Damage.Operation.ZERO, file, block, Math.min(BLOCK_BYTES, fileBytes - block), 0));
+      case DELETE -> List.of(new Damage(Damage.Operation.DELETE, file, 0, 0, 0));
+    };
+  }
+
+  private static int aim(byte[] bytes, SplittableRandom random) {
+    int used = bytes.length;
+    while (used > 1 && bytes[used - 1] == 0) {
+      used--;
+    }
+    return switch (random.nextInt(6)) {
+      case 0 -> random.nextInt(Math.min(used, EDGE_BYTES)); // a header
+      case 1 -> random.nextInt(Math.min(used, BLOCK_BYTES)); // checkpoint, names and counters
+      case 2 -> used - 1 - random.nextInt(Math.min(used, EDGE_BYTES)); // a footer, the last commit
+      case 3 -> used - 1 - random.nextInt(1 + used / 100); // an index block, the newest commits
+      default -> random.nextInt(used);
+    };
+  }
+
+  /** How many bytes the damage can make unreadable. In a table, those are whole blocks. */
+  private int reach(Path file) {
+    boolean table = file.toString().endsWith(".sst");
+    return switch (this) {
+      case FLIP -> table ? BLOCK_BYTES : 1;
+      case ZERO -> table ? 2 * BLOCK_BYTES : BLOCK_BYTES;
+      case DELETE -> Integer.MAX_VALUE;
+    };
+  }
+
+  /** Makes {@code copy} a store of hard links, in which only {@code changeable} is a real copy. */
+  static void link(Path store, Path copy, Path changeable) throws IOException {
+    Directories.delete(copy);
+    Files.createDirectories(copy);
+    for (Path file : Directories.children(store)) {
+      if (file.getFileName().equals(changeable)) {
+        Files.copy(file, copy.resolve(changeable));
+      } else if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+        Files.createLink(copy.resolve(file.getFileName()), file);
+      }
+    }
+  }
+}
