@@ -55,6 +55,8 @@ public final class Command {
           "Usage: scripts/campaign NAME [OPTION...]. NAME --help lists the options.%n%n  %-22s rounds%n",
           "name");
       table.forEach(out::println);
+      // Its libraries are not on this module's class path, so its row is in testing/clients.
+      out.printf("%nThere is also client-matrix: real client stacks through broker faults.%n");
       return GOOD;
     }
     String name = words.get(0);

@@ -24,7 +24,6 @@ public final class Main {
   /** By class name, because they need the broker's jars and the store campaigns do not. */
   private static final Map<String, String> BROKER_COMMANDS =
       Map.of(
-          "client-matrix", "clients.ClientMatrixCommand",
           "cluster-campaign", "cluster.cli.ClusterCommand",
           "exactly-once", "cluster.exactlyonce.ExactlyOnceCommand",
           "shared-storage", "shared.SharedStorageCommand");

@@ -1,15 +1,14 @@
 package io.levee.faults.clients;
 
 import io.levee.faults.clients.model.Address;
-import io.levee.faults.clients.model.Item;
 import io.levee.faults.clients.model.Lane;
+import io.levee.faults.clients.model.Mark;
+import io.levee.faults.clients.model.Payload;
 import io.levee.faults.clients.stack.JmsMessages;
-import io.levee.faults.cluster.exactlyonce.journal.Entry;
-import io.levee.faults.cluster.exactlyonce.journal.Event;
-import io.levee.faults.cluster.exactlyonce.journal.Journal;
-import io.levee.system.ClusterFailure;
-import io.levee.system.TestBroker;
-import io.levee.system.TestCluster;
+import io.levee.faults.harness.Run;
+import io.levee.faults.history.Event;
+import io.levee.faults.history.Finding;
+import io.levee.faults.history.History;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MapMessage;
@@ -25,7 +24,7 @@ import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.command.ActiveMQMessage;
 
 /**
- * Consumes the results and dead letters into the journal. It is connected only between events, so a
+ * Consumes the results and dead letters into the history. It is connected only between events, so a
  * message that it sees twice was stored twice. Used by one thread.
  */
 final class Collector implements AutoCloseable {
@@ -41,15 +40,15 @@ final class Collector implements AutoCloseable {
   private static final List<String> QUEUES =
       List.of(Address.RESULTS.name(), Address.AUDIT.name(), DEAD_LETTERS);
 
-  private final Journal journal;
+  private final History history;
   private final Connection connection;
   private final Session consuming;
   private final Session queries;
   private final Map<String, MessageConsumer> consumers = new LinkedHashMap<>();
 
-  Collector(TestBroker broker, Journal journal) throws JMSException {
-    this.journal = journal;
-    connection = new ActiveMQConnectionFactory(broker.url() + UNFILTERED).createConnection();
+  Collector(String url, History history) throws JMSException {
+    this.history = history;
+    connection = new ActiveMQConnectionFactory(url + UNFILTERED).createConnection();
     connection.start();
     consuming = connection.createSession(Session.SESSION_TRANSACTED);
     queries = connection.createSession(Session.AUTO_ACKNOWLEDGE);
@@ -89,7 +88,7 @@ final class Collector implements AutoCloseable {
       }
       if (next == null) {
         // KahaDB can stop dispatching a queue. What it withholds then counts as lost.
-        journal.write(SOURCE, Entry.NO_TRANSACTION, Event.STEP, "no end marker in " + queue);
+        history.note("no end marker in " + queue);
       }
     }
     consuming.commit();
@@ -100,24 +99,30 @@ final class Collector implements AutoCloseable {
   }
 
   private void record(String queue, Message message) throws JMSException {
-    Event event = QUEUES.contains(queue) ? Event.ARRIVED : Event.LEFT;
-    String detail = message.getJMSMessageID();
+    Payload payload = Payload.parse(JmsMessages.text(message));
+    String receipt = history.begin(SOURCE, Event.RECEIVE, List.of(payload.item()));
     if (queue.equals(DEAD_LETTERS)) {
-      event = Event.DEAD_LETTERED;
-      detail = "" + message.getStringProperty(ActiveMQMessage.DLQ_DELIVERY_FAILURE_CAUSE_PROPERTY);
+      // The receipt stays open, because the broker also dead-letters copies of consumed messages.
+      Mark.DEAD_LETTERED.write(
+          history,
+          SOURCE,
+          payload,
+          message.getStringProperty(ActiveMQMessage.DLQ_DELIVERY_FAILURE_CAUSE_PROPERTY));
+    } else {
+      history.end(SOURCE, receipt, Event.COMMITTED);
+      Mark.COLLECTED.write(history, SOURCE, payload, message.getJMSMessageID());
     }
-    journal.write(SOURCE, JmsMessages.text(message), event, detail);
   }
 
   /** Browses, because KahaDB's counts can be wrong after a restart with a prepared branch. */
-  boolean hasOrders(Lane lane, int round) throws JMSException {
+  boolean hasOrders(Lane lane, int trial) throws JMSException {
     if (lane.orders().topic()) {
       return false;
     }
     try (QueueBrowser browser = queries.createBrowser(queries.createQueue(lane.orders().name()))) {
       for (Enumeration<?> orders = browser.getEnumeration(); orders.hasMoreElements(); ) {
         if (orders.nextElement() instanceof Message order
-            && Item.parse(JmsMessages.text(order)).round() == round) {
+            && Payload.parse(JmsMessages.text(order)).trial() == trial) {
           return true;
         }
       }
@@ -135,8 +140,8 @@ final class Collector implements AutoCloseable {
           .createProducer(
               JmsMessages.destination(queries, new Address(name, lane.orders().topic())))
           .send(request);
-      if (!(replies.receive(TestCluster.TIMEOUT.toMillis()) instanceof MapMessage statistics)) {
-        throw new ClusterFailure("The broker sent no statistics of " + lane.orders().name());
+      if (!(replies.receive(Run.LIMIT.toMillis()) instanceof MapMessage statistics)) {
+        throw Finding.STALLED.failure("The broker sent no statistics of " + lane.orders().name());
       }
       return statistics.getLong("inflightCount");
     }

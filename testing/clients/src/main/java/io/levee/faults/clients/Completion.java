@@ -1,17 +1,17 @@
 package io.levee.faults.clients;
 
 import io.levee.faults.clients.model.Lane;
-import io.levee.faults.clients.oracle.History;
-import io.levee.faults.clients.oracle.Oracle;
+import io.levee.faults.clients.model.Mark;
+import io.levee.faults.clients.oracle.Trials;
 import io.levee.faults.clients.oracle.Work;
-import io.levee.faults.cluster.exactlyonce.journal.Event;
+import io.levee.faults.clients.worker.Workers;
+import io.levee.faults.harness.Run;
 import jakarta.jms.JMSException;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects results until each lane has completed the work of a round, or has stalled. */
+/** Collects results until each lane has completed the work of a trial, or has stalled. */
 final class Completion {
 
   /** For a lane whose handlers still run, but without a result. It allows for six redeliveries. */
@@ -24,23 +24,28 @@ final class Completion {
   private static final Duration BROWSE_INTERVAL = Duration.ofSeconds(1);
   private static final long POLL_MILLIS = 100;
 
-  private final Deployment deployment;
+  private final Run run;
+  private final Trials trials;
+  private final Workers workers;
   private final Collector collector;
-  private final int round;
+  private final int trial;
   private final long started = System.nanoTime();
   private final List<Lane> reopened = new ArrayList<>();
 
-  Completion(Deployment deployment, Collector collector, int round) {
-    this.deployment = deployment;
+  Completion(Run run, Trials trials, Workers workers, Collector collector) {
+    this.run = run;
+    this.trials = trials;
+    this.workers = workers;
     this.collector = collector;
-    this.round = round;
+    trial = trials.current();
   }
 
   /** Waits briefly, and collects what has arrived. */
   void collect() throws JMSException, InterruptedException {
     Thread.sleep(POLL_MILLIS);
     collector.collect();
-    deployment.refresh();
+    run.requireAlive();
+    trials.refresh();
   }
 
   void collectFor(Duration time) throws JMSException, InterruptedException {
@@ -51,19 +56,15 @@ final class Completion {
   }
 
   List<Lane> incomplete() {
-    History history = deployment.history();
-    return history.lanes().stream()
-        .filter(lane -> !history.work(lane, round).isComplete())
-        .toList();
+    return trials.lanes().stream().filter(lane -> !trials.work(lane, trial).isComplete()).toList();
   }
 
   /**
    * Waits for all lanes, and returns those that stalled. It reopens them, so that one failure does
-   * not fail their later rounds too.
+   * not fail their later trials too.
    */
-  List<Lane> await() throws JMSException, IOException, InterruptedException {
-    List<Watch> open =
-        new ArrayList<>(deployment.history().lanes().stream().map(Watch::new).toList());
+  List<Lane> await() throws JMSException, InterruptedException {
+    List<Watch> open = new ArrayList<>(trials.lanes().stream().map(Watch::new).toList());
     while (!open.isEmpty()) {
       collect();
       for (Watch watch : List.copyOf(open)) {
@@ -91,10 +92,10 @@ final class Completion {
 
     Watch(Lane lane) {
       this.lane = lane;
-      work = deployment.history().work(lane, round);
+      work = trials.work(lane, trial);
     }
 
-    boolean isOver() throws JMSException, IOException {
+    boolean isOver() throws JMSException {
       if (isComplete()) {
         return true;
       }
@@ -113,7 +114,7 @@ final class Completion {
         return false;
       }
       lastBrowse = System.nanoTime();
-      return !collector.hasOrders(lane, round);
+      return !collector.hasOrders(lane, trial);
     }
 
     private boolean hasStalled() {
@@ -126,19 +127,16 @@ final class Completion {
         lastHandlerRun = System.nanoTime();
       }
       boolean silent = hasPassed(Work.SILENCE, lastHandlerRun);
-      return hasPassed(silent ? Oracle.RESUME_LIMIT : FUTILE_LIMIT, lastResult)
+      return hasPassed(silent ? Trials.RESUME_LIMIT : FUTILE_LIMIT, lastResult)
           || hasPassed(TOTAL_LIMIT, started);
     }
 
-    private void giveUp() throws JMSException, IOException {
+    private void giveUp() throws JMSException {
       if (reopened.isEmpty()) {
-        deployment.workers().logThreads();
+        workers.logThreads();
       }
-      String dispatched = Long.toString(collector.dispatched(lane));
-      deployment
-          .journal()
-          .write(lane.toString(), Integer.toString(round), Event.GAVE_UP, dispatched);
-      deployment.workers().reopen(lane);
+      Mark.GAVE_UP.write(run.history(), lane, trial, collector.dispatched(lane));
+      workers.reopen(lane);
       reopened.add(lane);
       reopenedAt = System.nanoTime();
     }

@@ -1,11 +1,9 @@
 package io.levee.faults.clients;
 
 import io.levee.faults.clients.model.Address;
-import io.levee.faults.clients.model.Round;
-import io.levee.faults.clients.oracle.History;
-import io.levee.faults.cluster.exactlyonce.journal.Event;
-import io.levee.faults.cluster.exactlyonce.journal.Journal;
-import io.levee.system.TestBroker;
+import io.levee.faults.clients.model.Mark;
+import io.levee.faults.harness.Run;
+import io.levee.faults.history.History;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
@@ -35,28 +33,26 @@ final class Deleter {
   /** Levee refuses to delete what a prepared branch needs, which the manual lists. */
   private static final String INTENDED_REFUSAL = "XA branch";
 
-  private final Round round;
-  private final Journal journal;
+  private final int trial;
+  private final Run run;
   private final List<Deletion> open = new ArrayList<>();
-  private int deletions;
-  private int postponed;
 
-  Deleter(Round round, Journal journal) {
-    this.round = round;
-    this.journal = journal;
+  Deleter(int trial, Run run) {
+    this.trial = trial;
+    this.run = run;
   }
 
   /** Deletes subscribers' queues, durable subscriptions and the scratch queue, in turn. */
-  void run(TestBroker broker, SplittableRandom random) throws JMSException, InterruptedException {
+  void run(String url, SplittableRandom random) throws JMSException, InterruptedException {
     try (ActiveMQConnection connection =
-        (ActiveMQConnection) new ActiveMQConnectionFactory(broker.url()).createConnection()) {
+        (ActiveMQConnection) new ActiveMQConnectionFactory(url).createConnection()) {
       connection.setClientID("deleter");
       connection.start();
       Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
       Topic events = session.createTopic(Address.EVENTS.name());
       long start = System.nanoTime();
       for (int i = 0; goesOn(i, System.nanoTime() - start); i++) {
-        String name = "r" + round.number() + "n" + i;
+        String name = "r" + trial + "n" + i;
         if (i % 4 == 2) {
           useAndClose(session.createDurableSubscriber(events, name), random);
           open.add(() -> session.unsubscribe(name));
@@ -93,21 +89,16 @@ final class Deleter {
     for (Deletion deletion : List.copyOf(open)) {
       try {
         deletion.run();
-        deletions++;
+        run.tally().add("deletions", "done", 1);
       } catch (JMSException e) {
-        String error = Journal.describe(e);
+        String error = History.describe(e);
         if (error.contains(INTENDED_REFUSAL) && !last) {
-          postponed++;
+          run.tally().add("deletions", "retries-for-a-prepared-branch", 1);
           continue;
         }
-        journal.write(History.CAMPAIGN, Integer.toString(round.number()), Event.REFUSED, error);
+        Mark.REFUSED.write(run.history(), History.CAMPAIGN, trial, error);
       }
       open.remove(deletion);
     }
-  }
-
-  @Override
-  public String toString() {
-    return "%d deletions, %d retries for a prepared branch".formatted(deletions, postponed);
   }
 }

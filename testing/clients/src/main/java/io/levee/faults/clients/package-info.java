@@ -1,5 +1,5 @@
 /**
- * The client matrix, which {@code scripts/client-matrix} runs. This package is the parent process:
- * it starts brokers and workers, injects the faults and consumes the results.
+ * The campaign {@code client-matrix}. This package is the parent process: it starts the workers,
+ * injects the faults and consumes the results.
  */
 package io.levee.faults.clients;

@@ -4,7 +4,7 @@ package io.levee.faults.history;
 public enum Event {
   /** A fault was injected, or a round began. */
   FAULT,
-  /** A step that only a person reads, such as an XA call. */
+  /** A step that the general checks ignore, such as an XA call. */
   STEP,
   /** The subject is a queue, and the detail one of its {@link Rule}s. */
   RULE,

@@ -12,7 +12,7 @@ public enum Disruption {
   KILL,
   /** Queues and subscriptions are deleted while the clients send to them. */
   DELETE,
-  /** Another broker takes over: after SIGKILL for an odd seed, and SIGTERM for an even one. */
+  /** Another broker takes over: after SIGKILL in even rounds, and SIGTERM in odd ones. */
   LEADER;
 
   /** Returns whether clients lose their connections, which excuses a rollback. */

@@ -23,6 +23,11 @@ public record Lane(Stack stack, boolean slow) {
     throw new IllegalArgumentException("Not a lane: " + name);
   }
 
+  /** Returns whether its jobs are XA transactions. */
+  public boolean isXa() {
+    return stack.transactions() == Stack.Transactions.XA;
+  }
+
   /** Returns the destination that the lane consumes. MQTT has no queues. */
   public Address orders() {
     return new Address("orders." + this, stack == Stack.MQTT);

@@ -1,31 +1,46 @@
 package io.levee.faults.clients.oracle;
 
+import io.levee.faults.clients.model.Disruption;
 import io.levee.faults.clients.model.Lane;
-import io.levee.faults.clients.model.Round;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 
-/** The metrics and findings of some rounds on one store. */
-public record Outcome(List<Sample> samples, List<Finding> findings) {
-
-  /** The outcome of no rounds. */
+/** The metrics and problems of a series on one store. */
+public record Outcome(List<Sample> samples, List<Problem> problems) {
+  /** The outcome of a control that did not run. */
   public static final Outcome NONE = new Outcome(List.of(), List.of());
 
   /**
-   * The metrics of one lane in one round.
+   * The metrics of one lane in one trial.
    *
    * @param messages how many distinct messages arrived
    * @param repeats how many of them arrived again
    * @param resumedAfter zero if commits did not resume
    */
   public record Sample(
-      Lane lane, Round round, int messages, int rollbacks, int repeats, Duration resumedAfter) {}
+      Lane lane,
+      Disruption event,
+      int messages,
+      int rollbacks,
+      int repeats,
+      Duration resumedAfter) {}
 
-  /** Returns the outcome of these rounds and the other's. */
-  public Outcome plus(Outcome other) {
-    return new Outcome(
-        Stream.concat(samples.stream(), other.samples.stream()).toList(),
-        Stream.concat(findings.stream(), other.findings.stream()).toList());
+  /**
+   * Returns every safety problem, and each other one that the control does not share. Thread timing
+   * differs between runs, so it compares the numbers of bad trials in a cell, not the trials.
+   */
+  public List<Problem> worseThan(Outcome control) {
+    return problems.stream()
+        .filter(each -> each.kind().isSafety() || badTrials(each) > control.badTrials(each))
+        .toList();
+  }
+
+  /** Counts the trials of a cell that have such a problem, or one that excuses it. */
+  long badTrials(Problem like) {
+    return problems.stream()
+        .filter(each -> each.excuses(like))
+        .map(Problem::trial)
+        .distinct()
+        .count();
   }
 }

@@ -9,21 +9,53 @@ import io.levee.faults.clients.model.Store;
 import io.levee.faults.clients.oracle.Outcome.Sample;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * Formats the matrix: a row per stack, and a column per store and event.
- *
- * @param counting the findings that count against Levee
- */
-public record Table(
-    List<Stack> stacks,
-    List<Disruption> events,
-    Map<Store, Outcome> outcomes,
-    List<Finding> counting) {
+/** Formats the matrix: a row per stack, and a column per store and event. */
+public final class Table {
+  private static final int PRINTED_WIDTH = 200;
+
+  private final Map<Store, Outcome> outcomes = new EnumMap<>(Store.class);
+  private final List<Problem> counting;
+  private final List<Stack> stacks;
+  private final List<Disruption> events;
+
+  /** {@code control} may be {@link Outcome#NONE}. */
+  public Table(Outcome levee, Outcome control) {
+    outcomes.put(Store.LEVEE, levee);
+    if (!control.samples().isEmpty()) {
+      outcomes.put(Store.KAHADB, control);
+    }
+    counting = levee.worseThan(control);
+    stacks = levee.samples().stream().map(sample -> sample.lane().stack()).distinct().toList();
+    events = levee.samples().stream().map(Sample::event).distinct().toList();
+  }
+
+  /** Returns the first problem of each kind in each cell. */
+  public List<String> examples() {
+    List<String> lines = new ArrayList<>();
+    Set<List<Object>> seen = new HashSet<>();
+    for (Store store : outcomes.keySet()) {
+      for (Problem problem : outcomes.get(store).problems()) {
+        if (seen.add(List.of(store, problem.client(), problem.event(), problem.kind()))) {
+          String mark = store == Store.LEVEE && counting.contains(problem) ? "! " : "  ";
+          String trials =
+              outcomes.entrySet().stream()
+                  .map(each -> each.getKey() + " " + each.getValue().badTrials(problem))
+                  .collect(joining(", "));
+          String line = "%s%s [bad trials: %s] %s".formatted(mark, store, trials, problem);
+          lines.add(line.substring(0, Math.min(line.length(), PRINTED_WIDTH)));
+        }
+      }
+    }
+    return lines;
+  }
 
   /** Returns the table, its legend, and the totals of each store. */
   public List<String> lines() {
@@ -40,10 +72,10 @@ public record Table(
       lines.add(line.toString().stripTrailing());
     }
     lines.add(
-        "Rollbacks per event with a fast/slow handler, and findings. ! counts against Levee.");
+        "Rollbacks per event with a fast/slow handler, and problems. ! counts against Levee.");
     lines.add(
-        Stream.of(Finding.Kind.values())
-            .map(kind -> kind.letter() + " " + kind.name().toLowerCase(Locale.ROOT))
+        Stream.of(Problem.Kind.values())
+            .map(kind -> kind.letter + " " + kind.name().toLowerCase(Locale.ROOT))
             .collect(joining(", ")));
     outcomes.forEach((store, outcome) -> lines.add(store + ": " + totals(outcome.samples())));
     return lines;
@@ -66,7 +98,7 @@ public record Table(
     Outcome outcome = outcomes.get(store);
     String rollbacks =
         outcome.samples().stream()
-            .filter(sample -> sample.lane().equals(lane) && sample.round().event() == event)
+            .filter(sample -> sample.lane().equals(lane) && sample.event() == event)
             .mapToInt(Sample::rollbacks)
             .average()
             .stream()
@@ -74,29 +106,26 @@ public record Table(
             .findAny()
             .orElse("-");
     String letters =
-        in(outcome.findings(), lane, event)
-            .map(Finding::kind)
+        in(outcome.problems(), lane, event)
+            .map(Problem::kind)
             .distinct()
             .sorted()
-            .map(kind -> String.valueOf(kind.letter()))
+            .map(kind -> String.valueOf(kind.letter))
             .collect(joining());
     boolean counts = store == Store.LEVEE && in(counting, lane, event).findAny().isPresent();
     return rollbacks + letters + (counts ? "!" : "");
   }
 
-  private static Stream<Finding> in(List<Finding> findings, Lane lane, Disruption event) {
-    return findings.stream()
-        .filter(found -> found.client().equals(lane.toString()) && found.round().event() == event);
+  private static Stream<Problem> in(List<Problem> problems, Lane lane, Disruption event) {
+    return problems.stream()
+        .filter(found -> found.client().equals(lane.toString()) && found.event() == event);
   }
 
   private static String totals(List<Sample> samples) {
     String slowest =
         samples.stream()
             .max(Comparator.comparing(Sample::resumedAfter))
-            .map(
-                s ->
-                    "%d (%s, %s)"
-                        .formatted(s.resumedAfter().toMillis(), s.lane(), s.round().event()))
+            .map(s -> "%d (%s, %s)".formatted(s.resumedAfter().toMillis(), s.lane(), s.event()))
             .orElse("-");
     return "messages=%d repeats=%d rollbacks=%d slowest-resume-ms=%s"
         .formatted(

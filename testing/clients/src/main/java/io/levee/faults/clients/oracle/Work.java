@@ -1,19 +1,20 @@
 package io.levee.faults.clients.oracle;
 
-import io.levee.faults.clients.model.Item;
-import io.levee.faults.cluster.exactlyonce.journal.Entry;
-import io.levee.faults.cluster.exactlyonce.journal.Event;
+import io.levee.faults.clients.model.Mark;
+import io.levee.faults.clients.model.Payload;
+import io.levee.faults.history.Entry;
 import java.time.Duration;
-import java.time.LocalTime;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What one lane did with the messages of one round. */
+/** What one lane did with the messages of one trial. */
 public final class Work {
 
   /** Why the campaign stopped waiting, as of that moment. */
@@ -22,63 +23,92 @@ public final class Work {
   /** Longer than any handler and any redelivery delay. */
   public static final Duration SILENCE = Duration.ofSeconds(5);
 
-  private final Map<Item, Trail> trails = new LinkedHashMap<>();
-  private final Set<Item> handledAfterReturn = new HashSet<>();
-  private final Set<Item> handledBeforeFault = new HashSet<>();
-  private final List<Entry> disconnects = new ArrayList<>();
-  private boolean faulted;
-  private Entry brokerBack;
-  private Entry lastReceived;
-  private Duration resumedAfter;
-  private Stall stall;
+  final Set<Payload> confirmed = new LinkedHashSet<>();
+  final List<String> disconnects = new ArrayList<>();
+  Optional<Stall> stall = Optional.empty();
+
+  /** The time from the broker's return to the first result of a later handler run. */
+  Optional<Duration> resumedAfter = Optional.empty();
+
+  /** What has arrived or is dead-lettered, and the orders of such results. */
+  private final Set<Payload> done = new HashSet<>();
+
+  // These two add up all results of an order.
+  private final Map<Payload, Integer> handled = new HashMap<>();
+  private final Map<Payload, Integer> arrivals = new HashMap<>();
+
+  private final Set<Payload> handledBeforeEvent = new HashSet<>();
+  private final Set<Payload> handledAfterReturn = new HashSet<>();
+  private boolean eventBegun;
+  private Instant brokerBack;
+  private Instant lastHandlerRun = Instant.EPOCH;
   private boolean idle;
-  private int collected;
   private int handlerRuns;
+  private int rolledBackSends;
 
   Work() {}
 
-  void add(Item item, Entry entry) {
-    trails.computeIfAbsent(item, key -> new Trail()).add(entry);
+  /** Adds an entry of the transaction that sends {@code payload}. */
+  void add(Payload payload, Entry entry) {
     switch (entry.event()) {
-      case RECEIVED -> {
-        lastReceived = entry;
+      case COMMITTED -> confirmed.add(payload);
+      case ROLLED_BACK -> rolledBackSends++;
+      case RECEIVE -> {
+        lastHandlerRun = entry.time();
         handlerRuns++;
       }
+      default -> {}
+    }
+  }
+
+  void add(Mark mark, Payload payload, Instant time) {
+    Payload anyAttempt = payload.as(payload.kind());
+    switch (mark) {
+      case BOOKED -> confirmed.add(payload);
+      case DEAD_LETTERED -> finish(payload);
       case HANDLED -> {
-        if (!faulted) {
-          handledBeforeFault.add(item);
-        }
-        if (brokerBack != null) {
-          handledAfterReturn.add(item.as(Item.Kind.RESULT));
+        handled.merge(anyAttempt, 1, Integer::sum);
+        if (!eventBegun) {
+          handledBeforeEvent.add(anyAttempt);
+        } else if (brokerBack != null) {
+          handledAfterReturn.add(payload);
         }
       }
-      case ARRIVED -> {
-        collected += trail(item).count(Event.ARRIVED) == 1 ? 1 : 0;
+      case COLLECTED -> {
+        if (payload.kind() != Payload.Kind.ORDER) { // the last drain does not complete an order
+          finish(payload);
+          arrivals.merge(anyAttempt, 1, Integer::sum);
+        }
         // A result from before the event proves nothing.
-        if (resumedAfter == null && handledAfterReturn.contains(item)) {
-          resumedAfter = between(brokerBack, entry);
+        if (resumedAfter.isEmpty() && handledAfterReturn.contains(payload)) {
+          resumedAfter = Optional.of(Duration.between(brokerBack, time));
         }
       }
       default -> {}
     }
   }
 
-  /** Adds an entry that is about no single message. */
-  void add(Entry entry) {
-    switch (entry.event()) {
-      case FAULT -> faulted = true;
-      case BROKER_BACK -> brokerBack = entry;
+  /** Adds a mark that is about no single message. */
+  void add(Mark mark, String detail, Instant time) {
+    switch (mark) {
+      case EVENT_BEGINS -> eventBegun = true;
+      case BROKER_BACK -> brokerBack = time;
       case IDLE -> idle = true;
-      case DISCONNECTED -> disconnects.add(entry);
-      case GAVE_UP -> stall = stallAt(entry);
-      default -> throw new IllegalArgumentException("Not about a round: " + entry);
+      case DISCONNECTED -> disconnects.add(detail);
+      case GAVE_UP -> stall = Optional.of(stall(Integer.parseInt(detail), time));
+      default -> {}
     }
   }
 
-  private Stall stallAt(Entry entry) {
-    int dispatched = Integer.parseInt(entry.detail());
-    boolean silent = lastReceived == null || between(lastReceived, entry).compareTo(SILENCE) >= 0;
-    List<Item> pending = pending();
+  private void finish(Payload payload) {
+    done.add(payload);
+    if (payload.kind() == Payload.Kind.RESULT) {
+      done.add(payload.as(Payload.Kind.ORDER));
+    }
+  }
+
+  private Stall stall(int dispatched, Instant time) {
+    List<Payload> pending = pending();
     String description =
         "%d pending %s, %d dispatched%s"
             .formatted(
@@ -86,14 +116,7 @@ public final class Work {
                 pending.stream().limit(3).toList(),
                 dispatched,
                 idle ? "" : ", and a send hangs");
-    return new Stall(description, dispatched > 0 && silent);
-  }
-
-  /** The journal has only the time of day. */
-  private static Duration between(Entry earlier, Entry later) {
-    Duration time =
-        Duration.between(LocalTime.parse(earlier.time()), LocalTime.parse(later.time()));
-    return time.compareTo(Duration.ofHours(-12)) < 0 ? time.plusDays(1) : time;
+    return new Stall(description, dispatched > 0 && !time.isBefore(lastHandlerRun.plus(SILENCE)));
   }
 
   /** Returns whether the lane has sent all its messages, and none is still on its way. */
@@ -103,14 +126,12 @@ public final class Work {
 
   /** Returns the number of distinct messages that have arrived, which shows progress. */
   public int collected() {
-    return collected;
+    return arrivals.size();
   }
 
   /** Returns the number of confirmed orders. */
   public long orders() {
-    return items().stream()
-        .filter(item -> item.kind() == Item.Kind.ORDER && trail(item).has(Event.SENT))
-        .count();
+    return confirmed.stream().filter(each -> each.kind() == Payload.Kind.ORDER).count();
   }
 
   /** Returns how often a handler has started. */
@@ -119,62 +140,28 @@ public final class Work {
   }
 
   /** Returns the confirmed messages that have had no effect yet. */
-  List<Item> pending() {
-    return trails.keySet().stream().filter(this::isPending).toList();
-  }
-
-  private boolean isPending(Item item) {
-    Trail trail = trail(item);
-    if (item.kind() == Item.Kind.SCRATCH || trail.wasCollected()) {
-      return false;
-    }
-    return (trail.has(Event.SENT) || trail.has(Event.COMMITTED))
-        && !(item.kind() == Item.Kind.ORDER && trail(item.as(Item.Kind.RESULT)).wasCollected());
+  List<Payload> pending() {
+    return confirmed.stream()
+        .filter(each -> each.kind() != Payload.Kind.SCRATCH && !done.contains(each))
+        .toList();
   }
 
   /** Counts the finished handler runs without a result, and the XA sends that rolled back. */
   int rollbacks() {
-    int rollbacks = 0;
-    for (Item item : items()) {
-      rollbacks += futileRuns(item) + trail(item).count(Event.ROLLED_BACK);
-    }
-    return rollbacks;
+    return rolledBackSends + handled.keySet().stream().mapToInt(this::futileRuns).sum();
   }
 
-  /** Counts the orders whose first run had finished before the round's event, and rolled back. */
-  int rollbacksBeforeFault() {
-    return (int) handledBeforeFault.stream().filter(order -> futileRuns(order) > 0).count();
+  /** Counts the orders whose first run had finished before the event, and rolled back. */
+  int rollbacksBeforeEvent() {
+    return (int) handledBeforeEvent.stream().filter(result -> futileRuns(result) > 0).count();
   }
 
-  private int futileRuns(Item order) {
-    int runs = trail(order).count(Event.HANDLED);
-    return Math.max(0, runs - trail(order.as(Item.Kind.RESULT)).count(Event.ARRIVED));
+  private int futileRuns(Payload result) {
+    return Math.max(0, handled.get(result) - arrivals.getOrDefault(result, 0));
   }
 
   /** Counts the messages that arrived again. */
   int repeats() {
-    return trails.values().stream().mapToInt(t -> Math.max(0, t.count(Event.ARRIVED) - 1)).sum();
-  }
-
-  Set<Item> items() {
-    return trails.keySet();
-  }
-
-  Trail trail(Item item) {
-    Trail trail = trails.get(item);
-    return trail == null ? new Trail() : trail;
-  }
-
-  List<Entry> disconnects() {
-    return disconnects;
-  }
-
-  Optional<Stall> stall() {
-    return Optional.ofNullable(stall);
-  }
-
-  /** Returns the time from the broker's return to the first result of a later handler run. */
-  Optional<Duration> resumedAfter() {
-    return Optional.ofNullable(resumedAfter);
+    return arrivals.values().stream().mapToInt(count -> count - 1).sum();
   }
 }

@@ -1,2 +1,2 @@
-/** Judges the journal of a run, and compares Levee with the control. It uses no broker. */
+/** Judges the history of a series, and compares Levee with the control. It uses no broker. */
 package io.levee.faults.clients.oracle;

@@ -1,7 +1,7 @@
 package io.levee.faults.clients.stack;
 
-import io.levee.faults.clients.model.Item;
 import io.levee.faults.clients.model.Lane;
+import io.levee.faults.clients.model.Payload;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
@@ -19,8 +19,8 @@ public interface Application {
   /** As {@link #handle}, with a write to a second resource in this thread's XA transaction. */
   void handleInXa(String order, TransactionManager manager, Sender results);
 
-  /** Records {@code item} in the second resource, as part of {@code transaction}. */
-  void book(Item item, Transaction transaction) throws RollbackException, SystemException;
+  /** Records {@code payload} in the second resource, as part of {@code transaction}. */
+  void book(Payload payload, Transaction transaction) throws RollbackException, SystemException;
 
   /** Records that a stack without a failover of its own has lost a connection. */
   void disconnected(Throwable cause);

@@ -25,7 +25,7 @@ final class Atomikos {
   private Atomikos() {}
 
   static Client open(
-      Application application, Brokers brokers, Path directory, XAResource secondResource)
+      Application application, BrokerUrls brokers, Path directory, XAResource secondResource)
       throws SystemException, JMSException {
     TransactionManager started = manager(directory, secondResource);
     AtomikosConnectionFactoryBean pool = new AtomikosConnectionFactoryBean();

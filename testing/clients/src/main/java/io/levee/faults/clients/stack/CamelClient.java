@@ -1,8 +1,8 @@
 package io.levee.faults.clients.stack;
 
 import io.levee.faults.clients.model.Address;
-import io.levee.faults.clients.model.Item;
 import io.levee.faults.clients.model.Lane;
+import io.levee.faults.clients.model.Payload;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.camel.CamelContext;
 import org.apache.camel.ProducerTemplate;
@@ -20,7 +20,7 @@ final class CamelClient implements Client {
   private final CamelContext camel = new DefaultCamelContext();
   private final ProducerTemplate producer;
 
-  CamelClient(Application application, Brokers brokers) throws Exception {
+  CamelClient(Application application, BrokerUrls brokers) throws Exception {
     pool.setConnectionFactory(new ActiveMQConnectionFactory(brokers.openWire()));
     camel.addComponent("transacted", JmsComponent.jmsComponentTransacted(pool));
     camel.addComponent("plain", JmsComponent.jmsComponentAutoAcknowledge(pool));
@@ -53,8 +53,8 @@ final class CamelClient implements Client {
   }
 
   @Override
-  public void send(Item item) {
-    producer.sendBody(endpoint("plain", item.address()), item.toString());
+  public void send(Payload payload) {
+    producer.sendBody(endpoint("plain", payload.address()), payload.toString());
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.levee.faults.clients.stack;
 
-import io.levee.faults.clients.model.Item;
+import io.levee.faults.clients.model.Payload;
 import io.levee.narayana.Narayana;
 import jakarta.transaction.TransactionManager;
 import javax.jms.Connection;
@@ -25,7 +25,7 @@ final class JavaxClient implements Client {
   private final Sender plain;
   private final Pollers pollers;
 
-  private JavaxClient(Application application, Brokers brokers, Connection consuming)
+  private JavaxClient(Application application, BrokerUrls brokers, Connection consuming)
       throws JMSException, ReflectiveOperationException {
     this.application = application;
     this.consuming = consuming;
@@ -35,7 +35,7 @@ final class JavaxClient implements Client {
     consuming.start();
   }
 
-  static Client local(Application application, Brokers brokers)
+  static Client local(Application application, BrokerUrls brokers)
       throws JMSException, ReflectiveOperationException {
     JavaxClient client = new JavaxClient(application, brokers, connect(brokers));
     for (int i = 0; i < application.lane().stack().sessions(); i++) {
@@ -44,7 +44,7 @@ final class JavaxClient implements Client {
     return client;
   }
 
-  static Client xa(Application application, Brokers brokers, TransactionManager manager)
+  static Client xa(Application application, BrokerUrls brokers, TransactionManager manager)
       throws JMSException, ReflectiveOperationException {
     XAConnection connection = connectXa(brokers);
     JavaxClient client = new JavaxClient(application, brokers, connection);
@@ -55,7 +55,7 @@ final class JavaxClient implements Client {
   }
 
   /** Its connection stays open until the process ends. */
-  static XAResource recoveryResource(Brokers brokers)
+  static XAResource recoveryResource(BrokerUrls brokers)
       throws JMSException, ReflectiveOperationException {
     return connectXa(brokers).createXASession().getXAResource();
   }
@@ -100,28 +100,28 @@ final class JavaxClient implements Client {
 
   private static Sender sender(Session session) throws JMSException {
     MessageProducer producer = session.createProducer(null);
-    return item -> {
-      String name = item.address().name();
+    return payload -> {
+      String name = payload.address().name();
       producer.send(
-          item.address().topic() ? session.createTopic(name) : session.createQueue(name),
-          session.createTextMessage(item.toString()));
+          payload.address().topic() ? session.createTopic(name) : session.createQueue(name),
+          session.createTextMessage(payload.toString()));
     };
   }
 
-  private static Connection connect(Brokers brokers)
+  private static Connection connect(BrokerUrls brokers)
       throws JMSException, ReflectiveOperationException {
     return factory("ActiveMQConnectionFactory", ConnectionFactory.class, brokers)
         .createConnection();
   }
 
-  private static XAConnection connectXa(Brokers brokers)
+  private static XAConnection connectXa(BrokerUrls brokers)
       throws JMSException, ReflectiveOperationException {
     return factory("ActiveMQXAConnectionFactory", XAConnectionFactory.class, brokers)
         .createXAConnection();
   }
 
   /** By name, because the compiler sees the current client's class, which is not a javax type. */
-  private static <T> T factory(String name, Class<T> type, Brokers brokers)
+  private static <T> T factory(String name, Class<T> type, BrokerUrls brokers)
       throws ReflectiveOperationException {
     return Class.forName("org.apache.activemq." + name)
         .asSubclass(type)
@@ -130,8 +130,8 @@ final class JavaxClient implements Client {
   }
 
   @Override
-  public void send(Item item) throws Exception {
-    plain.send(item);
+  public void send(Payload payload) throws Exception {
+    plain.send(payload);
   }
 
   @Override

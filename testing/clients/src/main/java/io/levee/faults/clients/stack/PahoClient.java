@@ -3,7 +3,7 @@ package io.levee.faults.clients.stack;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.levee.faults.clients.model.Address;
-import io.levee.faults.clients.model.Item;
+import io.levee.faults.clients.model.Payload;
 import java.net.URI;
 import java.util.List;
 import org.eclipse.paho.client.mqttv3.IMqttDeliveryToken;
@@ -31,7 +31,8 @@ final class PahoClient implements Client {
   private MqttClient publisher; // guarded by this; a callback cannot wait on its own connection
   private volatile MqttClient subscriber;
 
-  PahoClient(Application application, Brokers brokers) throws MqttException, InterruptedException {
+  PahoClient(Application application, BrokerUrls brokers)
+      throws MqttException, InterruptedException {
     this.application = application;
     urls = brokers.withScheme("mqtt");
     publisher = connect("publisher", true);
@@ -43,7 +44,7 @@ final class PahoClient implements Client {
   }
 
   private void watchSubscriber() throws MqttException, InterruptedException {
-    Thread.sleep(Brokers.MAX_RECONNECT_DELAY_MILLIS);
+    Thread.sleep(BrokerUrls.MAX_RECONNECT_DELAY_MILLIS);
     if (!subscriber.isConnected()) {
       subscriber = connect("subscriber", false);
     }
@@ -71,7 +72,7 @@ final class PahoClient implements Client {
         return client;
       } catch (MqttException e) {
         log.debug("Cannot connect to {}", url, e);
-        Thread.sleep(Brokers.MAX_RECONNECT_DELAY_MILLIS / urls.size());
+        Thread.sleep(BrokerUrls.MAX_RECONNECT_DELAY_MILLIS / urls.size());
       }
     }
   }
@@ -100,10 +101,12 @@ final class PahoClient implements Client {
 
   /** MQTT 3.1.1 has no negative reply: a broker refuses a message by closing the connection. */
   @Override
-  public void send(Item item) throws MqttException, ConnectionLostException, InterruptedException {
+  public void send(Payload payload)
+      throws MqttException, ConnectionLostException, InterruptedException {
     try {
       publisher()
-          .publish(topic(item.address()), item.toString().getBytes(UTF_8), AT_LEAST_ONCE, false);
+          .publish(
+              topic(payload.address()), payload.toString().getBytes(UTF_8), AT_LEAST_ONCE, false);
     } catch (MqttException e) {
       switch (e.getReasonCode()) {
         case MqttException.REASON_CODE_CONNECTION_LOST,

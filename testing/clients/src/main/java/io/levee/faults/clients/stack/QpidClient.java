@@ -1,6 +1,6 @@
 package io.levee.faults.clients.stack;
 
-import io.levee.faults.clients.model.Item;
+import io.levee.faults.clients.model.Payload;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -19,7 +19,7 @@ final class QpidClient implements Client {
   private final Sender plain;
   private final QpidInterruptions interruptions = new QpidInterruptions();
 
-  QpidClient(Application application, Brokers brokers) throws JMSException {
+  QpidClient(Application application, BrokerUrls brokers) throws JMSException {
     this.application = application;
 
     connection = new JmsConnectionFactory(brokers.amqp()).createConnection();
@@ -82,15 +82,15 @@ final class QpidClient implements Client {
 
   private static Sender sender(Session session) throws JMSException {
     MessageProducer producer = session.createProducer(null);
-    return item ->
+    return payload ->
         producer.send(
-            JmsMessages.destination(session, item.address()),
-            session.createTextMessage(item.toString()));
+            JmsMessages.destination(session, payload.address()),
+            session.createTextMessage(payload.toString()));
   }
 
   @Override
-  public void send(Item item) throws Exception {
-    plain.send(item);
+  public void send(Payload payload) throws Exception {
+    plain.send(payload);
   }
 
   @Override

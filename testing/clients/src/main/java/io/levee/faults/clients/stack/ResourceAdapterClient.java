@@ -3,9 +3,8 @@ package io.levee.faults.clients.stack;
 import io.levee.faults.clients.container.Bootstrap;
 import io.levee.faults.clients.container.ConnectionPool;
 import io.levee.faults.clients.container.MessageDrivenBean;
-import io.levee.faults.clients.model.Item;
 import io.levee.faults.clients.model.Lane;
-import io.levee.faults.clients.model.Stack;
+import io.levee.faults.clients.model.Payload;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.Destination;
@@ -37,7 +36,7 @@ final class ResourceAdapterClient implements Client {
   private final Pollers pollers;
 
   private ResourceAdapterClient(
-      Application application, Brokers brokers, TransactionManager manager)
+      Application application, BrokerUrls brokers, TransactionManager manager)
       throws ResourceException {
     this.application = application;
     this.manager = manager;
@@ -56,7 +55,7 @@ final class ResourceAdapterClient implements Client {
   }
 
   /** Its connection stays open until the process ends. */
-  static XAResource recoveryResource(Brokers brokers) throws JMSException {
+  static XAResource recoveryResource(BrokerUrls brokers) throws JMSException {
     return new ActiveMQXAConnectionFactory(brokers.openWire())
         .createXAConnection()
         .createXASession()
@@ -64,7 +63,7 @@ final class ResourceAdapterClient implements Client {
   }
 
   /** Consumes with a message-driven bean. */
-  static Client inbound(Application application, Brokers brokers, TransactionManager manager)
+  static Client inbound(Application application, BrokerUrls brokers, TransactionManager manager)
       throws ResourceException {
     ResourceAdapterClient client = new ResourceAdapterClient(application, brokers, manager);
     Lane lane = application.lane();
@@ -81,7 +80,7 @@ final class ResourceAdapterClient implements Client {
   }
 
   /** Receives on outbound connections, and sends its orders and notices in XA transactions. */
-  static Client outbound(Application application, Brokers brokers, TransactionManager manager)
+  static Client outbound(Application application, BrokerUrls brokers, TransactionManager manager)
       throws ResourceException {
     ResourceAdapterClient client = new ResourceAdapterClient(application, brokers, manager);
     for (int i = 0; i < application.lane().stack().sessions(); i++) {
@@ -103,32 +102,29 @@ final class ResourceAdapterClient implements Client {
   }
 
   @Override
-  public void send(Item item) throws Exception {
-    boolean transacted =
-        item.lane().stack() == Stack.RA_OUTBOUND
-            && (item.kind() == Item.Kind.ORDER || item.kind() == Item.Kind.NOTICE);
-    if (transacted) {
+  public void send(Payload payload) throws Exception {
+    if (payload.isBooked()) {
       Jta.transact(
           manager,
           () -> {
-            sendOnce(item);
-            application.book(item, manager.getTransaction());
+            sendOnce(payload);
+            application.book(payload, manager.getTransaction());
           });
     } else {
-      sendOnce(item);
+      sendOnce(payload);
     }
   }
 
-  private void sendOnce(Item item) throws JMSException {
+  private void sendOnce(Payload payload) throws JMSException {
     try (Connection connection = outbound.createConnection()) {
-      send(connection.createSession(false, Session.AUTO_ACKNOWLEDGE), item);
+      send(connection.createSession(false, Session.AUTO_ACKNOWLEDGE), payload);
     }
   }
 
-  private static void send(Session session, Item item) throws JMSException {
+  private static void send(Session session, Payload payload) throws JMSException {
     session
-        .createProducer(JmsMessages.destination(session, item.address()))
-        .send(session.createTextMessage(item.toString()));
+        .createProducer(JmsMessages.destination(session, payload.address()))
+        .send(session.createTextMessage(payload.toString()));
   }
 
   @Override

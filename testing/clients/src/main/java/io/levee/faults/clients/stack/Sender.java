@@ -1,11 +1,11 @@
 package io.levee.faults.clients.stack;
 
-import io.levee.faults.clients.model.Item;
+import io.levee.faults.clients.model.Payload;
 
 /** Sends persistent messages. */
 @FunctionalInterface
 public interface Sender {
 
-  /** Sends {@code item} to its address. Outside a transaction, it waits for the confirmation. */
-  void send(Item item) throws Exception;
+  /** Sends {@code payload} to its address. Outside a transaction, it waits for the confirmation. */
+  void send(Payload payload) throws Exception;
 }

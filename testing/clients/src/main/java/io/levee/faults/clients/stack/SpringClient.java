@@ -1,6 +1,6 @@
 package io.levee.faults.clients.stack;
 
-import io.levee.faults.clients.model.Item;
+import io.levee.faults.clients.model.Payload;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.MessageListener;
 import jakarta.transaction.TransactionManager;
@@ -69,14 +69,14 @@ final class SpringClient implements Client {
     queues.setSessionTransacted(transacted);
     topics.setSessionTransacted(transacted);
     topics.setPubSubDomain(true);
-    return item ->
-        (item.address().topic() ? topics : queues)
-            .convertAndSend(item.address().name(), item.toString());
+    return payload ->
+        (payload.address().topic() ? topics : queues)
+            .convertAndSend(payload.address().name(), payload.toString());
   }
 
   @Override
-  public void send(Item item) throws Exception {
-    plain.send(item);
+  public void send(Payload payload) throws Exception {
+    plain.send(payload);
   }
 
   @Override

@@ -15,7 +15,7 @@ final class SpringFactories {
 
   private SpringFactories() {}
 
-  static Client caching(Application application, Brokers brokers) {
+  static Client caching(Application application, BrokerUrls brokers) {
     CachingConnectionFactory factory =
         new CachingConnectionFactory(new ActiveMQConnectionFactory(brokers.openWire()));
     // As in Spring Boot. A cached consumer that the container has dropped keeps its messages.
@@ -23,7 +23,7 @@ final class SpringFactories {
     return SpringClient.local(application, factory, 1, factory::destroy);
   }
 
-  static Client pooled(Application application, Brokers brokers) {
+  static Client pooled(Application application, BrokerUrls brokers) {
     JmsPoolConnectionFactory pool = new JmsPoolConnectionFactory();
     pool.setConnectionFactory(new ActiveMQConnectionFactory(brokers.openWire()));
     // A container's recovery closes the pooled sessions that its other threads are using.
@@ -33,7 +33,7 @@ final class SpringFactories {
     return SpringClient.local(application, pool, application.lane().stack().sessions(), pool::stop);
   }
 
-  static Client pooledXa(Application application, Brokers brokers, TransactionManager manager) {
+  static Client pooledXa(Application application, BrokerUrls brokers, TransactionManager manager) {
     JmsPoolXAConnectionFactory pool = new JmsPoolXAConnectionFactory();
     XAConnectionFactory factory = new ActiveMQXAConnectionFactory(brokers.openWireWithPlainSends());
     // All other stacks are free of Levee's client code.

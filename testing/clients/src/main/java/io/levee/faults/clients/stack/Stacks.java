@@ -10,7 +10,7 @@ import javax.transaction.xa.XAResource;
 /** Opens the stacks of one process, which share its transaction managers. Thread-safe. */
 public final class Stacks {
 
-  private final Brokers brokers;
+  private final BrokerUrls brokers;
   private final Path directory;
   private final XAResource secondResource;
   private Narayana narayana;
@@ -21,7 +21,7 @@ public final class Stacks {
    * @param directory receives the transaction logs; its name is the managers' node identifier
    * @param secondResource stands for the resource manager of {@link Application#book}
    */
-  public Stacks(Brokers brokers, Path directory, XAResource secondResource) {
+  public Stacks(BrokerUrls brokers, Path directory, XAResource secondResource) {
     this.brokers = brokers;
     this.directory = directory;
     this.secondResource = secondResource;

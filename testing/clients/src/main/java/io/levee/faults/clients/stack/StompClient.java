@@ -3,8 +3,8 @@ package io.levee.faults.clients.stack;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.levee.faults.clients.model.Address;
-import io.levee.faults.clients.model.Item;
-import io.levee.system.TestCluster;
+import io.levee.faults.clients.model.Payload;
+import io.levee.faults.harness.Run;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
@@ -41,7 +41,7 @@ final class StompClient implements Client {
         } catch (Exception e) { // connect throws a plain Exception for an ERROR frame
           log.debug("Cannot connect to {}", url, e);
           close();
-          Thread.sleep(Brokers.MAX_RECONNECT_DELAY_MILLIS / urls.size());
+          Thread.sleep(BrokerUrls.MAX_RECONNECT_DELAY_MILLIS / urls.size());
         }
       }
       return connection;
@@ -53,14 +53,14 @@ final class StompClient implements Client {
       return new ConnectionLostException(cause);
     }
 
-    void send(Item item) throws Exception {
+    void send(Payload payload) throws Exception {
       Map<String, String> headers =
-          Map.of("destination", path(item.address()), "persistent", "true", "receipt", "sent");
+          Map.of("destination", path(payload.address()), "persistent", "true", "receipt", "sent");
       StompConnection current = connection();
       try {
         current.sendFrame(
-            new StompFrame("SEND", headers, item.toString().getBytes(UTF_8)).format());
-        expect("RECEIPT", current.receive(TestCluster.TIMEOUT.toMillis()));
+            new StompFrame("SEND", headers, payload.toString().getBytes(UTF_8)).format());
+        expect("RECEIPT", current.receive(Run.LIMIT.toMillis()));
       } catch (IOException e) {
         throw lost(e);
       }
@@ -83,7 +83,7 @@ final class StompClient implements Client {
   private final Link orders;
   private final Pollers pollers;
 
-  StompClient(Application application, Brokers brokers) {
+  StompClient(Application application, BrokerUrls brokers) {
     this.application = application;
     urls = brokers.withScheme("stomp");
     String queue = path(application.lane().orders());
@@ -125,8 +125,8 @@ final class StompClient implements Client {
   }
 
   @Override
-  public void send(Item item) throws Exception {
-    plain.send(item);
+  public void send(Payload payload) throws Exception {
+    plain.send(payload);
   }
 
   @Override

@@ -1,23 +1,25 @@
 package io.levee.faults.clients.worker;
 
-import io.levee.faults.clients.model.Item;
 import io.levee.faults.clients.model.Lane;
+import io.levee.faults.clients.model.Mark;
+import io.levee.faults.clients.model.Payload;
 import io.levee.faults.clients.stack.Application;
 import io.levee.faults.clients.stack.Sender;
-import io.levee.faults.cluster.exactlyonce.journal.Entry;
-import io.levee.faults.cluster.exactlyonce.journal.Event;
-import io.levee.faults.cluster.exactlyonce.journal.Journal;
+import io.levee.faults.history.Event;
+import io.levee.faults.history.History;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /** The handler of one lane, and what its {@link Traffic} has planned for it. Thread-safe. */
@@ -34,35 +36,38 @@ final class Jobs implements Application {
   private static final class PlannedFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    PlannedFailure(Item order) {
+    PlannedFailure(Payload order) {
       super(order.toString(), null, false, false);
     }
   }
 
   private static final int HOLD_POLL_MILLIS = 50;
 
-  private final Lane lane;
-  private final Journal journal;
-  private final Supplier<Phase> phase;
-  private final Map<Item, Plan> plans = new ConcurrentHashMap<>();
-  private final Set<Item> failed = ConcurrentHashMap.newKeySet();
-  private final Set<Item> unhandled = ConcurrentHashMap.newKeySet();
-  private final BlockingQueue<Item> reports = new LinkedBlockingQueue<>();
+  /** Shared, so that a lane that is opened again repeats no result. */
+  private static final AtomicInteger RUNS = new AtomicInteger();
 
-  Jobs(Lane lane, Journal journal, Supplier<Phase> phase) {
+  private final Lane lane;
+  private final History history;
+  private final Supplier<Phase> phase;
+  private final Map<Payload, Plan> plans = new ConcurrentHashMap<>();
+  private final Set<Payload> failed = ConcurrentHashMap.newKeySet();
+  private final Set<Payload> unhandled = ConcurrentHashMap.newKeySet();
+  private final BlockingQueue<Payload> reports = new LinkedBlockingQueue<>();
+
+  Jobs(Lane lane, History history, Supplier<Phase> phase) {
     this.lane = lane;
-    this.journal = journal;
+    this.history = history;
     this.phase = phase;
   }
 
   /** An order without a plan takes no time. */
-  void plan(Item order, Plan plan) {
+  void plan(Payload order, Plan plan) {
     plans.put(order, plan);
     unhandled.add(order);
   }
 
   /** Frees the place of an order whose send has failed. It may still arrive. */
-  void doNotAwait(Item order) {
+  void doNotAwait(Payload order) {
     unhandled.remove(order);
   }
 
@@ -78,7 +83,7 @@ final class Jobs implements Application {
   }
 
   /** Returns the next error report to send, or null after {@code millis}. */
-  Item nextReport(long millis) throws InterruptedException {
+  Payload nextReport(long millis) throws InterruptedException {
     return reports.poll(millis, TimeUnit.MILLISECONDS);
   }
 
@@ -89,10 +94,10 @@ final class Jobs implements Application {
 
   @Override
   public void handle(String text, Sender results) {
-    Item order = Item.parse(text);
+    Payload order = Payload.parse(text);
     try {
-      if (!run(order, results)) {
-        reports.add(order.as(Item.Kind.REPORT));
+      if (!run(order, order.result(RUNS.incrementAndGet()), results)) {
+        reports.add(order.as(Payload.Kind.REPORT));
         throw new PlannedFailure(order);
       }
     } catch (Exception e) {
@@ -102,28 +107,33 @@ final class Jobs implements Application {
 
   @Override
   public void handleInXa(String text, TransactionManager manager, Sender results) {
-    Item order = Item.parse(text);
+    Payload order = Payload.parse(text);
+    Payload result = order.result(RUNS.incrementAndGet());
     try {
-      if (!run(order, results)) {
+      if (!run(order, result, results)) {
         manager.getTransaction().registerSynchronization(reportAfterRollback(order));
         throw new PlannedFailure(order);
       }
-      book(order.as(Item.Kind.RESULT), manager.getTransaction());
+      book(result, manager.getTransaction());
     } catch (Exception e) {
       throw unchecked(order, e);
     }
   }
 
-  /** Returns false if the job is to fail. */
-  private boolean run(Item order, Sender results) throws Exception {
-    record(order, Event.RECEIVED, "");
+  /**
+   * Returns false if the job is to fail. The stack commits after the handler has returned, so only
+   * its effects tell the outcome.
+   */
+  private boolean run(Payload order, Payload result, Sender results) throws Exception {
+    begin(result);
+    history.write(lane.toString(), result.toString(), Event.RECEIVE, List.of(order.item()));
     Plan plan = plans.getOrDefault(order, Plan.INSTANT);
     boolean fails = plan.failsOnce() && failed.add(order);
     if (plan.sendsFirst()) {
       try {
-        results.send(order.as(Item.Kind.RESULT));
+        results.send(result);
       } catch (Exception e) {
-        record(order, Event.HANDLED, "its send failed");
+        mark(Mark.HANDLED, result, "its send failed");
         throw e;
       }
     }
@@ -136,51 +146,68 @@ final class Jobs implements Application {
     if (fails) {
       return false;
     }
-    record(order, Event.HANDLED, "");
+    mark(Mark.HANDLED, result, "");
     unhandled.remove(order);
     if (!plan.sendsFirst()) {
-      results.send(order.as(Item.Kind.RESULT));
+      results.send(result);
     }
     return true;
   }
 
-  private Synchronization reportAfterRollback(Item order) {
+  private Synchronization reportAfterRollback(Payload order) {
     return new Synchronization() {
       @Override
       public void beforeCompletion() {}
 
       @Override
       public void afterCompletion(int status) {
-        reports.add(order.as(Item.Kind.REPORT));
+        reports.add(order.as(Payload.Kind.REPORT));
       }
     };
   }
 
-  private static RuntimeException unchecked(Item order, Exception e) {
+  private static RuntimeException unchecked(Payload order, Exception e) {
     return e instanceof RuntimeException runtime
         ? runtime
         : new IllegalStateException("Cannot handle " + order, e);
   }
 
   @Override
-  public void book(Item item, Transaction transaction) throws RollbackException, SystemException {
-    if (!transaction.enlistResource(new LedgerBranch(() -> record(item, Event.COMMITTED, "")))) {
-      throw new SystemException("Cannot enlist the second resource for " + item);
+  public void book(Payload payload, Transaction transaction)
+      throws RollbackException, SystemException {
+    Runnable commit =
+        () -> {
+          if (payload.kind() == Payload.Kind.RESULT) {
+            end(payload, Event.COMMITTED, "");
+          }
+          history.consumed(lane.toString(), List.of(payload.row()));
+          mark(Mark.BOOKED, payload, "");
+        };
+    if (!transaction.enlistResource(new LedgerBranch(commit))) {
+      throw new SystemException("Cannot enlist the second resource for " + payload);
     }
   }
 
   @Override
   public void disconnected(Throwable cause) {
-    record(phase.get().round(), Event.DISCONNECTED, Journal.describe(cause));
+    mark(Mark.DISCONNECTED, phase.get().trial(), History.describe(cause));
   }
 
   @Override
   public void failed(Throwable error) {
-    record(Entry.NO_TRANSACTION, Event.STEP, Journal.describe(error));
+    history.note(lane + ": " + History.describe(error));
   }
 
-  /** {@code subject} is an item or the number of a round. */
-  void record(Object subject, Event event, String detail) {
-    journal.write(lane.toString(), subject.toString(), event, detail);
+  /** Records that a transaction is about to send {@code payload}. */
+  void begin(Payload payload) {
+    history.write(lane.toString(), payload.toString(), Event.SEND, payload.effects());
+  }
+
+  void end(Payload payload, Event outcome, String detail) {
+    history.write(lane.toString(), payload.toString(), outcome, detail);
+  }
+
+  void mark(Mark mark, Object subject, String detail) {
+    mark.write(history, lane, subject, detail);
   }
 }

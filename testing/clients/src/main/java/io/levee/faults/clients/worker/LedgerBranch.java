@@ -6,7 +6,7 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
 /**
- * One branch of the second resource, whose data is the journal. It stands for a database that never
+ * One branch of the second resource, whose data is the history. It stands for a database that never
  * fails: it forces two-phase commit, and records each commit once.
  */
 final class LedgerBranch extends StubResource {

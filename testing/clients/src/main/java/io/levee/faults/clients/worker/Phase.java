@@ -1,12 +1,12 @@
 package io.levee.faults.clients.worker;
 
 /**
- * What the campaign tells all workers about the current round.
+ * What the campaign tells all workers about the current trial.
  *
  * @param hold whether slow handlers wait in the middle of their work, so that they outlast a
  *     reconnect on any machine
  */
-public record Phase(int round, long seed, Load load, boolean hold) {
+public record Phase(int trial, long seed, Load load, boolean hold) {
 
   /** How much the lanes send. */
   public enum Load {
@@ -29,6 +29,6 @@ public record Phase(int round, long seed, Load load, boolean hold) {
 
   @Override
   public String toString() {
-    return round + " " + seed + " " + load + " " + hold;
+    return trial + " " + seed + " " + load + " " + hold;
   }
 }

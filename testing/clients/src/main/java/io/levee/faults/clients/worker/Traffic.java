@@ -1,12 +1,13 @@
 package io.levee.faults.clients.worker;
 
-import io.levee.faults.clients.model.Item;
 import io.levee.faults.clients.model.Lane;
+import io.levee.faults.clients.model.Mark;
+import io.levee.faults.clients.model.Payload;
 import io.levee.faults.clients.model.Stack;
 import io.levee.faults.clients.stack.ConnectionLostException;
 import io.levee.faults.clients.stack.Sender;
-import io.levee.faults.cluster.exactlyonce.journal.Event;
-import io.levee.faults.cluster.exactlyonce.journal.Journal;
+import io.levee.faults.history.Event;
+import io.levee.faults.history.History;
 import jakarta.transaction.RollbackException;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -37,7 +38,7 @@ final class Traffic {
   private final Supplier<Phase> phase;
   private final long started = System.nanoTime();
   private SplittableRandom random;
-  private int round = -1;
+  private int trial = -1;
   private boolean idle;
   private long lastOrder;
   private long lastNotice;
@@ -52,22 +53,22 @@ final class Traffic {
 
   /** Waits briefly, and sends what is due. */
   void step() throws InterruptedException {
-    Item report = jobs.nextReport(STEP_MILLIS);
+    Payload report = jobs.nextReport(STEP_MILLIS);
     if (report != null) {
       send(report);
     }
     Phase now = phase.get();
-    if (now.round() != round) {
-      round = now.round();
+    if (now.trial() != trial) {
+      trial = now.trial();
       random = new SplittableRandom(now.seed() * 31 + lane.toString().hashCode());
       idle = false;
       jobs.forgetPlans();
     }
     if (now.load() != Phase.Load.FINISH) {
       sendLoad(now.load() == Phase.Load.BURST);
-    } else if (!idle && send(next(Item.Kind.ORDER))) {
+    } else if (!idle && send(next(Payload.Kind.ORDER))) {
       idle = true;
-      jobs.record(round, Event.IDLE, "");
+      jobs.mark(Mark.IDLE, trial, "");
     }
   }
 
@@ -85,7 +86,7 @@ final class Traffic {
     if (millis - lastNotice >= (busy ? BURST_NOTICE_PAUSE_MILLIS : STEADY_PAUSE_MILLIS)) {
       lastNotice = millis;
       boolean scratch = ++notices % 3 == 0 && !lane.orders().topic();
-      send(next(scratch ? Item.Kind.SCRATCH : Item.Kind.NOTICE));
+      send(next(scratch ? Payload.Kind.SCRATCH : Payload.Kind.NOTICE));
     }
   }
 
@@ -96,7 +97,7 @@ final class Traffic {
   }
 
   private void sendOrder() throws InterruptedException {
-    Item order = next(Item.Kind.ORDER);
+    Payload order = next(Payload.Kind.ORDER);
     int millis =
         lane.slow()
             ? random.nextInt(SLOW_MILLIS * 3 / 4, SLOW_MILLIS * 5 / 4)
@@ -112,23 +113,24 @@ final class Traffic {
     }
   }
 
-  private Item next(Item.Kind kind) {
-    return new Item(lane, round, kind, NUMBERS.incrementAndGet());
+  private Payload next(Payload.Kind kind) {
+    return new Payload(lane, trial, kind, NUMBERS.incrementAndGet(), 0);
   }
 
   /** Never repeats a failed send, which could double it. */
-  private boolean send(Item item) throws InterruptedException {
+  private boolean send(Payload payload) throws InterruptedException {
+    jobs.begin(payload);
     try {
-      client.send(item);
-      jobs.record(item, Event.SENT, "");
+      client.send(payload);
+      jobs.end(payload, Event.COMMITTED, "");
       return true;
     } catch (ConnectionLostException e) {
-      jobs.record(item, Event.UNKNOWN, Journal.describe(e));
+      jobs.end(payload, Event.UNKNOWN, History.describe(e));
     } catch (RollbackException e) {
-      jobs.record(item, Event.ROLLED_BACK, Journal.describe(e));
+      jobs.end(payload, Event.ROLLED_BACK, History.describe(e));
     } catch (Exception e) {
-      log.warn("Cannot send {}", item, e);
-      jobs.record(item, Event.REFUSED, Journal.describe(e));
+      log.warn("Cannot send {}", payload, e);
+      jobs.mark(Mark.REFUSED, payload, History.describe(e));
     }
     Thread.sleep(PAUSE_AFTER_FAILURE_MILLIS);
     return false;

@@ -1,16 +1,12 @@
 package io.levee.faults.clients.worker;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.levee.faults.clients.model.Lane;
-import io.levee.faults.clients.model.Round;
-import io.levee.faults.clients.stack.Brokers;
+import io.levee.faults.clients.model.Payload;
+import io.levee.faults.clients.stack.BrokerUrls;
 import io.levee.faults.clients.stack.Stacks;
-import io.levee.faults.cluster.exactlyonce.journal.Journal;
-import java.io.BufferedReader;
-import java.io.EOFException;
+import io.levee.faults.history.History;
+import io.levee.faults.system.Child;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -22,7 +18,7 @@ import java.util.stream.Stream;
  * The process of all lanes with one client version. It reads a {@link Command} and its argument per
  * line from standard input.
  *
- * <p>Arguments: directory, journal, broker URLs separated by commas, and the lanes.
+ * <p>Arguments: directory, history, broker URLs separated by commas, and the lanes.
  */
 final class WorkerMain {
 
@@ -40,35 +36,32 @@ final class WorkerMain {
   /** The output after the clients have closed. */
   static final String CLOSED = "worker-state: closed";
 
-  private final Journal journal;
+  private final History history;
   private final Stacks stacks;
   private final Map<Lane, RunningLane> lanes = new HashMap<>();
-  private volatile Phase phase = new Phase(Round.WARM_UP, 0, Phase.Load.FINISH, false);
+  private volatile Phase phase = new Phase(Payload.WARM_UP, 0, Phase.Load.FINISH, false);
 
-  private WorkerMain(Journal journal, Stacks stacks) {
-    this.journal = journal;
+  private WorkerMain(History history, Stacks stacks) {
+    this.history = history;
     this.stacks = stacks;
   }
 
-  public static void main(String[] arguments) {
-    Threads.start("commands", () -> run(List.of(arguments)));
-  }
-
-  private static void run(List<String> arguments) throws IOException {
-    Brokers brokers = new Brokers(Stream.of(arguments.get(2).split(",")).map(URI::create).toList());
+  public static void main(String[] words) throws IOException, InterruptedException {
+    List<String> arguments = List.of(words);
+    BrokerUrls brokers =
+        new BrokerUrls(Stream.of(arguments.get(2).split(",")).map(URI::create).toList());
     Stacks stacks = new Stacks(brokers, Path.of(arguments.get(0)), LedgerBranch.withoutWork());
-    WorkerMain worker = new WorkerMain(new Journal(Path.of(arguments.get(1))), stacks);
+    WorkerMain worker = new WorkerMain(new History(Path.of(arguments.get(1))), stacks);
     arguments.stream().skip(3).map(Lane::parse).forEach(worker::open);
-    BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
-    for (String line = input.readLine(); line != null; line = input.readLine()) {
-      String[] words = line.split(" ", 2);
-      worker.execute(Command.valueOf(words[0]), words[1]);
-    }
-    throw new EOFException("The parent process has ended");
+    Child.serve(line -> worker.execute(line.split(" ", 2)));
+    // Some libraries let a thread die when they lose a connection, and start another one.
+    Thread.setDefaultUncaughtExceptionHandler(null);
+    Thread.currentThread().join();
   }
 
-  private void execute(Command command, String argument) {
-    switch (command) {
+  private void execute(String[] words) {
+    String argument = words[1];
+    switch (Command.valueOf(words[0])) {
       case PHASE -> phase = Phase.parse(argument);
       case REOPEN -> open(Lane.parse(argument));
       case LOG_THREADS -> Threads.logStacks();
@@ -77,7 +70,7 @@ final class WorkerMain {
   }
 
   private void open(Lane lane) {
-    RunningLane running = new RunningLane(new Jobs(lane, journal, () -> phase));
+    RunningLane running = new RunningLane(new Jobs(lane, history, () -> phase));
     running.start(stacks, () -> phase, lanes.put(lane, running));
   }
 

@@ -1,29 +1,32 @@
 package io.levee.faults.clients.worker;
 
 import io.levee.faults.clients.model.Lane;
+import io.levee.faults.clients.model.Stack;
 import io.levee.faults.clients.worker.WorkerMain.Command;
-import io.levee.system.ClusterFailure;
-import io.levee.testkit.process.ChildProcess;
+import io.levee.faults.harness.Run;
+import io.levee.faults.system.Child;
 import io.levee.testkit.process.Launcher;
+import java.io.File;
 import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The worker processes as the campaign sees them: one per client version. Used by one thread. */
-public final class Workers implements AutoCloseable {
+public final class Workers {
 
   private static final List<String> JVM_OPTIONS =
       List.of(
           "-Xmx512m",
-          "-XX:TieredStopAtLevel=1",
-          "-XX:+UseSerialGC",
           "-XX:+ExitOnOutOfMemoryError",
-          "-XX:-UsePerfData",
-          "-Dorg.jboss.logging.provider=slf4j",
           "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
           "-Dorg.slf4j.simpleLogger.showDateTime=true",
           "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS",
@@ -31,57 +34,67 @@ public final class Workers implements AutoCloseable {
           "-DRecoveryEnvironmentBean.periodicRecoveryPeriod=3",
           "-DJTAEnvironmentBean.orphanSafetyInterval=5000");
 
-  private final Path directory;
-  private final Map<String, ChildProcess> processes = new LinkedHashMap<>();
+  private final Map<String, Child> processes = new LinkedHashMap<>();
   private final Set<String> closed = ConcurrentHashMap.newKeySet();
 
-  /** The logs and transaction logs go to {@code directory}. */
-  public Workers(Path directory) {
-    this.directory = directory;
+  /** Starts the processes, and returns at once. {@code urls} has each connector of each broker. */
+  public void start(Run run, List<Lane> lanes, List<String> urls)
+      throws IOException, URISyntaxException {
+    Map<String, List<Lane>> byVersion =
+        lanes.stream().collect(Collectors.groupingBy(lane -> lane.stack().clientVersion()));
+    for (String version : byVersion.keySet()) {
+      List<String> options = new ArrayList<>(JVM_OPTIONS);
+      if (!version.equals(Stack.CURRENT_CLIENT)) {
+        options.addAll(List.of("-cp", withOldClient(run.build().classPath(), version)));
+      }
+      Path directory = run.directory().resolve("worker-" + version);
+      Launcher launcher =
+          run.build()
+              .launcher(
+                  options, WorkerMain.class, directory.toString(), run.history().file().toString())
+              .arguments(String.join(",", urls))
+              .arguments(byVersion.get(version).stream().map(Lane::toString).toList());
+      processes.put(
+          version,
+          new Child(
+              launcher,
+              Path.of(directory + ".log"),
+              line -> line.equals(WorkerMain.CLOSED) && closed.add(version)));
+    }
+    run.watch(() -> processes.values().forEach(Child::requireAlive));
   }
 
-  /** Starts the process for the lanes of one client version, and returns at once. */
-  public void start(List<Lane> lanes, String classPath, List<String> urls, Path journal)
-      throws IOException {
-    String version = lanes.get(0).stack().clientVersion();
-    ChildProcess process =
-        Launcher.java(classPath, JVM_OPTIONS, WorkerMain.class)
-            .arguments(directory.resolve("worker-" + version).toString(), journal.toString())
-            .arguments(String.join(",", urls))
-            .arguments(lanes.stream().map(Lane::toString).toList())
-            .errorsTo(log(version))
-            .start();
-    processes.put(version, process);
-    var unused =
-        process.readInBackground(
-            line -> {
-              if (line.equals(WorkerMain.CLOSED)) {
-                closed.add(version);
-              }
-            });
-  }
-
-  private Path log(String version) {
-    return directory.resolve("worker-" + version + ".log");
+  /** Replaces all of ActiveMQ with an old client, which Maven puts beside the module's classes. */
+  private static String withOldClient(String classPath, String version)
+      throws IOException, URISyntaxException {
+    Path jar =
+        Path.of(Workers.class.getProtectionDomain().getCodeSource().getLocation().toURI())
+            .resolveSibling("old-clients/activemq-client-" + version + ".jar");
+    if (!Files.isRegularFile(jar)) {
+      throw new IOException(jar + " is missing. Build testing/clients with Maven.");
+    }
+    return Stream.of(classPath.split(File.pathSeparator, -1))
+        .filter(entry -> !Path.of(entry).getFileName().toString().matches("\\d+-activemq-.*"))
+        .collect(Collectors.joining(File.pathSeparator, jar + File.pathSeparator, ""));
   }
 
   /** Changes the load of all lanes. */
-  public void enter(Phase phase) throws IOException {
+  public void enter(Phase phase) {
     sendToAll(Command.PHASE, phase.toString());
   }
 
   /** Replaces the client of a lane, as a restart of its application does. */
-  public void reopen(Lane lane) throws IOException {
-    processes.get(lane.stack().clientVersion()).sendLine(Command.REOPEN + " " + lane);
+  public void reopen(Lane lane) {
+    processes.get(lane.stack().clientVersion()).send(Command.REOPEN + " " + lane);
   }
 
   /** Has the workers write the stacks of their threads to their logs. */
-  public void logThreads() throws IOException {
+  public void logThreads() {
     sendToAll(Command.LOG_THREADS, "");
   }
 
   /** Asks the workers to close their clients. Their transaction managers keep recovering. */
-  public void closeClients() throws IOException {
+  public void closeClients() {
     sendToAll(Command.CLOSE, "");
   }
 
@@ -90,31 +103,13 @@ public final class Workers implements AutoCloseable {
     return closed.size() == processes.size();
   }
 
-  private void sendToAll(Command command, String argument) throws IOException {
-    checkNotCrashed();
-    for (ChildProcess process : processes.values()) {
-      process.sendLine(command + " " + argument);
-    }
-  }
-
-  /** Throws if a process has ended. */
-  public void checkNotCrashed() {
-    processes.forEach(
-        (version, process) -> {
-          if (!process.isAlive()) {
-            throw new ClusterFailure("A worker ended by itself. See " + log(version));
-          }
-        });
+  private void sendToAll(Command command, String argument) {
+    processes.values().forEach(process -> process.send(command + " " + argument));
   }
 
   /** Sends SIGKILL and waits for the end. */
   public void kill() {
-    processes.values().forEach(ChildProcess::kill);
+    processes.values().forEach(Child::close);
     processes.clear();
-  }
-
-  @Override
-  public void close() {
-    kill();
   }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** The URLs of all connectors of all brokers. */
-public record Brokers(List<URI> urls) {
+public record BrokerUrls(List<URI> urls) {
 
   /** The only change to the clients' defaults. They would pause for up to 30 s or more. */
   static final int MAX_RECONNECT_DELAY_MILLIS = 500;

@@ -1,0 +1,154 @@
+package io.levee.faults.clients;
+
+import io.levee.faults.Command;
+import io.levee.faults.check.Delivery;
+import io.levee.faults.clients.model.Disruption;
+import io.levee.faults.clients.model.Stack;
+import io.levee.faults.clients.model.Store;
+import io.levee.faults.clients.oracle.Outcome;
+import io.levee.faults.clients.oracle.Table;
+import io.levee.faults.clients.oracle.Trials;
+import io.levee.faults.cluster.Brokers;
+import io.levee.faults.cluster.Brokers.Shape;
+import io.levee.faults.harness.Campaign;
+import io.levee.faults.harness.Check;
+import io.levee.faults.harness.Fault;
+import io.levee.faults.harness.Option;
+import io.levee.faults.harness.Options;
+import io.levee.faults.harness.Run;
+import io.levee.faults.history.Entry;
+import io.levee.faults.history.Finding;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
+
+/**
+ * The row {@code client-matrix}. A round has each event once. The series alternate between one
+ * broker and a change of leader. At its end, a series repeats its rounds on KahaDB as the control.
+ */
+public final class ClientMatrix {
+  private static final String NAME = "client-matrix";
+  private static final int SERIES_ROUNDS = 5;
+
+  /** A busy machine must not cause an election of its own. */
+  private static final int ELECTION_TIMEOUT_MILLIS = 2000;
+
+  private static final Option STACKS = stacksOption();
+  private static final Option NO_CONTROL =
+      Option.flag("--no-control", "skips KahaDB, so that every problem of Levee counts");
+
+  private ClientMatrix() {}
+
+  public static void main(String[] arguments) throws IOException {
+    Command.runAndExit(List.of(campaign()), arguments);
+  }
+
+  static Campaign<Brokers> campaign() {
+    return row(run -> brokers(run, Store.LEVEE, changesLeader(run)), ClientMatrix::compare);
+  }
+
+  private interface Judge {
+    void judge(Run run, Brokers brokers, Trials trials) throws Exception;
+  }
+
+  private static Campaign<Brokers> row(Campaign.TopologyFactory<Brokers> topology, Judge judge) {
+    Campaign<Brokers> row =
+        new Campaign<>(
+                NAME,
+                2 * SERIES_ROUNDS,
+                "real client stacks through broker faults, with KahaDB as the control",
+                topology)
+            .workload((run, brokers) -> new ClientStack(run, brokers, stacks(run)))
+            .series(SERIES_ROUNDS, 2, 1)
+            .plan((round, faults, random) -> faults)
+            .options(STACKS, NO_CONTROL, Options.JOBS.withFallback(1))
+            .checks(
+                new Check<Brokers>() {
+                  @Override
+                  public void atEnd(Run run, Brokers brokers) throws Exception {
+                    judge.judge(run, brokers, run.workload(ClientStack.class).trials());
+                  }
+                });
+    Stream.of(Disruption.values()).map(Trial::new).forEach(row::faults);
+    return row;
+  }
+
+  private static Option stacksOption() {
+    String any =
+        Stream.of(Stack.values())
+            .map(stack -> Pattern.quote(stack.toString()))
+            .collect(Collectors.joining("|", "(", ")"));
+    return new Option(
+        "--stacks",
+        "LIST",
+        any + "(," + any + ")*",
+        "",
+        "with commas; default all of " + List.of(Stack.values()));
+  }
+
+  private static List<Stack> stacks(Run run) {
+    List<String> names = List.of(run.options().text(STACKS).split(",", -1));
+    return Stream.of(Stack.values())
+        .filter(stack -> names.contains("") || names.contains(stack.toString()))
+        .toList();
+  }
+
+  private static boolean changesLeader(Run run) {
+    Trial leader = new Trial(Disruption.LEADER);
+    return run.faults().contains(leader)
+        && (run.number() % 2 == 1 || run.faults().stream().allMatch(leader::equals));
+  }
+
+  private static Brokers brokers(Run run, Store store, boolean changesLeader) {
+    Shape several = store == Store.LEVEE ? Shape.CLUSTER : Shape.STANDBY;
+    Brokers brokers = new Brokers(run, changesLeader ? several : Shape.SINGLE, run.directory());
+    if (store == Store.KAHADB) {
+      brokers.settings().otherAdapter(KahaDBPersistenceAdapter.class);
+    } else if (changesLeader) {
+      brokers.settings().adapter("electionTimeoutMillis", ELECTION_TIMEOUT_MILLIS);
+    }
+    run.print(store + ", " + Fault.label(brokers.shape()));
+    return brokers;
+  }
+
+  private static void compare(Run run, Brokers brokers, Trials trials) throws Exception {
+    Delivery.report(run.history(), trials.violations());
+    Outcome levee = judge(run, trials);
+    levee
+        .samples()
+        .forEach(sample -> run.tally().add("messages", sample.event(), sample.messages()));
+    brokers.close(); // the control needs the CPUs
+    Outcome control = run.options().flag(NO_CONTROL) ? Outcome.NONE : runControl(run);
+    Table table = new Table(levee, control);
+    table.examples().forEach(run::print);
+    table.lines().forEach(run::print);
+    levee.worseThan(control).stream()
+        .filter(problem -> !problem.kind().isSafety()) // reported above, with their traces
+        .forEach(problem -> run.history().report(problem.kind().finding(), problem.toString()));
+  }
+
+  private static Outcome judge(Run run, Trials trials) {
+    Outcome outcome = trials.judge();
+    outcome.problems().forEach(problem -> run.history().note("problem: " + problem));
+    return outcome;
+  }
+
+  /** The control's problems fail nothing. Its logs stay as long as those of Levee's series. */
+  private static Outcome runControl(Run levee) throws Exception {
+    AtomicReference<Outcome> outcome = new AtomicReference<>(Outcome.NONE);
+    Campaign<Brokers> control =
+        row(
+            run -> brokers(run, Store.KAHADB, changesLeader(levee)),
+            (run, brokers, trials) -> outcome.set(judge(run, trials)));
+    for (Entry failure : levee.repeatAs(control, "kahadb")) {
+      levee
+          .history()
+          .report(Finding.FAILED, "The control on KahaDB broke off: " + failure.detail());
+    }
+    return outcome.get();
+  }
+}
