@@ -10,7 +10,6 @@ import io.levee.faults.store.disk.DiskFullCampaign;
 import io.levee.faults.store.disk.IoErrorCampaign;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -27,13 +26,6 @@ public record Arguments(
     List<Selection> selections,
     int from,
     Optional<Path> checkout) {
-
-  /** By class name, and not part of "all", because they need the broker's jars. */
-  private static final Map<String, String> SWARMS =
-      Map.of(
-          "swarm", "swarm.SwarmCampaign",
-          "archive-swarm", "swarm.ArchiveSwarm",
-          "archive-copy", "swarm.ArchiveCopyCampaign");
 
   /** Runs all rounds on this build. */
   public Arguments(
@@ -100,9 +92,6 @@ public record Arguments(
       return all.stream().map(campaign -> new Selection(campaign, campaign.fullRounds())).toList();
     }
     String[] parts = word.split("=", 2);
-    if (SWARMS.containsKey(parts[0])) {
-      all = List.of(Main.load(SWARMS.get(parts[0]), Campaign.class));
-    }
     for (Campaign campaign : all) {
       if (campaign.name().equals(parts[0])) {
         int rounds =

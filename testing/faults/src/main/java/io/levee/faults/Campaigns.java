@@ -12,6 +12,12 @@ import io.levee.faults.cluster.snapshot.CopyFault;
 import io.levee.faults.cluster.swarm.AgedCluster;
 import io.levee.faults.cluster.swarm.DiskFault;
 import io.levee.faults.cluster.swarm.SharedArchive;
+import io.levee.faults.embedded.ArchivedStore;
+import io.levee.faults.embedded.CutCopy;
+import io.levee.faults.embedded.Embedded;
+import io.levee.faults.embedded.Incident;
+import io.levee.faults.embedded.Migration;
+import io.levee.faults.embedded.StoreFault;
 import io.levee.faults.harness.Campaign;
 import io.levee.faults.harness.Need;
 import io.levee.faults.jobs.JobFault;
@@ -37,7 +43,45 @@ public final class Campaigns {
 
   /** One store in a child JVM, embedded or below a broker. */
   private static List<Campaign<?>> store() {
-    return List.of();
+    return List.of(
+        Embedded.series("kill", 1_000, "SIGKILL during commits, recovery and migration")
+            .faults(StoreFault.KILL, StoreFault.KILL_IN_OPEN, StoreFault.KILL_IN_MIGRATION)
+            .plan(StoreFault::drawOne)
+            .options(Migration.BASELINE)
+            .series(12, 5, 1),
+        Embedded.series("power-cut", 200, "shutdown of ext4 and XFS on a loop device")
+            .faults(
+                StoreFault.POWER_CUT, StoreFault.POWER_CUT_SLOW_DISK, StoreFault.POWER_CUT_IN_OPEN)
+            .plan(StoreFault::drawOne)
+            .series(10, 2, 1),
+        // A store with a stuck index is idle for 20 s before it fails.
+        Embedded.series("io-error", 200, "errors of system calls, and writeback errors")
+            .faults(StoreFault.IO_ERROR, StoreFault.WRITEBACK_ERROR)
+            .plan(StoreFault::drawOne)
+            .series(4, 6, 3),
+        Embedded.series("disk-full", 60, "another process fills a tmpfs or ext4")
+            .faults(StoreFault.DISK_FULL)
+            .series(5, 2, 1),
+        Embedded.series("damage", 10_000, "damage to one file in a copy of a store")
+            .faults(StoreFault.DAMAGED_COPY)
+            .series(400, 2, 1),
+        Embedded.series("backup", 50, "restores backups that were taken under load")
+            .faults(StoreFault.BACKUP_UNDER_LOAD)
+            .series(10, 1, 1),
+        // These rounds often wait for the store's timers.
+        Embedded.aged("swarm", 3_000, "two or three faults on an aged store", Embedded::combined)
+            .faults(StoreFault.combinable())
+            .plan(StoreFault::drawSeveral)
+            .series(1, 1, 6),
+        Embedded.aged(
+                "archive-swarm", 300, "the same with faults of an archive", ArchivedStore::new)
+            .faults(Incident.parts())
+            .plan(Incident::draw)
+            .series(1, 1, 2),
+        Embedded.aged("archive-copy", 20, "SIGKILL of rclone on a live archive", ArchivedStore::new)
+            .faults(new CutCopy())
+            .needs(Need.RCLONE)
+            .series(1, 1, 2));
   }
 
   /** Work queues, repairs and disk space of an embedded store. */

@@ -17,13 +17,13 @@ public final class StoredMessages {
 
   private StoredMessages() {}
 
-  /** Returns the messages of a queue, lane by lane. */
+  /** Returns the messages of a queue, lane by lane, except those that a branch holds. */
   public static List<StoredMessage> of(MessageStore store, DestinationInfo queue) {
     List<StoredMessage> messages = new ArrayList<>();
     for (int lane = 0; lane < queue.options().lanes(); lane++) {
       messages.addAll(read(lane, request -> store.browse(queue.destination(), request)));
     }
-    return counted(messages, queue.messageCount(), queue.destination());
+    return counted(messages, queue.messageCount() - queue.heldCount(), queue.destination());
   }
 
   /** Returns the messages that are pending for a subscription. */

@@ -14,6 +14,10 @@ public enum Event {
   SEND,
   /** The transaction has received the items in the detail, and is about to acknowledge them. */
   RECEIVE,
+  /** The transaction is about to commit. {@code check.Prefix} defines the detail. */
+  WRITE,
+  /** The subject is a read of a whole store, and the detail a part of what it has found. */
+  FOUND,
   /** The store has confirmed the first phase of the transaction. */
   PREPARED,
   /** The client was told that the transaction committed. */

@@ -9,24 +9,38 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/** One change to one file of a store. */
+/**
+ * One change to one file of a store.
+ *
+ * @param bit the one that is flipped; it also varies random bytes
+ */
 public record Damage(Operation operation, Path file, int offset, int length, int bit) {
 
   /** What is done to the file. */
   public enum Operation {
     FLIP,
     ZERO,
+    RANDOM,
+    /**
+     * Four bytes that a CRC-32C cannot tell from one wrong byte after them. Random damage of a 64
+     * KiB value does this once in 260 times, which is too rare for a campaign.
+     */
+    MIMIC,
     TRUNCATE,
     DELETE
   }
 
   private static final String NATIVE_DIRECTORY = "levee.native";
   private static final List<Integer> BLOCK_SIZES = List.of(16, 512, 4096);
+
+  /** The CRC-32C polynomial without its last byte, which is 1. */
+  private static final byte[] POLYNOMIAL = {(byte) 0xF1, 0x76, (byte) 0xEC, 0x05};
 
   /** Chooses among file kinds, not files, so that many segments do not crowd out one marker. */
   public static Damage choose(Path store, SplittableRandom random) throws IOException {
@@ -54,39 +68,52 @@ public record Damage(Operation operation, Path file, int offset, int length, int
   /** Draws damage to one file. Empty if the drawn operation would not change it. */
   public static Optional<Damage> draw(Path store, Path file, SplittableRandom random)
       throws IOException {
-    int draw = random.nextInt(10);
-    if (draw == 0) {
-      return Optional.of(new Damage(Operation.DELETE, file, 0, 0, 0));
-    }
     Path path = store.resolve(file);
     if (!Files.isRegularFile(path, NOFOLLOW_LINKS) || Files.size(path) == 0) {
-      return Optional.empty();
+      return Optional.of(new Damage(Operation.DELETE, file, 0, 0, 0))
+          .filter(any -> random.nextInt(10) == 0);
     }
     byte[] bytes = Files.readAllBytes(path);
-    int offset = random.nextBoolean() ? aim(bytes, random) : random.nextInt(bytes.length);
-    if (draw <= 2) {
-      int length = random.nextInt(5) == 0 ? 0 : offset;
-      return Optional.of(new Damage(Operation.TRUNCATE, file, length, bytes.length - length, 0));
-    }
-    if (draw <= 6) {
-      return Optional.of(new Damage(Operation.FLIP, file, offset, 1, random.nextInt(8)));
-    }
+    int offset = random.nextInt(3) > 0 ? aim(bytes, random) : random.nextInt(bytes.length);
+    Damage damage = at(file, bytes.length, offset, random);
+    int length = damage.operation == Operation.ZERO ? damage.length : 0;
+    boolean alreadyZero =
+        length > 0
+            && Arrays.equals(
+                bytes, damage.offset, damage.offset + length, new byte[length], 0, length);
+    return alreadyZero ? Optional.empty() : Optional.of(damage);
+  }
+
+  /** Draws damage that hits the byte at {@code offset} in a file of {@code size} bytes. */
+  public static Damage at(Path file, int size, int offset, SplittableRandom random) {
     int block = BLOCK_SIZES.get(random.nextInt(BLOCK_SIZES.size()));
     int start = offset - offset % block;
-    int length = Math.min(block, bytes.length - start);
-    boolean alreadyZero = Arrays.equals(bytes, start, start + length, new byte[length], 0, length);
-    return alreadyZero
-        ? Optional.empty()
-        : Optional.of(new Damage(Operation.ZERO, file, start, length, 0));
+    int length = Math.min(block, size - start);
+    int cut = random.nextInt(5) == 0 ? 0 : offset;
+    int bit = random.nextInt(8);
+    return switch (random.nextInt(12)) {
+      case 0, 1, 2 -> new Damage(Operation.FLIP, file, offset, 1, bit);
+      case 3, 4 -> new Damage(Operation.ZERO, file, start, length, 0);
+      case 5, 6 -> new Damage(Operation.RANDOM, file, start, length, bit);
+      case 7, 8 -> new Damage(Operation.MIMIC, file, offset, Math.min(4, size - offset), 0);
+      case 9, 10 -> new Damage(Operation.TRUNCATE, file, cut, size - cut, 0);
+      default -> new Damage(Operation.DELETE, file, 0, 0, 0);
+    };
+  }
+
+  /** Returns the length without the zeros with which files are preallocated. */
+  public static int usedBytes(byte[] bytes) {
+    int used = bytes.length;
+    while (used > 0 && bytes[used - 1] == 0) {
+      used--;
+    }
+    return used;
   }
 
   /** Headers, footers, table indexes and the newest records are at the ends of the used part. */
-  private static int aim(byte[] bytes, SplittableRandom random) {
-    int used = bytes.length;
-    while (used > 1 && bytes[used - 1] == 0) {
-      used--;
-    }
-    return switch (random.nextInt(4)) {
+  public static int aim(byte[] bytes, SplittableRandom random) {
+    int used = Math.max(1, usedBytes(bytes));
+    return switch (random.nextInt(5)) {
       case 0 -> random.nextInt(Math.min(used, 64));
       case 1 -> used - 1 - random.nextInt(Math.min(used, 64));
       case 2 -> used - 1 - random.nextInt(Math.min(used, 2048));
@@ -99,7 +126,7 @@ public record Damage(Operation operation, Path file, int offset, int length, int
     return file.startsWith(NATIVE_DIRECTORY);
   }
 
-  /** Changes the file in {@code store}. */
+  /** Changes the file in {@code store}, in the same way each time. */
   public void applyTo(Path store) throws IOException {
     Path path = store.resolve(file);
     if (operation == Operation.DELETE) {
@@ -107,16 +134,22 @@ public record Damage(Operation operation, Path file, int offset, int length, int
       return;
     }
     try (RandomAccessFile out = new RandomAccessFile(path.toFile(), "rw")) {
-      out.seek(offset);
       if (operation == Operation.TRUNCATE) {
         out.setLength(offset);
-      } else if (operation == Operation.ZERO) {
-        out.write(new byte[length]);
-      } else {
-        int flipped = out.read() ^ (1 << bit);
-        out.seek(offset);
-        out.write(flipped);
+        return;
       }
+      byte[] bytes = new byte[length];
+      out.seek(offset);
+      if (operation != Operation.ZERO) {
+        out.readFully(bytes);
+        SplittableRandom noise = new SplittableRandom(8L * offset + bit);
+        for (int i = 0; i < length; i++) {
+          int mask = operation == Operation.MIMIC ? POLYNOMIAL[i] : noise.nextInt(1, 256);
+          bytes[i] = (byte) (bytes[i] ^ (operation == Operation.FLIP ? 1 << bit : mask));
+        }
+        out.seek(offset);
+      }
+      out.write(bytes);
     }
   }
 
@@ -124,7 +157,14 @@ public record Damage(Operation operation, Path file, int offset, int length, int
   public String toString() {
     return switch (operation) {
       case FLIP -> "flip bit " + bit + " of byte " + offset + " in " + file;
-      case ZERO -> "zero " + length + " bytes at " + offset + " in " + file;
+      case ZERO, RANDOM, MIMIC ->
+          operation.name().toLowerCase(Locale.ROOT)
+              + " "
+              + length
+              + " bytes at "
+              + offset
+              + " in "
+              + file;
       case TRUNCATE ->
           "truncate " + file + " from " + (offset + length) + " to " + offset + " bytes";
       case DELETE -> "delete " + file;

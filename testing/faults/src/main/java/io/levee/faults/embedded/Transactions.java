@@ -1,0 +1,174 @@
+package io.levee.faults.embedded;
+
+import io.levee.faults.check.Prefix.Cell;
+import io.levee.faults.embedded.child.Names;
+import io.levee.faults.embedded.child.Settings.Key;
+import io.levee.faults.harness.Fault;
+import io.levee.faults.harness.Run;
+import io.levee.faults.harness.Workload;
+import io.levee.faults.history.Entry;
+import io.levee.faults.history.Event;
+import io.levee.faults.history.Finding;
+import io.levee.faults.system.Directories;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Ages the store before its faults and drains it afterwards. The writers themselves run in the
+ * store's process, whenever a fault asks for load.
+ */
+final class Transactions implements Workload {
+
+  private static final int MAX_AGEING_STEPS = 20;
+  private static final Duration SPACE_LIMIT = Duration.ofSeconds(60);
+
+  /** The promised 64 MB beyond twice the live bytes, scaled down like the write buffer. */
+  private static final long ALLOWANCE_BYTES = 3 << 20;
+
+  private static final int BACKLOG_MESSAGES = 24;
+  private static final int MESSAGE_BYTES = 240_000;
+
+  private final Embedded store;
+  private final Run run;
+
+  Transactions(Embedded store) {
+    this.store = store;
+    this.run = store.run;
+  }
+
+  @Override
+  public void start() throws Exception {
+    if (!store.combined) {
+      return; // its first fault may hit its creation
+    }
+    for (int left = store.random.nextInt(3); left > 0; left--) {
+      store.startIn(store.take(false));
+      store.work(20);
+      store.stop();
+      run.count("age", "restarts");
+    }
+    Ageing ageing = new Ageing(store.settings);
+    for (int left = store.random.nextInt(8) > 0 ? MAX_AGEING_STEPS : 1;
+        left > 0 && !ageing.isComplete();
+        left--) {
+      store.work(20);
+      store.afterAgeing();
+      ageing.observe(store.settings.store(store.home));
+    }
+    ageing.signs().forEach(sign -> run.count("age", Fault.label(sign)));
+    if (ageing.isComplete()) {
+      run.count("age", "all-signs");
+    }
+  }
+
+  @Override
+  public void finish() throws Exception {
+    if (!store.isRunning()) {
+      store.startIn(store.take(false));
+    }
+    store.work(10);
+    drain();
+    if (store.combined && store.archive.isEmpty()) {
+      if (store.random.nextInt(10) == 0) {
+        drainSlowly();
+      }
+      awaitSpace();
+    }
+    store.read().require("the last read");
+    store.stop();
+    store.check(store.home);
+    store.requireTimelyAnswers();
+    for (Entry entry : run.history().entries(0)) {
+      if (entry.event() == Event.WRITE) {
+        run.tally().add("transactions", Fault.label(entry.detail().split(" ", 2)[0]), 1);
+        run.tally().add("delayed messages", "sent", count(entry, "\\+.*@.*"));
+        run.tally().add("delayed messages", "received", count(entry, "-.*@.*"));
+      }
+    }
+  }
+
+  private static long count(Entry write, String pattern) {
+    return write.detail().contains("@")
+        ? Stream.of(write.detail().split(" ", -1)).filter(word -> word.matches(pattern)).count()
+        : 0;
+  }
+
+  /** Completes each branch, and consumes each message. A delayed one must arrive for that. */
+  private void drain() throws Exception {
+    long horizon = System.currentTimeMillis() + Run.LIMIT.toMillis();
+    run.await(
+        "the delayed messages to arrive, and for all messages to be dispatched",
+        () -> {
+          store.running().call("drain").require("a drain");
+          store.read().require("a read after a drain");
+          List<Long> left =
+              content().stream()
+                  .map(Cell::name)
+                  .filter(name -> Names.isPlainMessage(name) || Names.isDelayed(name))
+                  .map(Names::dueMillis)
+                  .filter(due -> due < horizon)
+                  .toList();
+          Thread.sleep(
+              Math.max(0, left.stream().reduce(0L, Math::max) - System.currentTimeMillis()));
+          return left.isEmpty() || !run.history().findings().isEmpty();
+        });
+    run.history()
+        .report(
+            Finding.IN_DOUBT,
+            "after the drain",
+            content().stream().filter(Names::isBranch).toList());
+  }
+
+  private List<Cell> content() {
+    return store.prefix.content(store.prefix.current());
+  }
+
+  /** Builds a backlog above the allowance that outlives its neighbours, and drains it slowly. */
+  private void drainSlowly() throws Exception {
+    run.count("space", "slow-drain");
+    int queues = store.random.nextInt(8) == 0 ? 12 : store.random.nextInt(1, 4);
+    for (int i = 0; i < BACKLOG_MESSAGES; i++) {
+      store.commit(
+          "+backlog-" + i % queues + "=" + MESSAGE_BYTES + (" +churn=" + MESSAGE_BYTES).repeat(4));
+      store.commit("-churn=4");
+    }
+    store.running().call("limit", ALLOWANCE_BYTES).require("a limit");
+    // The long pause leaves a housekeeping round without deletions between two messages.
+    long interval = store.settings.get(Key.HOUSEKEEPING_MILLIS);
+    long pause = store.random.nextInt(4) == 0 ? interval / 4 : 2 * interval + 400;
+    Thread.sleep(3_000); // or the compactions that are still due would reclaim the backlog too
+    for (int i = 0; i < BACKLOG_MESSAGES; i++) {
+      Thread.sleep(pause);
+      store.commit("-backlog-" + i % queues + "=1");
+    }
+  }
+
+  /** Waits until disk use is within its bound without a restart, and a send is accepted. */
+  private void awaitSpace() throws Exception {
+    long bound = 2 * content().stream().mapToLong(Names::size).sum() + ALLOWANCE_BYTES;
+    run.count("space", diskBytes() > bound ? "waited-for" : "within-bound-at-once");
+    if (!run.reaches(SPACE_LIMIT, () -> diskBytes() <= bound && acceptsSend())) {
+      throw Finding.SPACE_NOT_FREED.failure(
+          "%s s after the drain the store takes %s bytes of %s allowed, and %s sends"
+              .formatted(
+                  SPACE_LIMIT.toSeconds(),
+                  diskBytes(),
+                  bound,
+                  acceptsSend() ? "accepts" : "refuses"));
+    }
+  }
+
+  private boolean acceptsSend() throws IOException, InterruptedException {
+    return store.running().call("commit", "+backlog-0=10").isDone();
+  }
+
+  /** Leaves out the ballast, whose size is an option. A file that vanishes has the length 0. */
+  private long diskBytes() throws IOException {
+    return Directories.children(store.settings.store(store.home)).stream()
+        .filter(file -> !file.endsWith("levee.ballast"))
+        .mapToLong(file -> file.toFile().length())
+        .sum();
+  }
+}

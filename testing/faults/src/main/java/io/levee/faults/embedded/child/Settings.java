@@ -1,0 +1,146 @@
+package io.levee.faults.embedded.child;
+
+import io.levee.engine.IndexType;
+import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.archive.ArchiveOptions;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.SplittableRandom;
+
+/** The front end, the store's options and the workload's mix, in a form for a child JVM. */
+public record Settings(Map<Key, Long> values) {
+
+  /** A key that is not set is 0. A flag is 0 or 1. */
+  public enum Key {
+    BROKER,
+    ROCKSDB,
+    WRITE_BUFFER_BYTES,
+    INLINE_BYTES,
+    CHUNK_BYTES,
+    LOG_VALUE_BYTES,
+    RESERVE_BYTES,
+    /** A broker's is fixed at one second. */
+    HOUSEKEEPING_MILLIS,
+    SKIP_DAMAGED,
+    /** An embedded store waits for a locked directory, as a broker always does. */
+    STANDBY,
+    /** The child uses only the API of the last build that wrote format 1. */
+    FORMAT_1,
+    /** The embedded store's messages have an identity. A broker's always do. */
+    IDENTITIES,
+    WRITERS,
+    /** Only the embedded store has buffered commits. */
+    BUFFERED_PERCENT,
+    XA_PERCENT,
+    DELAYED_PERCENT,
+    /** Fixes the queues, the sizes and the transactions. */
+    SEED,
+    ARCHIVE_RETENTION_MILLIS,
+    ARCHIVE_BYTES,
+    ARCHIVE_BACKLOG_BYTES,
+    /** How many commits wake the archive's thread. 0 leaves that to its timer. */
+    ARCHIVE_WAKE_COMMITS
+  }
+
+  /** With this value size, no value stays in the commit log. */
+  public static final int NO_LOGGED_VALUES = 1 << 20;
+
+  private static final int KIB = 1 << 10;
+
+  /** Draws a LevelDB store with four writers. Small buffers let it age within a megabyte or two. */
+  public static Settings random(SplittableRandom random, boolean broker) {
+    return new Settings(Map.of())
+        .with(Key.BROKER, broker)
+        .with(Key.WRITE_BUFFER_BYTES, oneOf(random, 64, 64, 64, 128, 128, 256) * KIB)
+        .with(Key.INLINE_BYTES, oneOf(random, 0, 1, 4, 4, 4, 64) * KIB)
+        .with(Key.CHUNK_BYTES, oneOf(random, 4, 16, 256, 256) * KIB)
+        .with(
+            Key.LOG_VALUE_BYTES,
+            oneOf(random, 1, 64, 256, 256, 256, 256, 256, KIB, NO_LOGGED_VALUES))
+        .with(Key.HOUSEKEEPING_MILLIS, broker ? 1_000 : oneOf(random, 20, 40))
+        .with(Key.IDENTITIES, random.nextBoolean())
+        .with(Key.WRITERS, 4)
+        .with(Key.BUFFERED_PERCENT, broker ? 0 : 40)
+        .with(Key.XA_PERCENT, oneOf(random, 5, 15, 40))
+        .with(Key.DELAYED_PERCENT, oneOf(random, 2, 5, 15))
+        .with(Key.SEED, random.nextLong());
+  }
+
+  private static long oneOf(SplittableRandom random, int... values) {
+    return values[random.nextInt(values.length)];
+  }
+
+  /** Reverses {@link #toString}. */
+  static Settings parse(String text) {
+    Map<Key, Long> values = new EnumMap<>(Key.class);
+    for (String field : text.split(",", -1)) {
+      String[] parts = field.split("=", 2);
+      values.put(Key.valueOf(parts[0]), Long.parseLong(parts[1]));
+    }
+    return new Settings(values);
+  }
+
+  public Settings with(Key key, long value) {
+    Map<Key, Long> changed = new EnumMap<>(Key.class);
+    changed.putAll(values);
+    changed.put(key, value);
+    return new Settings(changed);
+  }
+
+  public Settings with(Key key, boolean flag) {
+    return with(key, flag ? 1 : 0);
+  }
+
+  public long get(Key key) {
+    return values.getOrDefault(key, 0L);
+  }
+
+  public int number(Key key) {
+    return Math.toIntExact(get(key));
+  }
+
+  public boolean is(Key flag) {
+    return get(flag) != 0;
+  }
+
+  /** Returns the store's own directory within the one that the front end is given. */
+  public Path store(Path home) {
+    return is(Key.BROKER) ? home.resolve("store") : home;
+  }
+
+  /** Returns the options of a tool, which needs no reserve and skips nothing. */
+  StoreOptions options() {
+    StoreOptions options =
+        StoreOptions.DEFAULT
+            .withWriteBufferBytes(number(Key.WRITE_BUFFER_BYTES))
+            .withInlineBytes(number(Key.INLINE_BYTES))
+            .withChunkBytes(number(Key.CHUNK_BYTES))
+            .withDiskReserveBytes(0)
+            .withHousekeepingIntervalMillis(get(Key.HOUSEKEEPING_MILLIS));
+    return is(Key.FORMAT_1)
+        ? options
+        : options
+            .withIndex(IndexType.parse(index()))
+            .withLogValueBytes(number(Key.LOG_VALUE_BYTES));
+  }
+
+  public String index() {
+    return is(Key.ROCKSDB) ? "rocksdb" : "leveldb";
+  }
+
+  /** Returns the options of an archive in {@code directory}. */
+  public ArchiveOptions archive(Path directory) {
+    ArchiveOptions usual = ArchiveOptions.of(directory);
+    return new ArchiveOptions(
+        directory,
+        values.getOrDefault(Key.ARCHIVE_RETENTION_MILLIS, usual.retentionMillis()),
+        values.getOrDefault(Key.ARCHIVE_BYTES, usual.maxBytes()),
+        values.getOrDefault(Key.ARCHIVE_BACKLOG_BYTES, usual.maxBacklogBytes()));
+  }
+
+  @Override
+  public String toString() {
+    return values.toString().replaceAll("[{} ]", "");
+  }
+}

@@ -1,0 +1,76 @@
+package io.levee.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.levee.faults.system.Prerequisites;
+import io.levee.testkit.process.Platform;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/**
+ * A few rounds of the store's campaigns that need no root. {@code -Dlevee.faults.seed} varies them.
+ */
+@Execution(ExecutionMode.CONCURRENT) // an I/O error can leave a store idle for 20 s
+@Tag("slow")
+@Tag("harnesses")
+class ShortStoreCampaignsTest {
+
+  @Test
+  void kills() {
+    assertThat(run("kill --rounds 10")).contains("in-commits=");
+  }
+
+  @Test
+  void damage() {
+    assertThat(run("damage --rounds 80")).contains("reported-refused=", " right=");
+  }
+
+  @Test
+  void backups() {
+    assertThat(run("backup --rounds 3")).contains("own-process", "other-process");
+  }
+
+  @Test
+  void ioErrors() {
+    assumeTrue(Platform.isLinux(), "needs Linux");
+    for (String program : List.of("strace", "cc")) {
+      assumeTrue(Prerequisites.exists(program), program + " is not installed");
+    }
+    assertThat(run("io-error --rounds 4")).contains("4 good rounds");
+  }
+
+  @Test
+  void killsAndDamageOnRocksDb() {
+    assertThat(run("kill --rounds 3 --index rocksdb")).contains("rocksdb=");
+    assertThat(run("damage --rounds 30 --index rocksdb")).contains("rocksdb=");
+  }
+
+  @Test
+  void agedStoresSurviveCombinedFaults() {
+    assertThat(run("swarm --rounds 8 --jobs 1"))
+        .contains("8 good rounds", "all-signs=", " damage=", " prepare=");
+    assertThat(run("swarm --rounds 1 --front-end broker")).contains("broker=1");
+    assertThat(run("archive-swarm --rounds 2 --jobs 1")).contains("newest-exact=");
+  }
+
+  private static String run(String command) {
+    String line = command + " --seed " + System.getProperty("levee.faults.seed", "1");
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    int status =
+        Command.run(
+            Campaigns.all(),
+            List.of(line.split(" ", -1)),
+            new PrintStream(output, true, StandardCharsets.UTF_8));
+    String summary = output.toString(StandardCharsets.UTF_8);
+    System.out.print(summary);
+    assertThat(status).as("%s", summary).isEqualTo(Command.GOOD);
+    return summary;
+  }
+}

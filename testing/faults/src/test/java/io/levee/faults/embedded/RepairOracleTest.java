@@ -1,0 +1,242 @@
+package io.levee.faults.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.levee.faults.check.Prefix;
+import io.levee.faults.check.Prefix.Bound;
+import io.levee.faults.check.Prefix.Cell;
+import io.levee.faults.embedded.RepairOracle.Report;
+import io.levee.faults.embedded.child.Names;
+import io.levee.faults.history.Entry;
+import io.levee.faults.history.Event;
+import io.levee.faults.history.Finding;
+import io.levee.faults.history.History;
+import io.levee.faults.system.Damage;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Messages 1 to 3 are at offsets 100, 200 and 300 of a segment. 3 is deleted at offset 400. */
+class RepairOracleTest {
+
+  private static final String SEGMENT = "segment-0000000001";
+  private static final String TABLE = "000005.sst";
+  private static final Report LOSSLESS = new Report(true, 0, true, 0, new LostList(List.of()));
+
+  private final List<Copy> copies = new ArrayList<>();
+  private History history;
+  private Prefix prefix;
+  private int reported;
+
+  @BeforeEach
+  void sendThreeAndConsumeOne(@TempDir Path directory) throws IOException {
+    history = new History(directory.resolve("history"));
+    prefix = new Prefix(history);
+    for (int id = 1; id <= 3; id++) {
+      commit("SYNC +" + cells(id).get(0), "0 " + name(id) + "=ID:" + id);
+      copies.add(record(key(id), name(id), SEGMENT, 100 * id));
+    }
+    commit("SYNC -" + cells(3).get(0), "0");
+    copies.add(new Copy(SEGMENT, 400, 500, key(3), Copy.Type.DELETION, new byte[0]));
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    history.close();
+  }
+
+  @Test
+  void acceptsTheConfirmedContent() {
+    flip(350).checkRepair(cells(1, 2), LOSSLESS);
+    assertThat(findings()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "w0.r.1=q/9, ALTERED",
+    "w0.r.1=r/1, ALTERED",
+    "other=q/1, ALTERED",
+    "w0.r.2=q/2, DOUBLED",
+    "w0.r.1=lost+found-7/1, ''"
+  })
+  void judgesBodies(String cell, String finding) {
+    flip(0).checkBodies("start", List.of(Cell.parse(cell), cells(2).get(0)));
+    assertThat(findings()).isEqualTo(finding);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "'destination':'queue://q','lane':0,'sequence':2,'messageId':'ID:2' | ``",
+        "'destination':'lost+found-7','lane':0,'sequence':2,'messageId':null | ``",
+        "'destination':'q','lane':0,'sequence':1,'lastSequence':2 | ``",
+        "'destination':'q','lane':0,'sequence':1,'lastSequence':null | ``",
+        "'destination':'q','lane':0,'sequence':1 | UNREPORTED",
+        "'destination':'r','lane':0,'sequence':2 | UNREPORTED",
+        "'destination':'q','lane':1,'sequence':2 | UNREPORTED",
+        "'destination':'q','lane':0,'sequence':2,'messageId':'ID:1' | UNREPORTED",
+        "'destination':'q','lane':0,'sequence':3,'lastSequence':null | UNREPORTED",
+        "'kind':'DESTINATION','destination':null,'sequence':0 | UNREPORTED"
+      })
+  void theListMustNameALoss(String line, String finding) {
+    flip(250).checkRepair(cells(1), oneLost(line));
+    assertThat(findings()).isEqualTo(finding);
+  }
+
+  @Test
+  void aGeneralWarningCoversAQueueThatLeftNoTrace() {
+    LostList list = oneLost("'kind':'DESTINATION','destination':null,'sequence':0").list();
+    oracle(new Damage(Damage.Operation.DELETE, Path.of(SEGMENT), 0, 0, 0))
+        .checkRepair(cells(), new Report(false, 0, false, 0, list));
+    assertThat(findings()).isEmpty();
+  }
+
+  @Test
+  void findsALossThatIsCalledLossless() {
+    flip(250).checkRepair(cells(1), LOSSLESS);
+    assertThat(findings()).isEqualTo("UNREPORTED UNREPORTED");
+  }
+
+  @Test
+  void aSecondCopyMustBeUsed() {
+    copies.add(record(key(2), name(2), TABLE, 0));
+    Report report = oneLost("'destination':'q','lane':0,'sequence':2,'messageId':'ID:2'");
+    assertThat(flip(250).checkRepair(cells(1), report)).containsExactly(name(2));
+    assertThat(findings()).isEqualTo("LOST");
+  }
+
+  @Test
+  void aBranchAndADelayedMessageMayBeLostOnlyWithARecord() {
+    commit("PREPARE w0.r.x4", "0");
+    commit("SYNC +w0.r.5@9=later:5", "0");
+    copies.add(record("400000000000000001", "w0.r.x4", SEGMENT, 500));
+    copies.add(record("2800000007", "w0.r.5@9", SEGMENT, 600));
+    Report report = oneLost("'kind':'DELAYED_JOB'");
+    assertThat(flip(550).checkRepair(cells(1, 2), report)).containsExactly("w0.r.5@9");
+    assertThat(flip(650).checkRepair(cells(1, 2), report)).containsExactly("w0.r.x4");
+    assertThat(findings()).isEqualTo("LOST LOST");
+  }
+
+  @Test
+  void redeliveryNeedsADamagedDeletionAndAReport() {
+    Report admitted = new Report(false, 0, true, 1, new LostList(List.of()));
+    flip(450).checkRepair(cells(1, 2, 3), admitted);
+    assertThat(findings()).isEmpty();
+    flip(450).checkRepair(cells(1, 2, 3), LOSSLESS);
+    assertThat(findings()).isEqualTo("UNREPORTED");
+    flip(50).checkRepair(cells(1, 2, 3), admitted);
+    assertThat(findings()).isEqualTo("DOUBLED");
+  }
+
+  @Test
+  void aCompactedDeletionIsLostOnlyWithIndexData() {
+    copies.removeIf(copy -> copy.type() == Copy.Type.DELETION);
+    Census census = new Census(copies);
+    assertThat(census.isDeletionIntact(name(3), damage("MANIFEST-000002", 0))).isTrue();
+    assertThat(census.isDeletionIntact(name(3), damage(TABLE, 0))).isFalse();
+  }
+
+  @Test
+  void aDamagedStartMustWarnOfWhatItSkips() {
+    flip(250).checkDamagedStart("start", cells(1), true);
+    assertThat(findings()).isEmpty();
+    flip(250).checkDamagedStart("start", cells(1), false);
+    assertThat(findings()).isEqualTo("UNREPORTED");
+  }
+
+  @Test
+  void onlyStoredMessagesCanBeDestroyed() {
+    assertThat(flip(0).destroyed(cells(1, 2, 3), cells(1))).containsExactly(name(2));
+  }
+
+  @Test
+  void aDamagedCopyMayLoseOnlyWithANewWarningAndNeverAlter() {
+    assertThat(judge(Finding.LOST, "w0.r.1=", "new")).isEqualTo("reported-loss");
+    assertThatThrownBy(() -> judge(Finding.LOST, "w0.r.1=", "usual"))
+        .hasMessageContaining("not reported");
+    assertThatThrownBy(() -> judge(Finding.ALTERED, "w0.r.1=q/9", "new"))
+        .hasMessageContaining("ALTERED");
+  }
+
+  @Test
+  void aRefusedOpenMayChangeOnlyTheLockAndTheEpoch() {
+    Map<String, String> before = Map.of("levee.lock", "1", "levee.epoch.1", "", "LOG", "1");
+    Map<String, String> after = Map.of("levee.lock", "2", "levee.epoch.2", "", "LOG", "2");
+    assertThatThrownBy(() -> DamagedCopies.requireUnchanged(before, after, ""))
+        .hasMessageEndingWith(" [LOG]");
+  }
+
+  private String judge(Finding finding, String cell, String warning) {
+    List<Prefix.Violation> violations = List.of(new Prefix.Violation(finding, Cell.parse(cell)));
+    return new DamagedCopies.Trial(violations, Set.of(warning), false, List.of())
+        .judge(prefix, Set.of("usual"), "");
+  }
+
+  /** Returns those since the last call. */
+  private String findings() {
+    List<Entry> entries = history.entries(reported);
+    reported += entries.size();
+    return entries.stream()
+        .filter(entry -> entry.event() == Event.FINDING)
+        .map(Entry::subject)
+        .collect(Collectors.joining(" "));
+  }
+
+  private void commit(String transaction, String answer) {
+    history.write("/w0", "t", Event.WRITE, transaction);
+    history.write("/w0", "t", Event.COMMITTED, answer);
+  }
+
+  private RepairOracle flip(int offset) {
+    return oracle(damage(SEGMENT, offset));
+  }
+
+  private RepairOracle oracle(Damage damage) {
+    return new RepairOracle(
+        history, prefix, prefix.expected(Bound.CONFIRMED), new Census(copies), damage);
+  }
+
+  private static Damage damage(String file, int offset) {
+    return new Damage(Damage.Operation.FLIP, Path.of(file), offset, 1, 0);
+  }
+
+  private static Report oneLost(String line) {
+    return new Report(false, 1, true, 0, new LostList(List.of(line.replace('\'', '"'))));
+  }
+
+  private static List<Cell> cells(int... ids) {
+    return IntStream.of(ids).mapToObj(id -> new Cell(name(id), "q/" + id)).toList();
+  }
+
+  private static String name(int id) {
+    return "w0.r." + id;
+  }
+
+  private static String key(int id) {
+    return "200000000700%016x".formatted(id);
+  }
+
+  private static Copy record(String key, String name, String file, int offset) {
+    byte[] value =
+        ByteBuffer.allocate(60)
+            .put(24, Names.marker(name).getBytes(StandardCharsets.UTF_8))
+            .array();
+    return new Copy(file, offset, offset + 100, key, Copy.Type.VALUE, value);
+  }
+}
