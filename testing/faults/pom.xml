@@ -95,7 +95,7 @@
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
     </dependency>
-    <!-- For scripts/exactly-once. Optional, so that they stay off the class path of the benchmarks. -->
+    <!-- For the XA campaigns. Optional, so that they stay off the class path of the benchmarks. -->
     <dependency>
       <groupId>io.levee</groupId>
       <artifactId>levee-narayana</artifactId>

@@ -27,6 +27,7 @@ import io.levee.faults.jobs.Mix;
 import io.levee.faults.repair.Repair;
 import io.levee.faults.repair.RepairSample;
 import io.levee.faults.space.AgedStore;
+import io.levee.faults.xa.XaCampaigns;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -125,7 +126,7 @@ public final class Campaigns {
 
   /** Orders that XA transactions turn into rows and invoices. */
   private static List<Campaign<?>> xa() {
-    return List.of();
+    return XaCampaigns.all();
   }
 
   /** Faults of brokers, their disks and their network. */

@@ -25,7 +25,6 @@ public final class Main {
   private static final Map<String, String> BROKER_COMMANDS =
       Map.of(
           "cluster-campaign", "cluster.cli.ClusterCommand",
-          "exactly-once", "cluster.exactlyonce.ExactlyOnceCommand",
           "shared-storage", "shared.SharedStorageCommand");
 
   private Main() {}

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A store with one job, two databases and a running Narayana, for the tests of {@link
- * Narayana#consume}. {@code scripts/exactly-once} adds kills and PostgreSQL.
+ * Narayana#consume}. The campaign {@code consumer-xa} adds kills and PostgreSQL.
  */
 @Timeout(120)
 @Tag("slow")

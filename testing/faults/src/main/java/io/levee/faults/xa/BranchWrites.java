@@ -1,6 +1,7 @@
 package io.levee.faults.xa;
 
 import io.levee.engine.Batch;
+import io.levee.faults.xa.Moment.Step;
 import io.levee.leveldb.key.KeyFamily;
 import java.util.EnumMap;
 import java.util.Map;
@@ -40,7 +41,7 @@ final class BranchWrites implements Batch.Visitor {
       case COMMIT -> committed;
       case ROLLBACK -> ended - committed;
       case FORGET -> Math.max(0, deletes.getOrDefault(KeyFamily.BRANCH, 0) - ended);
-      case LOG_WRITE, LOG_REMOVAL -> 0;
+      default -> 0;
     };
   }
 }

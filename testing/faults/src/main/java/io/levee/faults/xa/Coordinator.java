@@ -12,29 +12,48 @@ import com.arjuna.ats.internal.jta.recovery.arjunacore.JTANodeNameXAResourceOrph
 import com.arjuna.ats.internal.jta.recovery.arjunacore.JTATransactionLogXAResourceOrphanFilter;
 import com.arjuna.ats.internal.jta.recovery.arjunacore.XARecoveryModule;
 import com.arjuna.ats.jta.common.JTAEnvironmentBean;
-import com.arjuna.ats.jta.recovery.XAResourceRecoveryHelper;
 import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
+import io.levee.dtx.narayana.NamedResource;
 import io.levee.dtx.narayana.ResourceNames;
+import jakarta.transaction.RollbackException;
+import jakarta.transaction.SystemException;
+import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.function.Supplier;
+import javax.sql.XAConnection;
+import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 
-/**
- * Narayana, with its log on disk. A process has one, and settles everything before its first use.
- */
-public final class Coordinator {
+/** Plain Narayana and H2, without levee-narayana. An instance serves one thread. */
+final class Coordinator implements Manager {
 
   private static final String NODE = "crash";
+  private static final String DATABASE = "database";
 
   /** Branches that no log knows may belong to a transaction at work; here none is. */
   private static final int ORPHAN_AGE_MILLIS = 500;
 
-  private Coordinator() {}
+  private final TransactionManager transactions =
+      com.arjuna.ats.jta.TransactionManager.transactionManager();
+  private final XAConnection database;
+  private final Connection connection;
+  private final XAResource resource;
 
-  /** Makes this process the coordinator with the log in {@code directory}. */
-  public static void open(Path directory) throws CoreEnvironmentBeanException {
+  /** Connects to the database. */
+  Coordinator(String url) throws SQLException {
+    database = Database.dataSource(url).getXAConnection();
+    connection = database.getConnection();
+    resource =
+        ObservedResource.named(DATABASE, database.getXAResource(), Halt.probe(DATABASE, false));
+  }
+
+  /** Makes this process the coordinator with the log in {@code directory}. Call it first. */
+  static void open(Path directory) throws CoreEnvironmentBeanException {
     for (String store : new String[] {null, "communicationStore", "stateStore"}) {
       BeanPopulator.getNamedInstance(ObjectStoreEnvironmentBean.class, store)
           .setObjectStoreDir(directory.toString());
@@ -61,37 +80,57 @@ public final class Coordinator {
         List.of(AtomicActionRecoveryModule.class.getName(), XARecoveryModule.class.getName()));
   }
 
-  public static TransactionManager transactions() {
-    return com.arjuna.ats.jta.TransactionManager.transactionManager();
+  @Override
+  public void transact(int timeoutSeconds, Task task) throws Exception {
+    transactions.setTransactionTimeout(timeoutSeconds);
+    transactions.begin();
+    try {
+      task.run();
+    } catch (Exception e) {
+      transactions.rollback();
+      throw e;
+    }
+    transactions.commit();
   }
 
-  /** Its recovery, over the resources that it may ask; each {@code scan} is one pass. */
-  static RecoveryManager recovery(XAResource... resources) {
-    return recovery(() -> resources);
+  @Override
+  public Transaction transaction() throws SystemException {
+    return transactions.getTransaction();
   }
 
-  /** As {@link #recovery(XAResource...)}, for resources that are replaced between scans. */
-  public static RecoveryManager recovery(Supplier<XAResource[]> resources) {
+  @Override
+  public Connection connect() throws RollbackException, SystemException {
+    transaction().enlistResource(resource);
+    return connection;
+  }
+
+  void disconnect() throws SQLException {
+    database.close();
+  }
+
+  /**
+   * After a scan, H2 rolls back the first branch that it is told to. For the next ones it silently
+   * rolls back its own connection instead. So this resource scans before each rollback.
+   */
+  static XAResource recoveryResource(String url) throws SQLException {
+    XAResource h2 = Database.dataSource(url).getXAConnection().getXAResource();
+    return new NamedResource(DATABASE, new ObservedResource(h2, Halt.probe(DATABASE, false))) {
+      @Override
+      public void rollback(Xid xid) throws XAException {
+        recover(TMSTARTRSCAN | TMENDRSCAN);
+        super.rollback(xid);
+      }
+    };
+  }
+
+  /** Returns Narayana's recovery, which runs only when it is asked to scan. */
+  static RecoveryManager recovery(Supplier<XAResource[]> resources) {
     RecoveryManager recovery = RecoveryManager.manager(RecoveryManager.DIRECT_MANAGEMENT);
     for (RecoveryModule module : recovery.getModules()) {
       if (module instanceof XARecoveryModule xa) {
-        xa.addXAResourceRecoveryHelper(helper(resources));
+        xa.addXAResourceRecoveryHelper(new RecoveryResources(resources));
       }
     }
     return recovery;
-  }
-
-  private static XAResourceRecoveryHelper helper(Supplier<XAResource[]> resources) {
-    return new XAResourceRecoveryHelper() {
-      @Override
-      public boolean initialise(String configuration) {
-        return true;
-      }
-
-      @Override
-      public XAResource[] getXAResources() {
-        return resources.get();
-      }
-    };
   }
 }

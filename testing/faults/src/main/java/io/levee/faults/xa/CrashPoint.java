@@ -4,45 +4,46 @@ import static io.levee.faults.xa.Moment.after;
 import static io.levee.faults.xa.Moment.before;
 import static io.levee.faults.xa.Moment.between;
 
+import io.levee.faults.harness.Fault;
+import io.levee.faults.harness.Round;
+import io.levee.faults.xa.Moment.Step;
 import java.util.Optional;
 
 /**
- * The numbered points of the protocol at which processes die. Each says where the one that works is
- * halted, whether an operator then ends what the store has in doubt, and where the one that
- * recovers is halted in its turn.
+ * Where the process that works is halted, whether an operator then ends what the store has in
+ * doubt, and where the first process that recovers is halted. {@code levee perf xa-crashes} prints
+ * the names and selects by position, so both are fixed.
  */
-enum CrashPoint {
-  BEFORE_PREPARE(1, before(Step.PREPARE)),
-  AFTER_PREPARE(2, after(Step.PREPARE)),
-  BETWEEN_PREPARES(3, between(Step.PREPARE)),
-  BEFORE_LOG_WRITE(4, before(Step.LOG_WRITE)),
-  AFTER_LOG_WRITE(5, after(Step.LOG_WRITE)),
-  BEFORE_COMMIT(6, before(Step.COMMIT)),
-  AFTER_COMMIT(7, after(Step.COMMIT)),
-  BETWEEN_COMMITS(8, between(Step.COMMIT)),
-  BEFORE_LOG_REMOVAL(9, before(Step.LOG_REMOVAL)),
-  AFTER_LOG_REMOVAL(10, after(Step.LOG_REMOVAL)),
-  BEFORE_ROLLBACK(11, before(Step.ROLLBACK)),
-  AFTER_ROLLBACK(12, after(Step.ROLLBACK)),
-  BETWEEN_ROLLBACKS(13, between(Step.ROLLBACK)),
+enum CrashPoint implements Fault<Object> {
+  BEFORE_PREPARE(before(Step.PREPARE)),
+  AFTER_PREPARE(after(Step.PREPARE)),
+  BETWEEN_PREPARES(between(Step.PREPARE)),
+  BEFORE_LOG_WRITE(before(Step.LOG_WRITE)),
+  AFTER_LOG_WRITE(after(Step.LOG_WRITE)),
+  BEFORE_COMMIT(before(Step.COMMIT)),
+  AFTER_COMMIT(after(Step.COMMIT)),
+  BETWEEN_COMMITS(between(Step.COMMIT)),
+  BEFORE_LOG_REMOVAL(before(Step.LOG_REMOVAL)),
+  AFTER_LOG_REMOVAL(after(Step.LOG_REMOVAL)),
+  BEFORE_ROLLBACK(before(Step.ROLLBACK)),
+  AFTER_ROLLBACK(after(Step.ROLLBACK)),
+  BETWEEN_ROLLBACKS(between(Step.ROLLBACK)),
   /** Killed from outside, at any time. */
-  KILLED(14, null, false, null),
+  KILLED(null),
 
-  RECOVERY_BEFORE_COMMIT(15, after(Step.LOG_WRITE), before(Step.COMMIT)),
-  RECOVERY_AFTER_COMMIT(16, after(Step.LOG_WRITE), after(Step.COMMIT)),
-  RECOVERY_BETWEEN_COMMITS(17, after(Step.LOG_WRITE), between(Step.COMMIT)),
-  RECOVERY_BEFORE_LOG_REMOVAL(18, before(Step.COMMIT), before(Step.LOG_REMOVAL)),
-  RECOVERY_AFTER_LOG_REMOVAL(19, before(Step.COMMIT), after(Step.LOG_REMOVAL)),
-  RECOVERY_BEFORE_ROLLBACK(20, before(Step.LOG_WRITE), before(Step.ROLLBACK)),
-  RECOVERY_AFTER_ROLLBACK(21, before(Step.LOG_WRITE), after(Step.ROLLBACK)),
-  RECOVERY_BETWEEN_ROLLBACKS(22, before(Step.LOG_WRITE), between(Step.ROLLBACK)),
+  RECOVERY_BEFORE_COMMIT(after(Step.LOG_WRITE), before(Step.COMMIT)),
+  RECOVERY_AFTER_COMMIT(after(Step.LOG_WRITE), after(Step.COMMIT)),
+  RECOVERY_BETWEEN_COMMITS(after(Step.LOG_WRITE), between(Step.COMMIT)),
+  RECOVERY_BEFORE_LOG_REMOVAL(before(Step.COMMIT), before(Step.LOG_REMOVAL)),
+  RECOVERY_AFTER_LOG_REMOVAL(before(Step.COMMIT), after(Step.LOG_REMOVAL)),
+  RECOVERY_BEFORE_ROLLBACK(before(Step.LOG_WRITE), before(Step.ROLLBACK)),
+  RECOVERY_AFTER_ROLLBACK(before(Step.LOG_WRITE), after(Step.ROLLBACK)),
+  RECOVERY_BETWEEN_ROLLBACKS(before(Step.LOG_WRITE), between(Step.ROLLBACK)),
 
-  FORCED_COMMIT_BEFORE_FORGET(23, after(Step.LOG_WRITE), true, before(Step.FORGET)),
-  FORCED_COMMIT_AFTER_FORGET(24, after(Step.LOG_WRITE), true, after(Step.FORGET)),
-  FORCED_ROLLBACK_BEFORE_FORGET(25, before(Step.LOG_WRITE), true, before(Step.FORGET)),
-  FORCED_ROLLBACK_AFTER_FORGET(26, before(Step.LOG_WRITE), true, after(Step.FORGET));
-
-  private final int number;
+  FORCED_COMMIT_BEFORE_FORGET(after(Step.LOG_WRITE), true, before(Step.FORGET)),
+  FORCED_COMMIT_AFTER_FORGET(after(Step.LOG_WRITE), true, after(Step.FORGET)),
+  FORCED_ROLLBACK_BEFORE_FORGET(before(Step.LOG_WRITE), true, before(Step.FORGET)),
+  FORCED_ROLLBACK_AFTER_FORGET(before(Step.LOG_WRITE), true, after(Step.FORGET));
 
   @SuppressWarnings("ImmutableEnumChecker") // a record of two enums
   private final Moment atWork;
@@ -52,16 +53,15 @@ enum CrashPoint {
   @SuppressWarnings("ImmutableEnumChecker")
   private final Moment inRecovery;
 
-  CrashPoint(int number, Moment atWork) {
-    this(number, atWork, false, null);
+  CrashPoint(Moment atWork) {
+    this(atWork, false, null);
   }
 
-  CrashPoint(int number, Moment atWork, Moment inRecovery) {
-    this(number, atWork, false, inRecovery);
+  CrashPoint(Moment atWork, Moment inRecovery) {
+    this(atWork, false, inRecovery);
   }
 
-  CrashPoint(int number, Moment atWork, boolean forced, Moment inRecovery) {
-    this.number = number;
+  CrashPoint(Moment atWork, boolean forced, Moment inRecovery) {
     this.atWork = atWork;
     this.forced = forced;
     this.inRecovery = inRecovery;
@@ -73,7 +73,7 @@ enum CrashPoint {
   }
 
   /** Whether an operator ends the branches in doubt before the recovery. */
-  boolean forced() {
+  boolean isForced() {
     return forced;
   }
 
@@ -83,7 +83,8 @@ enum CrashPoint {
   }
 
   @Override
-  public String toString() {
-    return "%2d %s".formatted(number, name());
+  public Heal inject(Round<?> round) throws Exception {
+    round.run().workload(HaltedOrders.class).crashAt(this);
+    return Heal.NONE;
   }
 }

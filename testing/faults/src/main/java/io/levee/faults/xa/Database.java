@@ -1,127 +1,250 @@
 package io.levee.faults.xa;
 
+import io.levee.faults.harness.Fault;
+import io.levee.faults.harness.Option;
+import io.levee.faults.harness.Run;
+import io.levee.faults.harness.Topology;
+import io.levee.faults.history.Item;
+import io.levee.testkit.process.Ports;
+import io.levee.testkit.process.database.MariaDbServer;
+import io.levee.testkit.process.database.PostgresServer;
+import io.levee.testkit.process.database.SqlServer;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
+import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import javax.sql.XAConnection;
-import javax.transaction.xa.XAException;
-import javax.transaction.xa.XAResource;
-import javax.transaction.xa.Xid;
+import java.util.Optional;
+import javax.sql.XADataSource;
+import org.h2.engine.SysProperties;
 import org.h2.jdbcx.JdbcDataSource;
+import org.mariadb.jdbc.MariaDbDataSource;
+import org.postgresql.xa.PGXADataSource;
 
-/** The other resource: an H2 database in a file, with a row for each booked order. */
-public final class Database {
+/**
+ * The other resource, with a row for each booked order and one row that jobs share. One thread
+ * reads it, outside XA. It is the topology of campaigns whose workload embeds the store.
+ */
+final class Database implements Topology {
 
-  /**
-   * A row.
-   *
-   * @param order the number of the order
-   * @param bytes the size of the booking's body
-   */
-  public record Row(long order, int bytes) {}
+  /** The servers that a campaign can start, privately and on loopback. */
+  enum Type {
+    POSTGRESQL("SELECT gid FROM pg_prepared_xacts"),
+    MARIADB("XA RECOVER FORMAT='SQL'"),
+    /** Runs in this process, so that it outlives the workers. */
+    H2("SELECT transaction_name FROM information_schema.in_doubt");
 
-  private static final String NAME = "database";
+    private final String inDoubt;
 
-  private final JdbcDataSource source = new JdbcDataSource();
-
-  /** The database below {@code directory}; created by the first connection. */
-  public Database(Path directory) {
-    source.setURL("jdbc:h2:file:" + directory.resolve("h2").toAbsolutePath() + ";WRITE_DELAY=0");
-    source.setUser("sa");
-  }
-
-  public void create() throws SQLException {
-    try (Connection connection = source.getConnection();
-        Statement statement = connection.createStatement()) {
-      // Without a key: a row that is there twice is for the judge to find.
-      statement.execute("CREATE TABLE booked (number BIGINT, bytes INT)");
+    Type(String inDoubt) {
+      this.inDoubt = inDoubt;
     }
   }
 
-  /** A place of work for one thread. */
-  public Desk openDesk() throws SQLException {
-    return new Desk(source.getXAConnection());
+  static final Option TYPE =
+      Option.choice(
+          "--database",
+          "the first two need Debian's postgresql or mariadb-server",
+          (Object[]) Type.values());
+
+  /** The table, and the queue of its rows in the history. */
+  static final String ROWS = "bookings";
+
+  static final String INSERT = "INSERT INTO bookings VALUES (?)";
+
+  /** The shared row then stays locked until the transaction ends. */
+  static final String UPDATE_SHARED = "UPDATE shared SET updates = updates + 1 WHERE id = 1";
+
+  private static final String LOOPBACK = "127.0.0.1";
+  private static final String H2_FILE = "jdbc:h2:file:";
+  private static final int MARIADB_NO_SUCH_SESSION = 1094;
+
+  private final Type type;
+  private final String url;
+  private final Optional<SqlServer> server;
+  private final Runnable stop;
+  private Connection connection;
+
+  private Database(Type type, String url, Optional<SqlServer> server, Runnable stop) {
+    this.type = type;
+    this.url = url;
+    this.server = server;
+    this.stop = stop;
   }
 
-  /** A connection that takes part in distributed transactions. */
-  public static final class Desk implements AutoCloseable {
+  /** Returns an H2 database in a file, which a child process can open while no query runs. */
+  static Database inFile(Run run) {
+    String url = H2_FILE + run.directory().resolve("h2") + ";WRITE_DELAY=0;USER=sa";
+    return new Database(Type.H2, url, Optional.empty(), () -> {});
+  }
 
-    private final XAConnection connection;
-    private final XAResource resource;
-    private final PreparedStatement insert;
+  /** Starts the server that the options name. */
+  static Database start(Run run) throws IOException, SQLException {
+    return start(run, run.options().choice(TYPE, Type.class));
+  }
 
-    private Desk(XAConnection connection) throws SQLException {
-      this.connection = connection;
-      resource = new AskedResource(NAME, connection.getXAResource());
-      insert = connection.getConnection().prepareStatement("INSERT INTO booked VALUES (?, ?)");
+  static Database start(Run run, Type type) throws IOException, SQLException {
+    Path directory = run.directory().resolve("database");
+    if (type == Type.H2) {
+      return startH2(directory);
     }
-
-    public XAResource resource() {
-      return resource;
+    boolean postgresql = type == Type.POSTGRESQL;
+    if (!(postgresql ? PostgresServer.isInstalled() : MariaDbServer.isInstalled())) {
+      String need = postgresql ? PostgresServer.NEEDS_PACKAGE : MariaDbServer.NEEDS_PACKAGE;
+      throw new IOException("--database " + Fault.label(type) + " " + need);
     }
+    SqlServer server =
+        postgresql
+            ? PostgresServer.create(directory, "max_prepared_transactions=1000")
+            : MariaDbServer.create(directory);
+    return new Database(type, server.url(SqlServer.ADMIN), Optional.of(server), server::close);
+  }
 
-    public void insert(Row row) throws SQLException {
-      insert.setLong(1, row.order());
-      insert.setInt(2, row.bytes());
-      insert.executeUpdate();
+  private static Database startH2(Path directory) throws IOException, SQLException {
+    System.setProperty("h2.bindAddress", LOOPBACK);
+    if (!LOOPBACK.equals(SysProperties.BIND_ADDRESS)) {
+      throw new IOException(
+          "H2 would listen on all addresses. Start the JVM with -Dh2.bindAddress=" + LOOPBACK);
     }
+    String port = Integer.toString(Ports.free());
+    org.h2.tools.Server h2 =
+        org.h2.tools.Server.createTcpServer(
+                "-tcpPort", port, "-baseDir", directory.toString(), "-ifNotExists")
+            .start();
+    String url = "jdbc:h2:tcp://%s:%s/shop;USER=sa".formatted(LOOPBACK, port);
+    return new Database(Type.H2, url, Optional.empty(), h2::stop);
+  }
 
-    @Override
-    public void close() throws SQLException {
+  /** Returns the driver's data source for a {@link #url}. */
+  static XADataSource dataSource(String url) throws SQLException {
+    if (url.startsWith("jdbc:h2:")) {
+      JdbcDataSource source = new JdbcDataSource();
+      source.setURL(url);
+      source.setUser("sa");
+      return source;
+    }
+    if (url.startsWith("jdbc:mariadb:")) {
+      return new MariaDbDataSource(url);
+    }
+    PGXADataSource source = new PGXADataSource();
+    source.setUrl(url);
+    return source;
+  }
+
+  /** Returns the query for the server's number of the session that runs it. */
+  static String sessionQuery(String url) {
+    return url.startsWith("jdbc:mariadb:") ? "SELECT CONNECTION_ID()" : "SELECT pg_backend_pid()";
+  }
+
+  /** Runs a statement, and returns the last column of its result, if it has one. */
+  static List<String> execute(Connection connection, String sql) throws SQLException {
+    List<String> values = new ArrayList<>();
+    try (Statement statement = connection.createStatement()) {
+      if (statement.execute(sql)) {
+        ResultSet found = statement.getResultSet();
+        while (found.next()) {
+          values.add(found.getString(found.getMetaData().getColumnCount()));
+        }
+      }
+    }
+    return values;
+  }
+
+  List<String> execute(String sql) throws SQLException {
+    if (connection == null) {
+      connection = DriverManager.getConnection(url);
+    }
+    List<String> values = execute(connection, sql);
+    if (url.startsWith(H2_FILE)) {
+      disconnect();
+    }
+    return values;
+  }
+
+  private void disconnect() throws SQLException {
+    if (connection != null) {
       connection.close();
+      connection = null;
     }
   }
 
-  /** For the coordinator's recovery. */
-  public XAResource recoveryResource() throws SQLException {
-    return new RecoveryResource(source.getXAConnection().getXAResource());
+  /** The bookings have no key, which would hide an order that is booked twice. */
+  void createTables() throws SQLException {
+    execute("CREATE TABLE bookings (item VARCHAR(200))");
+    execute("CREATE TABLE shared (id INT PRIMARY KEY, updates BIGINT)");
+    execute("INSERT INTO shared VALUES (1, 0)");
   }
 
-  /**
-   * H2 rolls back the first branch that it is told to after a scan, and for the next ones rolls
-   * back its own connection instead, without a word. So it scans before each.
-   */
-  private static final class RecoveryResource extends AskedResource {
-
-    RecoveryResource(XAResource resource) {
-      super(NAME, resource);
-    }
-
-    @Override
-    public void rollback(Xid xid) throws XAException {
-      recover(TMSTARTRSCAN | TMENDRSCAN);
-      super.rollback(xid);
-    }
+  /** Returns the administrator's JDBC URL. */
+  String url() {
+    return url;
   }
 
-  public List<Row> rows() throws SQLException {
-    List<Row> rows = new ArrayList<>();
-    try (Connection connection = source.getConnection();
-        Statement statement = connection.createStatement();
-        ResultSet found = statement.executeQuery("SELECT number, bytes FROM booked")) {
-      while (found.next()) {
-        rows.add(new Row(found.getLong(1), found.getInt(2)));
+  /** Returns the server's process. H2 has none. */
+  Optional<SqlServer> server() {
+    return server;
+  }
+
+  /** Starts the server's process after it was stopped. */
+  void restart() throws IOException, SQLException {
+    server.orElseThrow().start();
+    disconnect();
+  }
+
+  List<Item> rows() throws SQLException {
+    return execute("SELECT item FROM bookings").stream().map(Item::parse).toList();
+  }
+
+  long sharedUpdates() throws SQLException {
+    return Long.parseLong(execute("SELECT updates FROM shared").get(0));
+  }
+
+  /** Returns whether a transaction or a prepared branch holds the shared row. */
+  boolean isSharedRowLocked() throws SQLException {
+    return execute("SELECT id FROM shared FOR UPDATE SKIP LOCKED").isEmpty();
+  }
+
+  /** Returns the names of the prepared branches. */
+  List<String> prepared() throws SQLException {
+    return execute(type.inDoubt);
+  }
+
+  List<String> sessionsOf(String user) throws SQLException {
+    return execute(
+        type == Type.POSTGRESQL
+            ? "SELECT pid FROM pg_stat_activity WHERE usename = '" + user + "'"
+            : "SELECT id FROM information_schema.processlist WHERE user = '" + user + "'");
+  }
+
+  /** Makes the server close these sessions, unless they have ended. */
+  void end(List<String> sessions) throws SQLException {
+    for (String session : sessions) {
+      try {
+        execute(
+            type == Type.POSTGRESQL
+                ? "SELECT pg_terminate_backend(" + session + ")"
+                : "KILL CONNECTION " + session);
+      } catch (SQLException e) {
+        if (e.getErrorCode() != MARIADB_NO_SUCH_SESSION) {
+          throw e;
+        }
       }
     }
-    return rows;
   }
 
-  /** The names of the transactions that it has in doubt. */
-  public List<String> inDoubt() throws SQLException {
-    List<String> names = new ArrayList<>();
-    try (Connection connection = source.getConnection();
-        Statement statement = connection.createStatement();
-        ResultSet found =
-            statement.executeQuery("SELECT transaction_name FROM information_schema.in_doubt")) {
-      while (found.next()) {
-        names.add(found.getString(1));
-      }
+  /** Stops the server. Its files stay. */
+  @Override
+  public void close() throws IOException {
+    try {
+      disconnect();
+    } catch (SQLException e) {
+      throw new IOException("Cannot close the connection to " + url, e);
+    } finally {
+      stop.run();
     }
-    return names;
   }
 }

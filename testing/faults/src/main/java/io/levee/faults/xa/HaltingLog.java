@@ -5,6 +5,7 @@ import com.arjuna.ats.arjuna.common.Uid;
 import com.arjuna.ats.arjuna.exceptions.ObjectStoreException;
 import com.arjuna.ats.arjuna.state.OutputObjectState;
 import com.arjuna.ats.internal.arjuna.objectstore.ShadowNoFileLockStore;
+import io.levee.faults.xa.Moment.Step;
 
 /**
  * The coordinator's log on disk, which tells before and after it notes or removes a decision.

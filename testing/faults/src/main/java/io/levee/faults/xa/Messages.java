@@ -1,40 +1,20 @@
 package io.levee.faults.xa;
 
-import java.io.IOException;
-import java.util.OptionalLong;
+import io.levee.faults.history.Item;
+import java.util.Optional;
+import java.util.function.Consumer;
 import javax.transaction.xa.XAResource;
 
-/** Levee in one of its two roles: the queues {@code orders} and {@code bookings}. */
-interface Messages extends AutoCloseable {
+/** One thread's session with the message store, in distributed transactions. */
+interface Messages {
 
-  String NAME = "messages";
-  String ORDERS = "orders";
-  String BOOKINGS = "bookings";
+  XAResource resource();
 
-  /** Stores the orders from 1 to {@code count}. */
-  void offer(int count) throws Exception;
+  /** Takes an order, or nothing if none comes in time. {@code notes} go to the history. */
+  Optional<Item> receive(Consumer<String> notes) throws Exception;
 
-  /** A place of work for one thread. */
-  Desk openDesk() throws Exception;
+  void send(Item invoice, int bytes, Consumer<String> notes) throws Exception;
 
-  /** For the coordinator's recovery. */
-  XAResource recoveryResource() throws Exception;
-
-  @Override
-  void close() throws IOException;
-
-  /** Where one thread takes orders and sends bookings, in distributed transactions. */
-  interface Desk {
-
-    XAResource resource();
-
-    /** Takes an order that is offered, or none when there is none left. */
-    OptionalLong takeOrder() throws Exception;
-
-    /** Sends a booking. */
-    void book(Body booking) throws Exception;
-
-    /** The transaction was rolled back: its order is offered again. */
-    void rolledBack();
-  }
+  /** Offers the order of a transaction that has rolled back again, unless a broker does that. */
+  default void rolledBack() {}
 }

@@ -1,17 +1,36 @@
 package io.levee.faults.xa;
 
-/**
- * Where a process can be halted.
- *
- * @param when before or after the message store does a step, or between the two resources
- * @param step the step
- */
+import io.levee.faults.harness.Fault;
+
+/** A moment of a distributed transaction at which a fault can strike. */
 record Moment(When when, Step step) {
 
   enum When {
     BEFORE,
+    /** The client writes the request, and the broker never reads it. */
+    LOST,
+    /** The broker has replicated the request and replied, and the client never reads the reply. */
+    UNANSWERED,
     AFTER,
+    /** One of the two resources has done the step, and the other has not been asked. */
     BETWEEN
+  }
+
+  enum Step {
+    /** The first receive or send of the branch. */
+    FIRST_OPERATION,
+    /** The send and the insert. */
+    WORK,
+    END,
+    PREPARE,
+    /** The transaction manager logs its decision to commit. */
+    LOG_WRITE,
+    COMMIT,
+    ONE_PHASE_COMMIT,
+    ROLLBACK,
+    FORGET,
+    LOG_REMOVAL,
+    RECOVER
   }
 
   static Moment before(Step step) {
@@ -22,17 +41,12 @@ record Moment(When when, Step step) {
     return new Moment(When.AFTER, step);
   }
 
-  /** One of the two resources has done the step, the other was not asked. */
   static Moment between(Step step) {
     return new Moment(When.BETWEEN, step);
   }
 
   @Override
   public String toString() {
-    return switch (when) {
-      case BEFORE -> "before the " + step;
-      case AFTER -> "after the " + step;
-      case BETWEEN -> "between the two resources at " + step;
-    };
+    return Fault.label(when + "-" + step);
   }
 }

@@ -1,6 +1,8 @@
 /**
- * XA crash tests. Child processes halt at each step of two-phase commit and of recovery. The parent
- * then compares both resources and the coordinator's log with the outcomes that clients saw. {@code
- * levee perf xa-crashes} runs them.
+ * The workload {@link io.levee.faults.xa.XaOrders}, in which XA transactions turn orders into rows
+ * and invoices, and the faults that are aimed at their steps.
+ *
+ * <p>{@code levee perf xa-crashes} has no levee-narayana, Spring or driver but H2's, so the classes
+ * of {@link io.levee.faults.xa.XaCrashCampaign} must not load them.
  */
 package io.levee.faults.xa;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.engine.Batch;
 import io.levee.engine.Engine;
+import io.levee.faults.xa.Moment.Step;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.BranchId;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** That a process is halted at the step that is named, and not at another write. */
 class BranchWritesTest {
 
-  private static final Destination ORDERS = Destination.queue(Messages.ORDERS);
+  private static final Destination ORDERS = Destination.queue(XaOrders.ORDERS);
   private static final BranchId BRANCH = new BranchId(1, Bytes.utf8("branch"), Bytes.EMPTY);
 
   private final Engine memory = MemoryEngine.open();

@@ -6,7 +6,6 @@ import io.levee.faults.Main;
 import io.levee.faults.cluster.ClusterCampaign;
 import io.levee.faults.cluster.edit.OnlineEditCampaign;
 import io.levee.faults.cluster.network.NetworkCampaign;
-import io.levee.faults.cluster.xa.XaCampaign;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -24,7 +23,6 @@ public final class ClusterCommand implements CampaignCommand {
 
   private static List<ClusterCampaign> campaigns() {
     List<ClusterCampaign> all = new ArrayList<>();
-    all.add(new XaCampaign());
     all.add(NetworkCampaign.withDefaults());
     all.add(NetworkCampaign.withAudit());
     all.add(new OnlineEditCampaign(true));

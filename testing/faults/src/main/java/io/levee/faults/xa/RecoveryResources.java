@@ -1,0 +1,20 @@
+package io.levee.faults.xa;
+
+import com.arjuna.ats.jta.recovery.XAResourceRecoveryHelper;
+import java.util.function.Supplier;
+import javax.transaction.xa.XAResource;
+
+/** Gives Narayana's recovery the resources for its next scan. */
+public record RecoveryResources(Supplier<XAResource[]> resources)
+    implements XAResourceRecoveryHelper {
+
+  @Override
+  public boolean initialise(String parameter) {
+    return true;
+  }
+
+  @Override
+  public XAResource[] getXAResources() {
+    return resources.get();
+  }
+}

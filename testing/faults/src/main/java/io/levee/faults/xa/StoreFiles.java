@@ -1,0 +1,121 @@
+package io.levee.faults.xa;
+
+import io.levee.dtx.XaResourceManager;
+import io.levee.dtx.XaSession;
+import io.levee.engine.Engine;
+import io.levee.faults.history.Finding;
+import io.levee.faults.history.History;
+import io.levee.faults.history.Item;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreCheck;
+import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.engine.EngineOptions;
+import io.levee.leveldb.engine.LevelDbEngine;
+import io.levee.store.BranchId;
+import io.levee.store.Bytes;
+import io.levee.store.Destination;
+import io.levee.store.MessageStore;
+import io.levee.store.PageRequest;
+import io.levee.store.StoredMessage;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+
+/** A store that no process has open, read without a broker or a transaction manager. */
+record StoreFiles(Path directory) {
+
+  static final StoreOptions OPTIONS = StoreOptions.DEFAULT.withDiskReserveBytes(0);
+  static final EngineOptions ENGINE_OPTIONS = OPTIONS.engineOptions().withDiskReserve(0, 0);
+
+  private static final int PAGE = 1_000;
+
+  MessageStore open() {
+    return LevelDbMessageStore.open(directory, OPTIONS);
+  }
+
+  List<String> prepared() {
+    try (MessageStore store = open()) {
+      return store.dtx().list(0, PAGE).items().stream().map(Object::toString).toList();
+    }
+  }
+
+  /** Returns the messages of all lanes. A queue that was never used has none. */
+  List<Item> read(String queue) throws IOException {
+    List<Item> items = new ArrayList<>();
+    try (MessageStore store = open()) {
+      Destination destination = Destination.queue(queue);
+      int lanes = store.find(destination).map(info -> info.options().lanes()).orElse(0);
+      for (int lane = 0; lane < lanes; lane++) {
+        long after = 0;
+        for (boolean more = true; more; ) {
+          var page = store.browse(destination, PageRequest.after(after, PAGE).inLane(lane));
+          for (StoredMessage message : page.items()) {
+            items.add(Body.read(queue, body(store, message)));
+            after = message.position().sequence();
+          }
+          more = page.more();
+        }
+      }
+    }
+    return items;
+  }
+
+  /** Returns each dead letter of a channel, with the reason. */
+  List<Map.Entry<Item, String>> deadLetters(String channel) throws IOException {
+    List<Map.Entry<Item, String>> letters = new ArrayList<>();
+    try (MessageStore store = open()) {
+      long after = 0;
+      for (boolean more = true; more; ) {
+        var page = store.deadLetters().list(channel, after, PAGE);
+        for (var letter : page.items()) {
+          letters.add(Map.entry(Body.read(body(store, letter.message())), letter.reason()));
+          after = letter.message().position().sequence();
+        }
+        more = page.more();
+      }
+    }
+    return letters;
+  }
+
+  private static byte[] body(MessageStore store, StoredMessage message) throws IOException {
+    try (InputStream in = store.openBody(message.position()).orElseThrow()) {
+      return in.readAllBytes();
+    }
+  }
+
+  /** Records the orders and invoices as consumed, and runs the store's own check. */
+  void audit(History history) throws IOException {
+    history.consumed(XaOrders.AUDIT, read(XaOrders.ORDERS));
+    history.consumed(XaOrders.AUDIT, read(XaOrders.INVOICES));
+    try (Engine engine = LevelDbEngine.openExisting(directory, ENGINE_OPTIONS).engine()) {
+      history.report(Finding.INCONSISTENT, "faults in the store", StoreCheck.faults(engine));
+    }
+  }
+
+  /** Ends each prepared branch as an operator would, who reads the decisions in {@code log}. */
+  void forceOutcomes(Path log) throws IOException, XAException {
+    Set<String> decided = Decisions.in(log);
+    try (MessageStore store = open();
+        XaSession session = new XaResourceManager(store).openSession()) {
+      for (Xid xid : session.resource().recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN)) {
+        BranchId branch =
+            new BranchId(
+                xid.getFormatId(),
+                Bytes.copyOf(xid.getGlobalTransactionId()),
+                Bytes.copyOf(xid.getBranchQualifier()));
+        if (decided.contains(Decisions.fileOf(xid))) {
+          store.dtx().forceCommit(branch, receipt -> {});
+        } else {
+          store.dtx().forceRollback(branch);
+        }
+      }
+    }
+  }
+}

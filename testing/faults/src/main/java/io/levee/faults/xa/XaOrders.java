@@ -1,0 +1,149 @@
+package io.levee.faults.xa;
+
+import io.levee.faults.harness.Check;
+import io.levee.faults.harness.Run;
+import io.levee.faults.harness.Workload;
+import io.levee.faults.history.Finding;
+import io.levee.faults.history.History;
+import io.levee.faults.system.Child;
+import io.levee.testkit.process.Launcher;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * XA transactions take an order, insert its row and send its invoice. In the history each receives
+ * its order and sends two items, so {@link Delivery} judges them. The subclasses differ in the
+ * processes that run the transactions.
+ */
+abstract class XaOrders implements Workload {
+
+  static final String ORDERS = "orders";
+  static final String INVOICES = "invoices";
+
+  /** The client that empties the queues and reads the table. */
+  static final String AUDIT = "audit";
+
+  /** Requires that recovery has left nothing in the store, the database or a transaction log. */
+  static final Check<Object> NOTHING_IN_DOUBT =
+      new Check<>() {
+        @Override
+        public void atEnd(Run run, Object topology) throws Exception {
+          run.workload(XaOrders.class).reportInDoubt();
+        }
+      };
+
+  /** A prepared branch or a logged decision. */
+  record InDoubt(String place, String name) {
+    @Override
+    public String toString() {
+      return "in the " + place + ": " + name;
+    }
+  }
+
+  private static final Duration THREAD_DUMP = Duration.ofSeconds(1);
+
+  final Run run;
+  final History history;
+  final Database database;
+  final SplittableRandom random;
+  private final List<Child> children = new ArrayList<>();
+  private final Set<Path> logs = new LinkedHashSet<>();
+
+  XaOrders(Run run, Database database) {
+    this.run = run;
+    this.database = database;
+    history = run.history();
+    random = run.random();
+  }
+
+  @Override
+  public final void start() throws Exception {
+    database.createTables();
+    startClients();
+  }
+
+  abstract void startClients() throws Exception;
+
+  /** Lets the clients and their recovery finish, and records the rest of each queue. */
+  abstract void drain() throws Exception;
+
+  /** Names the branches that the store or the broker has prepared. */
+  abstract List<String> prepared() throws Exception;
+
+  @Override
+  public final void finish() throws Exception {
+    drain();
+    history.consumed(AUDIT, database.rows());
+  }
+
+  /** Returns the directory for the log of a transaction manager. */
+  final Path log(String manager) {
+    Path log = run.directory().resolve(manager);
+    logs.add(log);
+    return log;
+  }
+
+  /** Returns what is in doubt outside the store, which may be in use by another process. */
+  Set<InDoubt> inDoubtElsewhere() throws IOException, SQLException {
+    Set<InDoubt> found = new LinkedHashSet<>();
+    database.prepared().forEach(name -> found.add(new InDoubt("database", name)));
+    for (Path log : logs) {
+      Decisions.in(log).forEach(name -> found.add(new InDoubt("coordinator's log", name)));
+    }
+    return found;
+  }
+
+  final Set<InDoubt> inDoubt() throws Exception {
+    Set<InDoubt> found = new LinkedHashSet<>();
+    prepared().forEach(name -> found.add(new InDoubt("message store", name)));
+    found.addAll(inDoubtElsewhere());
+    return found;
+  }
+
+  final void reportInDoubt() throws Exception {
+    history.report(Finding.IN_DOUBT, "after recovery", inDoubt());
+  }
+
+  /** Starts a JVM with the history's file, and then {@code arguments}, as its arguments. */
+  final Child launch(
+      String log,
+      List<String> jvmOptions,
+      Predicate<String> listener,
+      Class<?> main,
+      Object... arguments)
+      throws IOException {
+    Launcher launcher =
+        run.build()
+            .launcher(jvmOptions, main, history.file().toString())
+            .arguments(Stream.of(arguments).map(Object::toString).toList());
+    Child child = new Child(launcher, run.directory().resolve(log), listener);
+    children.removeIf(Child::hasEnded);
+    children.add(child);
+    return child;
+  }
+
+  /** A child that still runs belongs to a bad series, so it first logs its threads. */
+  @Override
+  public void close() throws IOException {
+    try {
+      for (Child child : children) {
+        if (child.handle().isAlive()) {
+          Launcher.of("sh", "-c", "kill -QUIT " + child.handle().pid() + " || true").run();
+          LockSupport.parkNanos(THREAD_DUMP.toNanos());
+        }
+      }
+    } finally {
+      children.forEach(Child::close);
+    }
+  }
+}
