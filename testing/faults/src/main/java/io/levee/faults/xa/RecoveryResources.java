@@ -8,6 +8,10 @@ import javax.transaction.xa.XAResource;
 public record RecoveryResources(Supplier<XAResource[]> resources)
     implements XAResourceRecoveryHelper {
 
+  public static RecoveryResources of(XAResource resource) {
+    return new RecoveryResources(() -> new XAResource[] {resource});
+  }
+
   @Override
   public boolean initialise(String parameter) {
     return true;

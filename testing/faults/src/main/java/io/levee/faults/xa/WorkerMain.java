@@ -108,7 +108,7 @@ final class WorkerMain {
     try (Narayana narayana =
         Narayana.builder(log, node)
             .database("shop", database)
-            .recoverWith(new RecoveryResources(() -> new XAResource[] {recovery}))
+            .recoverWith(RecoveryResources.of(recovery))
             .start()) {
       Manager manager =
           api == Api.SPRING ? new Spring(narayana, database) : new Direct(narayana, database);

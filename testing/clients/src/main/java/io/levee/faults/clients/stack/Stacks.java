@@ -1,7 +1,7 @@
 package io.levee.faults.clients.stack;
 
 import io.levee.faults.clients.model.Stack;
-import io.levee.faults.cluster.exactlyonce.worker.BrokerRecovery;
+import io.levee.faults.xa.RecoveryResources;
 import io.levee.narayana.Narayana;
 import jakarta.transaction.TransactionManager;
 import java.nio.file.Path;
@@ -55,7 +55,7 @@ public final class Stacks {
               : JavaxClient.recoveryResource(brokers);
       narayana =
           Narayana.builder(directory.resolve("narayana"), directory.getFileName().toString())
-              .recoverWith(new BrokerRecovery(recovery))
+              .recoverWith(RecoveryResources.of(recovery))
               .start();
     }
     return narayana.transactionManager();

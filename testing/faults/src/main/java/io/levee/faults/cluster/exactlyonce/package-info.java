@@ -1,2 +1,0 @@
-/** The topologies of the client matrix. */
-package io.levee.faults.cluster.exactlyonce;
