@@ -1,14 +1,13 @@
 package io.levee.perf;
 
-import io.levee.activemq.LeveePersistenceAdapter;
-import io.levee.faults.restart.BrokerRestartCampaign;
+import io.levee.faults.restart.Counts;
+import io.levee.faults.restart.InProcessRestarts;
+import io.levee.system.TestBroker;
 import java.time.Duration;
-import org.apache.activemq.store.PersistenceAdapter;
-import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command line of {@link BrokerRestartCampaign}. */
+/** The command line of {@link InProcessRestarts}. */
 @Command(
     name = "broker-restarts",
     description = "Restarts a broker under load and counts lost and duplicated messages.")
@@ -41,20 +40,21 @@ final class BrokerRestarts extends Scenario {
 
   @Override
   void measure(Workplace workplace) throws Exception {
-    BrokerRestartCampaign.Counts counts =
-        new BrokerRestartCampaign(
-                this::newAdapter, workplace.fresh("broker"), !withoutClientAudit, System.out)
-            .run(restarts, clients, Duration.ofMillis((long) (upSeconds * 1_000)));
+    InProcessRestarts.Result result =
+        new InProcessRestarts(
+                TestBroker.Store.valueOf(store.name()), workplace.fresh("broker"), System.out)
+            .run(
+                restarts,
+                Duration.ofMillis((long) (upSeconds * 1_000)),
+                clients,
+                !withoutClientAudit);
+    Counts counts = result.counts();
     metric("restarts", restarts, "times");
     metric("sent", (double) counts.sent(), "messages");
     metric("received_in_doubt", (double) counts.inDoubt(), "messages");
     atMost("received_twice", (double) counts.receivedTwice(), 0, "messages");
     atMost("lost", (double) counts.lost(), 0, "messages");
-    atMost("dead_lettered", (double) counts.deadLettered(), 0, "messages");
-    atMost("left", (double) counts.left(), 0, "messages");
-  }
-
-  private PersistenceAdapter newAdapter() {
-    return store == Store.LEVEE ? new LeveePersistenceAdapter() : new KahaDBPersistenceAdapter();
+    atMost("dead_lettered", (double) result.deadLettered(), 0, "messages");
+    atMost("left", (double) result.left(), 0, "messages");
   }
 }

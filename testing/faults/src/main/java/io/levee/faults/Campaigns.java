@@ -4,9 +4,14 @@ import io.levee.faults.check.Delivery;
 import io.levee.faults.check.Progress;
 import io.levee.faults.cluster.BrokerCheck;
 import io.levee.faults.cluster.Brokers;
+import io.levee.faults.cluster.edit.EditFault;
+import io.levee.faults.cluster.edit.Edits;
 import io.levee.faults.cluster.fault.BrokerFault;
 import io.levee.faults.cluster.fault.FsyncCount;
 import io.levee.faults.cluster.load.Queues;
+import io.levee.faults.cluster.network.Bridge;
+import io.levee.faults.cluster.network.BridgeFault;
+import io.levee.faults.cluster.network.Forwarding;
 import io.levee.faults.cluster.snapshot.Backlog;
 import io.levee.faults.cluster.snapshot.CopyFault;
 import io.levee.faults.cluster.swarm.AgedCluster;
@@ -26,6 +31,7 @@ import io.levee.faults.jobs.Jobs;
 import io.levee.faults.jobs.Mix;
 import io.levee.faults.repair.Repair;
 import io.levee.faults.repair.RepairSample;
+import io.levee.faults.restart.CompetingConsumers;
 import io.levee.faults.space.AgedStore;
 import io.levee.faults.xa.XaCampaigns;
 import java.util.List;
@@ -224,7 +230,43 @@ public final class Campaigns {
 
   /** Edits, bridges and restarts under JMS clients. */
   private static List<Campaign<?>> traffic() {
-    return List.of();
+    return List.of(
+        edit(
+            "online-edit",
+            "SIGKILL of the leader or the command during an edit",
+            Brokers.Shape.CLUSTER),
+        edit(
+            "online-edit-single",
+            "the same on one broker without replication",
+            Brokers.Shape.SINGLE),
+        network("network", "SIGKILL of the leaders of two bridged groups in turn", false),
+        network("network-audit", "the same with auditNetworkProducers", true),
+        delivering(
+                new Campaign<>(
+                    "broker-restarts",
+                    200,
+                    "clean restarts of one broker under competing consumers",
+                    run -> Brokers.quick(run, Brokers.Shape.SINGLE)))
+            .workload(CompetingConsumers::on)
+            .options(CompetingConsumers.CLIENTS, CompetingConsumers.WITHOUT_CLIENT_AUDIT)
+            .faults(BrokerFault.RESTART)
+            .series(50, 1, 1));
+  }
+
+  private static Campaign<Brokers> edit(String name, String summary, Brokers.Shape shape) {
+    return new Campaign<>(name, 30, summary, run -> new Brokers(run, shape, run.directory()))
+        .workload(Edits::new)
+        .faults(EditFault.values())
+        .checks(Delivery.CHECK, BrokerCheck.REPLICAS_EQUAL, BrokerCheck.NOTHING_LEFT)
+        .needs(Need.LEVEE_COMMAND);
+  }
+
+  private static Campaign<Bridge> network(String name, String summary, boolean audited) {
+    return new Campaign<>(name, 10, summary, run -> new Bridge(run, audited))
+        .workload(Forwarding::new)
+        .options(Bridge.SINGLE_NODES)
+        .faults(BridgeFault.values())
+        .checks(Progress.EVENTUALLY, Delivery.CHECK);
   }
 
   /** Takeovers on NFS and SMB. */

@@ -23,9 +23,7 @@ public final class Main {
 
   /** By class name, because they need the broker's jars and the store campaigns do not. */
   private static final Map<String, String> BROKER_COMMANDS =
-      Map.of(
-          "cluster-campaign", "cluster.cli.ClusterCommand",
-          "shared-storage", "shared.SharedStorageCommand");
+      Map.of("shared-storage", "shared.SharedStorageCommand");
 
   private Main() {}
 

@@ -18,6 +18,7 @@ public enum Need {
   PACKET_FILTER("root and nftables"),
   STRACE("strace"),
   C_COMPILER("cc"),
+  LEVEE_COMMAND("the levee command, after mvn package"),
   RCLONE("rclone");
 
   private final String description;
@@ -43,8 +44,19 @@ public enum Need {
       case PACKET_FILTER -> Prerequisites.requireRoot("nft");
       case STRACE -> IoFault.checkPrerequisites();
       case C_COMPILER -> Launcher.of("cc", "--version").run();
+      case LEVEE_COMMAND -> commandJar();
       case RCLONE -> Launcher.of("rclone", "--config", "/dev/null", "version").run();
     }
+  }
+
+  /** Returns the jar of {@link #LEVEE_COMMAND}. {@code scripts/campaign} sets the root. */
+  public static Path commandJar() throws IOException {
+    Path jar =
+        Path.of(System.getProperty("levee.faults.root", ""), "levee-cli/target/levee-cli.jar");
+    if (!Files.isRegularFile(jar)) {
+      throw new IOException(jar.toAbsolutePath() + " is missing. Build it with mvn package.");
+    }
+    return jar;
   }
 
   @Override

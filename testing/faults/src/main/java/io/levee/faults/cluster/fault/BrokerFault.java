@@ -77,9 +77,7 @@ public enum BrokerFault implements Fault<Brokers> {
     round.run().setPace(Pace.LIGHT);
     // Without the former leader, its disk cannot make up for a commit that the others have lost.
     boolean othersFirst =
-        !active.isStarted()
-            && brokers.shape() != Brokers.Shape.SINGLE
-            && round.random().nextBoolean();
+        !active.isStarted() && brokers.cluster().nodes().size() > 1 && round.random().nextBoolean();
     if (othersFirst) {
       for (TestBroker other : brokers.cluster().others(active)) {
         if (!other.isStarted()) {

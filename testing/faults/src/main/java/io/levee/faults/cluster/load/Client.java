@@ -1,5 +1,6 @@
 package io.levee.faults.cluster.load;
 
+import io.levee.faults.harness.Run;
 import io.levee.faults.history.Event;
 import io.levee.faults.history.Finding;
 import io.levee.faults.history.History;
@@ -9,6 +10,9 @@ import jakarta.jms.Session;
 import jakarta.jms.TransactionRolledBackException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.RedeliveryPolicy;
@@ -27,7 +31,11 @@ abstract class Client {
     ActiveMQConnectionFactory factory = new ActiveMQConnectionFactory(url);
     factory.setWatchTopicAdvisories(false);
     // A message must not be dead-lettered because several faults in a row hit its transaction.
-    factory.getRedeliveryPolicy().setMaximumRedeliveries(RedeliveryPolicy.NO_MAXIMUM_REDELIVERIES);
+    if (!url.contains("maximumRedeliveries")) {
+      factory
+          .getRedeliveryPolicy()
+          .setMaximumRedeliveries(RedeliveryPolicy.NO_MAXIMUM_REDELIVERIES);
+    }
     this.connection = (ActiveMQConnection) factory.createConnection();
   }
 
@@ -65,6 +73,16 @@ abstract class Client {
 
   final boolean isDone() {
     return ended.isDone();
+  }
+
+  /** Waits for its end. Throws if it has failed. */
+  final void join() throws InterruptedException, ExecutionException {
+    try {
+      ended.handle((nothing, error) -> true).get(Run.LIMIT.toSeconds(), TimeUnit.SECONDS);
+    } catch (TimeoutException e) {
+      throw Finding.STALLED.failure("Client " + name + " does not finish", e);
+    }
+    requireNoError();
   }
 
   final void requireNoError() {
