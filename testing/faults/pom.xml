@@ -38,7 +38,6 @@
       <groupId>io.levee</groupId>
       <artifactId>levee-store-testkit</artifactId>
     </dependency>
-    <!-- For the subpackages only. scripts/fault-campaign runs without these. -->
     <dependency>
       <groupId>io.levee</groupId>
       <artifactId>levee-dtx</artifactId>

@@ -201,7 +201,7 @@ class ModuleDirectionTest {
             "io.levee.system",
             "io.levee.faults.cluster..",
             "io.levee.faults.shared..",
-            "io.levee.faults.swarm..",
+            "io.levee.faults.embedded..",
             "io.levee.faults.xa..",
             "io.levee.faults.restart..")
         .and()
@@ -238,26 +238,6 @@ class ModuleDirectionTest {
   }
 
   @Test
-  void theStoreCampaignsNeedTheStoreOnly() {
-    classes()
-        .that()
-        .resideInAnyPackage("io.levee.faults", "io.levee.faults.system", "io.levee.faults.store..")
-        .should()
-        .onlyDependOnClassesThat()
-        .resideInAnyPackage(
-            "java..",
-            "io.levee.faults",
-            "io.levee.faults.system",
-            "io.levee.faults.store..",
-            "io.levee.testkit.process",
-            "io.levee.store..",
-            "io.levee.engine..",
-            "io.levee.leveldb..")
-        .because("scripts/fault-campaign runs them with the store's jars alone")
-        .check(LEVEE);
-  }
-
-  @Test
   void theLauncherNeedsTheJdkOnly() {
     classes()
         .that()
@@ -267,7 +247,7 @@ class ModuleDirectionTest {
         .should()
         .onlyDependOnClassesThat()
         .resideInAnyPackage("java..", "io.levee.testkit.process")
-        .because("scripts/fault-campaign compiles it against any build of the store")
+        .because("campaigns run it with any build of the store")
         .check(LEVEE);
   }
 

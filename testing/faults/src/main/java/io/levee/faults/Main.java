@@ -1,16 +1,11 @@
 package io.levee.faults;
 
-import io.levee.faults.store.Campaign;
-import io.levee.faults.store.Testbed;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
 
-/**
- * The entry point of the campaign scripts. The first word names the script, except for {@code
- * scripts/fault-campaign}.
- */
+/** The entry point of the campaign scripts. The first word names the script. */
 public final class Main {
 
   /** The exit status if all rounds were good. */
@@ -28,39 +23,16 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] args) {
-    List<String> words = List.of(args);
-    if (isBrokerCommand(words)) {
-      System.exit(run(words, System.out, System.err));
-    }
-    // On SIGINT or SIGTERM, let the campaigns end their processes and unmount.
-    Thread main = Thread.currentThread();
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> interruptAndJoin(main)));
-    // System.exit would wait for the hook, which waits for this thread.
-    Runtime.getRuntime().halt(run(words, System.out, System.err));
-  }
-
-  private static boolean isBrokerCommand(List<String> words) {
-    return !words.isEmpty() && BROKER_COMMANDS.containsKey(words.get(0));
-  }
-
-  private static void interruptAndJoin(Thread thread) {
-    thread.interrupt();
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    System.exit(run(List.of(args), System.out, System.err));
   }
 
   /** Runs a command line and returns the exit status. */
   public static int run(List<String> words, PrintStream out, PrintStream err) {
-    boolean named = isBrokerCommand(words);
-    String script = named ? words.get(0) : "fault-campaign";
+    String script = words.get(0);
     try {
-      CampaignCommand command =
-          named ? load(BROKER_COMMANDS.get(script), CampaignCommand.class) : new StoreCommand();
+      CampaignCommand command = load(BROKER_COMMANDS.get(script), CampaignCommand.class);
       try {
-        command.parse(words.subList(named ? 1 : 0, words.size()));
+        command.parse(words.subList(1, words.size()));
       } catch (IllegalArgumentException | IOException e) {
         command.printUsage(e.getMessage(), out, err);
         return CANNOT_BE_TRIED;
@@ -82,28 +54,5 @@ public final class Main {
     } catch (ReflectiveOperationException | LinkageError e) {
       throw new IllegalStateException(name + " needs all dependencies of testing/faults: " + e, e);
     }
-  }
-
-  /** Returns the exit status. A bad round outweighs a campaign that could not be tried. */
-  public static int runCampaigns(Testbed testbed, Arguments arguments, PrintStream out)
-      throws InterruptedException {
-    boolean bad = false;
-    boolean incomplete = false;
-    for (Arguments.Selection selection : arguments.selections()) {
-      Campaign campaign = selection.campaign();
-      CampaignRun run = new CampaignRun(testbed, arguments, campaign, selection.rounds(), out);
-      try {
-        campaign.checkPrerequisites();
-        run.run();
-      } catch (IOException e) {
-        out.println(campaign.name() + ": cannot run: " + e.getMessage());
-        incomplete = true;
-      }
-      bad |= run.hasBadRounds();
-    }
-    if (bad) {
-      return BAD;
-    }
-    return incomplete ? CANNOT_BE_TRIED : GOOD;
   }
 }

@@ -3,7 +3,6 @@ package io.levee.faults.shared;
 import io.levee.faults.CampaignCommand;
 import io.levee.faults.CommandLine;
 import io.levee.faults.Main;
-import io.levee.faults.store.Testbed;
 import io.levee.faults.system.Directories;
 import io.levee.faults.system.Prerequisites;
 import io.levee.testkit.process.ChildProcess;
@@ -143,7 +142,8 @@ public final class SharedStorageCommand implements CampaignCommand {
     List<Fault> faults =
         schedule.subList(job * schedule.size() / jobs, (job + 1) * schedule.size() / jobs);
     String classPath =
-        Testbed.ownClassPath().stream()
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+            .map(Path::of)
             .map(entry -> entry.toAbsolutePath().toString())
             .collect(Collectors.joining(File.pathSeparator));
     List<String> command = Product.java(Lab.MOUNTS + "/tmp");

@@ -1,2 +1,0 @@
-/** The campaigns {@code kill} and {@code power-cut}. */
-package io.levee.faults.store.crash;
