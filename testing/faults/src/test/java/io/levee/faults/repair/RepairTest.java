@@ -80,8 +80,9 @@ class RepairTest {
     StoreOptions options = StoreOptions.DEFAULT.withDiskReserveBytes(0);
     RepairSample sample = new RepairSample(store, options, RepairSample.Shape.MIXED, true);
     sample.write(200, new SplittableRandom(1));
+    // Also the links in levee.retained, which hold what the index has written by now.
     for (Path name : Directories.list(store)) {
-      if (name.toString().matches("\\d+\\.(log|sst)")) {
+      if (name.getFileName().toString().matches("\\d+\\.(log|sst)")) {
         Files.delete(store.resolve(name));
       }
     }
