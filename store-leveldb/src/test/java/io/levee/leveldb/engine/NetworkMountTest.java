@@ -56,7 +56,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The layout and the fence of a store on a network mount, tried on a local disk. {@code
- * scripts/shared-storage} runs them on NFS and SMB.
+ * scripts/campaign shared-storage} runs them on NFS and SMB.
  */
 final class NetworkMountTest {
 

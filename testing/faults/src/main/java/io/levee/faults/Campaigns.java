@@ -25,6 +25,8 @@ import io.levee.faults.embedded.Migration;
 import io.levee.faults.embedded.StoreFault;
 import io.levee.faults.harness.Campaign;
 import io.levee.faults.harness.Need;
+import io.levee.faults.harness.Options;
+import io.levee.faults.harness.Topology;
 import io.levee.faults.jobs.JobFault;
 import io.levee.faults.jobs.JobHost;
 import io.levee.faults.jobs.Jobs;
@@ -32,6 +34,10 @@ import io.levee.faults.jobs.Mix;
 import io.levee.faults.repair.Repair;
 import io.levee.faults.repair.RepairSample;
 import io.levee.faults.restart.CompetingConsumers;
+import io.levee.faults.shared.HostFault;
+import io.levee.faults.shared.Lab;
+import io.levee.faults.shared.SendRates;
+import io.levee.faults.shared.SharedPair;
 import io.levee.faults.space.AgedStore;
 import io.levee.faults.xa.XaCampaigns;
 import java.util.List;
@@ -271,6 +277,39 @@ public final class Campaigns {
 
   /** Takeovers on NFS and SMB. */
   private static List<Campaign<?>> sharedStorage() {
-    return List.of();
+    return List.of(
+        inLab(
+                new Campaign<>(
+                    "shared-storage",
+                    12,
+                    "takeovers on NFS or SMB, with former owners that return",
+                    SharedPair::new),
+                SharedPair::age)
+            .faults(HostFault.values())
+            .shuffled()
+            .series(12, 1, 1)
+            .options(SharedPair.OWNER)
+            .checks(SharedPair.CHECK),
+        inLab(
+                new Campaign<>(
+                    "shared-rate",
+                    5,
+                    "sends per second of Levee and KahaDB on NFS or SMB",
+                    SendRates::new),
+                run -> {})
+            .options(SendRates.SENDERS)
+            .checks(SendRates.CHECK));
+  }
+
+  private static <T extends Topology> Campaign<T> inLab(
+      Campaign<T> campaign, Campaign.Host preparation) {
+    return campaign
+        .hostedBy(new Lab(campaign.name(), LabMain.class, preparation))
+        .needs(Need.LAB)
+        .options(
+            Lab.PROTOCOL,
+            Lab.MOUNT_OPTIONS,
+            Options.INDEX.withFallback("leveldb"),
+            Options.JOBS.withFallback(1));
   }
 }

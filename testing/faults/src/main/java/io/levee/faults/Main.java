@@ -17,8 +17,7 @@ public final class Main {
   static final int CANNOT_BE_TRIED = 3;
 
   /** By class name, because they need the broker's jars and the store campaigns do not. */
-  private static final Map<String, String> BROKER_COMMANDS =
-      Map.of("shared-storage", "shared.SharedStorageCommand");
+  private static final Map<String, String> BROKER_COMMANDS = Map.of();
 
   private Main() {}
 

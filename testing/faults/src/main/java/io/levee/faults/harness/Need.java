@@ -16,6 +16,9 @@ public enum Need {
   /** A network namespace for each node. */
   NETWORK("root and iproute2"),
   PACKET_FILTER("root and nftables"),
+  /** A virtual machine with file servers. It takes 1.5 GB in {@code /dev/shm}. */
+  LAB(
+      "root on x86-64 Debian, and apt-get install --no-install-recommends user-mode-linux nfs-kernel-server samba cifs-utils iproute2 kmod e2fsprogs"),
   STRACE("strace"),
   C_COMPILER("cc"),
   LEVEE_COMMAND("the levee command, after mvn package"),
@@ -42,6 +45,22 @@ public enum Need {
         Network.requireEmptyNamespace();
       }
       case PACKET_FILTER -> Prerequisites.requireRoot("nft");
+      case LAB -> {
+        try {
+          Prerequisites.requireRoot(
+              "linux.uml",
+              "rpc.nfsd",
+              "smbd",
+              "mount.cifs",
+              "ip",
+              "modprobe",
+              "mkfs.ext4",
+              "setpriv",
+              "unshare");
+        } catch (IOException e) {
+          throw new IOException("A lab needs " + description, e);
+        }
+      }
       case STRACE -> IoFault.checkPrerequisites();
       case C_COMPILER -> Launcher.of("cc", "--version").run();
       case LEVEE_COMMAND -> commandJar();

@@ -3,7 +3,6 @@ package io.levee.faults.shared;
 import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;
-import java.nio.file.Path;
 
 /** Runs the functions of {@code lab.sh}. One shell stays up, so that a signal costs no fork. */
 final class LabShell implements AutoCloseable {
@@ -11,24 +10,23 @@ final class LabShell implements AutoCloseable {
   private final ChildProcess shell;
   private final String protocol;
 
-  LabShell(Path directory, String protocol) throws IOException {
-    this.shell = Launcher.of(directory.resolve(Lab.SCRIPT).toString(), "serve").start();
+  LabShell(String protocol) throws IOException {
+    this.shell = Launcher.of(Lab.home().resolve(Lab.SCRIPT).toString(), "serve").start();
     this.protocol = protocol;
   }
 
   /** Does not wait for the stop: a thread can be blocked in a call to the server. */
-  void suspend(OwnerProcess owner) throws IOException, InterruptedException {
+  void suspend(Owner owner) throws IOException, InterruptedException {
     signal("STOP", owner);
   }
 
-  void resume(OwnerProcess owner) throws IOException, InterruptedException {
+  void resume(Owner owner) throws IOException, InterruptedException {
     signal("CONT", owner);
   }
 
-  private void signal(String signal, OwnerProcess owner) throws IOException, InterruptedException {
-    if (!succeeds("kill -" + signal + " " + owner.pid())
-        && !OwnerProcess.await(OwnerProcess.LIMIT, owner::hasEnded)) {
-      throw new IOException("Cannot send SIG" + signal + " to " + owner + ". See lab.log.");
+  private void signal(String signal, Owner owner) throws IOException, InterruptedException {
+    if (!succeeds("kill -" + signal + " " + owner.child.process().handle().pid())) {
+      owner.child.process().awaitExit(SharedPair.LIMIT); // only its end excuses that
     }
   }
 

@@ -1,6 +1,5 @@
 /**
- * {@code scripts/shared-storage}: takeovers on NFS and SMB. {@code SharedStorageCommand} runs on
- * the machine and boots the labs. In each, {@code TakeoverSeries} injects the faults and starts an
- * {@code OwnerMain} for each owner of the store.
+ * Takeovers and send rates on NFS and SMB. {@link io.levee.faults.shared.Lab} boots a virtual
+ * machine for each series, and the topologies and faults run inside it.
  */
 package io.levee.faults.shared;

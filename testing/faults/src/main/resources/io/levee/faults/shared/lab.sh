@@ -119,8 +119,8 @@ reconnect() { ip route flush type blackhole && ip -netns "$1" route flush type b
 
 set_up() {
   prepare_kernel
-  if [[ -d $work/../aged ]]; then
-    cp -a "$work/../aged" $lab/export/store
+  if [[ -d $work/aged ]]; then
+    cp -a "$work/aged" $lab/export/store
   fi
   add_host a
   add_host b
@@ -144,9 +144,9 @@ mount -t hostfs -o "$work" hostfs "$work" # the rest of the machine's files is r
 cd "$work" || exit
 exec 3>&1 >>lab.log 2>&1
 (
-  set -e
+  set -eo pipefail
   set_up
-  "${campaign[@]}" >&3
+  "${campaign[@]}" | sed -u 's/^/campaign: /' >&3
   if [[ -d $lab/export/store ]]; then
     cp -a $lab/export/store store
   fi

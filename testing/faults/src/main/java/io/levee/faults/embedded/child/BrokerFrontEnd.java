@@ -6,6 +6,8 @@ import io.levee.faults.embedded.child.Settings.Key;
 import io.levee.faults.system.PrivateFields;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.archive.ArchiveOptions;
+import io.levee.system.Setups;
+import io.levee.system.TestBroker;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -35,6 +37,8 @@ import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.XATransactionId;
 import org.apache.activemq.store.MessageRecoveryListener;
+import org.apache.activemq.store.PersistenceAdapter;
+import org.apache.activemq.util.IntrospectionSupport;
 
 /** An ActiveMQ broker on Levee, and JMS clients that reach it over loopback TCP. */
 final class BrokerFrontEnd implements FrontEnd {
@@ -42,10 +46,32 @@ final class BrokerFrontEnd implements FrontEnd {
   private static final int TIMEOUT_MILLIS = 60_000;
 
   private final BrokerService broker = new BrokerService();
-  private final LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
+  private final PersistenceAdapter adapter;
   private final String url;
 
   BrokerFrontEnd(Path home, Settings settings, Optional<Path> archive) throws Exception {
+    adapter = settings.is(Key.KAHADB) ? kahaDb(home, settings) : levee(home, settings, archive);
+    broker.setPersistenceAdapter(adapter);
+    broker.setDataDirectoryFile(home.resolveSibling("broker-data").toFile());
+    broker.setUseJmx(false);
+    broker.setUseShutdownHook(false);
+    broker.setAdvisorySupport(false);
+    broker.setRestartAllowed(false);
+    broker.setSchedulerSupport(!settings.is(Key.KAHADB));
+    broker.getSystemUsage().setSendFailIfNoSpace(true);
+    broker.getSystemUsage().getMemoryUsage().setLimit(64 << 20);
+    broker.addConnector("tcp://127.0.0.1:0");
+    try {
+      broker.start();
+      url = "tcp://127.0.0.1:" + broker.getTransportConnectors().get(0).getConnectUri().getPort();
+    } catch (Exception e) {
+      broker.stop();
+      throw e;
+    }
+  }
+
+  private static PersistenceAdapter levee(Path home, Settings settings, Optional<Path> archive) {
+    LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
     adapter.setDirectory(home.toFile());
     adapter.setIndex(settings.index());
     adapter.setWriteBufferSize(Long.toString(settings.get(Key.WRITE_BUFFER_BYTES)));
@@ -60,23 +86,21 @@ final class BrokerFrontEnd implements FrontEnd {
       adapter.setArchiveLimit(Long.toString(options.maxBytes()));
       adapter.setArchiveBacklog(Long.toString(options.maxBacklogBytes()));
     }
-    broker.setPersistenceAdapter(adapter);
-    broker.setDataDirectoryFile(home.resolveSibling("broker-data").toFile());
-    broker.setUseJmx(false);
-    broker.setUseShutdownHook(false);
-    broker.setAdvisorySupport(false);
-    broker.setRestartAllowed(false);
-    broker.setSchedulerSupport(true);
-    broker.getSystemUsage().setSendFailIfNoSpace(true);
-    broker.getSystemUsage().getMemoryUsage().setLimit(64 << 20);
-    broker.addConnector("tcp://127.0.0.1:0");
-    try {
-      broker.start();
-      url = "tcp://127.0.0.1:" + broker.getTransportConnectors().get(0).getConnectUri().getPort();
-    } catch (Exception e) {
-      broker.stop();
-      throw e;
+    return adapter;
+  }
+
+  /** It creates and deletes files within a few seconds of load. */
+  private PersistenceAdapter kahaDb(Path home, Settings settings) throws Exception {
+    // The expiry task would page messages in, and a read would then move its cursor.
+    Setups.defaultPolicy(broker).setExpireMessagesPeriod(0);
+    PersistenceAdapter kahaDb =
+        new TestBroker(TestBroker.Store.KAHADB, home).storeIn(home).newAdapter();
+    if (!IntrospectionSupport.setProperty(
+            kahaDb, "journalMaxFileLength", settings.number(Key.WRITE_BUFFER_BYTES))
+        || !IntrospectionSupport.setProperty(kahaDb, "cleanupInterval", 5_000L)) {
+      throw new IllegalStateException(kahaDb + " refuses small files");
     }
+    return kahaDb;
   }
 
   /** A connection with one session. */
@@ -227,6 +251,12 @@ final class BrokerFrontEnd implements FrontEnd {
     for (ActiveMQDestination queue : adapter.getDestinations()) {
       Reader reader = new Reader(queue.getPhysicalName(), contents);
       contents.attempt(() -> broker.getDestination(queue).getMessageStore().recover(reader));
+      if (!(adapter instanceof LeveePersistenceAdapter)) {
+        broker
+            .getDestination(queue)
+            .getMessageStore()
+            .resetBatching(); // KahaDB's read moves its cursor
+      }
     }
   }
 

@@ -63,6 +63,11 @@ public final class Contents {
     }
   }
 
+  /** For a store other than Levee, whose front end adds the queues. */
+  Contents() {
+    store = null;
+  }
+
   /** Reads a store that no front end has open. */
   public static List<Cell> of(MessageStore store, Settings settings) throws Exception {
     Contents contents = new Contents(store, settings);

@@ -15,6 +15,8 @@ public record Settings(Map<Key, Long> values) {
   public enum Key {
     BROKER,
     ROCKSDB,
+    /** A broker runs on KahaDB, as a control. */
+    KAHADB,
     WRITE_BUFFER_BYTES,
     INLINE_BYTES,
     CHUNK_BYTES,
@@ -90,6 +92,11 @@ public record Settings(Map<Key, Long> values) {
 
   public Settings with(Key key, boolean flag) {
     return with(key, flag ? 1 : 0);
+  }
+
+  /** Only KahaDB's queues can be read, so it gets no branches and no delayed messages. */
+  public Settings onKahaDb() {
+    return with(Key.KAHADB, true).with(Key.XA_PERCENT, 0).with(Key.DELAYED_PERCENT, 0);
   }
 
   public long get(Key key) {

@@ -126,7 +126,8 @@ public final class StoreMain {
   private void read(String name) throws Exception {
     boolean written = !writers.isEmpty();
     dropWriters();
-    Contents contents = new Contents(frontEnd.store(), settings);
+    Contents contents =
+        settings.is(Key.KAHADB) ? new Contents() : new Contents(frontEnd.store(), settings);
     if (written && settings.is(Key.BUFFERED_PERCENT)) {
       contents.attempt(frontEnd.store()::flush); // no power cut may undo what a read has found
     }
