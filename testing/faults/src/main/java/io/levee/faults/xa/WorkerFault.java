@@ -28,7 +28,8 @@ enum WorkerFault implements Fault<Object> {
 
   @Override
   public Heal inject(Round<?> round) throws IOException {
-    WorkerMain.Api api = WorkerMain.Api.values()[round.random().nextInt(2)];
+    WorkerMain.Api api =
+        round.random().nextBoolean() ? WorkerMain.Api.NARAYANA : WorkerMain.Api.SPRING;
     WorkerOrders.Worker worker = round.run().workload(WorkerOrders.class).worker(api);
     round.run().count(Fault.label(this), Fault.label(api));
     if (this == TIMEOUT) {

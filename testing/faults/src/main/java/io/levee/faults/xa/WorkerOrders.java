@@ -175,7 +175,7 @@ final class WorkerOrders extends BrokerOrders {
   }
 
   Worker worker(WorkerMain.Api api) {
-    return workers.get(api.ordinal());
+    return workers.stream().filter(worker -> worker.api == api).findFirst().orElseThrow();
   }
 
   @Override

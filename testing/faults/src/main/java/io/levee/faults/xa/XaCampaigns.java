@@ -55,7 +55,8 @@ public final class XaCampaigns {
 
   private static HaltedOrders.Plan crashPlan(Run run) {
     boolean both = run.options().text(RIG).equals("all");
-    Rig rig = both ? Rig.values()[run.number() % 2] : run.options().choice(RIG, Rig.class);
+    Rig inTurn = run.number() % 2 == 0 ? Rig.STORE : Rig.BROKER;
+    Rig rig = both ? inTurn : run.options().choice(RIG, Rig.class);
     return new HaltedOrders.Plan(rig, run.random().nextLong());
   }
 
