@@ -33,6 +33,12 @@ public final class History implements AutoCloseable {
   /** The client of the entries that the harness writes. */
   public static final String CAMPAIGN = "campaign";
 
+  /**
+   * Begins each entry. SIGKILL can cut a write off at a page boundary, and the reader then drops
+   * the fragment at the start of the next entry.
+   */
+  private static final char START = '\t';
+
   private static final int MAX_TRACE_CHARS = 300;
   private static final Set<Event> OUTCOMES =
       Set.of(Event.COMMITTED, Event.ROLLED_BACK, Event.UNKNOWN);
@@ -74,7 +80,7 @@ public final class History implements AutoCloseable {
   /** Appends an entry of a process that cannot reach the file. */
   public void write(Entry entry) {
     try {
-      out.write((entry + "\n").getBytes(UTF_8));
+      out.write((START + entry.toString().replace(START, ' ') + "\n").getBytes(UTF_8));
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot write " + file, e);
     }
@@ -193,6 +199,8 @@ public final class History implements AutoCloseable {
       for (byte next : in.readNBytes(in.available())) {
         if (next == '\n') {
           apply(Entry.parse(line.toString(UTF_8)));
+          line.reset();
+        } else if (next == START) {
           line.reset();
         } else {
           line.write(next);

@@ -40,6 +40,17 @@ class HistoryTest {
   }
 
   @Test
+  void dropsAnEntryThatAKillHasCutOff() throws IOException {
+    Path file = directory.resolve("history.txt");
+    try (History history = new History(file)) {
+      Files.writeString(file, "\t" + Instant.now() + " client 1 SEND ord");
+      history.note("a\ttab");
+
+      assertThat(history.entries(0)).extracting(Entry::detail).containsExactly("a tab");
+    }
+  }
+
+  @Test
   void aTraceHasTheItemsTransactionsAndTheFaultsBeforeThem() throws IOException {
     try (History history = new History(directory.resolve("history.txt"))) {
       history.write("campaign", Entry.NONE, Event.FAULT, "old");
