@@ -6,7 +6,7 @@ import static io.levee.faults.shared.SharedPair.LIMIT;
 import static io.levee.faults.shared.SharedPair.LOAD;
 import static io.levee.faults.shared.SharedPair.PROOF;
 
-import io.levee.faults.embedded.child.Settings.Key;
+import io.levee.faults.embedded.child.Settings;
 import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Round;
 import io.levee.faults.harness.Run;
@@ -64,7 +64,12 @@ final class Takeover {
   /** Returns when the standby has opened the store and the former owner's host is connected. */
   private void inject() throws Exception {
     switch (fault) {
-      case KILL -> former.close();
+      case KILL -> {
+        former.close();
+        try (ExportWatcher watcher = pair.watchExport()) {
+          pair.openingChanges = pair.watchOpening(watcher, standby, Integer.MAX_VALUE).size();
+        }
+      }
       case RESTART -> {
         shell.restartServer();
         compete();
@@ -157,7 +162,7 @@ final class Takeover {
             () -> standby.hasOpened() || former.hasEnded() || former.commits() >= before + PROOF),
         "neither works nor gives way");
     former.pace(IDLE_MILLIS);
-    Duration twoTries = Duration.ofSeconds(pair.settings.is(Key.BROKER) ? 25 : 5);
+    Duration twoTries = Duration.ofSeconds(pair.settings.is(Settings.Key.BROKER) ? 25 : 5);
     if (run.reaches(twoTries, () -> standby.hasOpened() || former.hasEnded())) {
       note(former + (former.hasEnded() ? " stopped first" : " ran during the takeover"));
       former.pace(BUSY_MILLIS);
@@ -185,7 +190,7 @@ final class Takeover {
       note(former + " crashed");
       run.count("former owners", "jvm-crashes");
       // LevelDB writes through memory maps, so a revoked file ends its process with SIGBUS.
-      if (pair.settings.is(Key.ROCKSDB) || pair.settings.is(Key.KAHADB)) {
+      if (pair.settings.is(Settings.Key.ROCKSDB) || pair.settings.is(Settings.Key.KAHADB)) {
         run.history()
             .report(Finding.CRASHED, "The JVM of a former owner crashed. See " + former + ".log");
       }
