@@ -2,6 +2,7 @@ package io.levee.faults.embedded;
 
 import io.levee.faults.embedded.RawFiles.Kind;
 import io.levee.faults.embedded.child.Settings;
+import io.levee.faults.embedded.child.Settings.Setting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -49,7 +50,7 @@ final class Ageing {
 
   private boolean isMoved(Copy copy) {
     return copy.key().startsWith("2")
-        && copy.value().length >= settings.get(Settings.Key.LOG_VALUE_BYTES)
+        && copy.value().length >= settings.get(Setting.LOG_VALUE_BYTES)
         && (Kind.TABLE.matches(copy.file()) || Kind.INDEX_LOG.matches(copy.file()));
   }
 
@@ -59,7 +60,7 @@ final class Ageing {
 
   /** Returns whether the store shows every sign that its options allow. */
   boolean isComplete() {
-    boolean logsValues = settings.get(Settings.Key.LOG_VALUE_BYTES) != Settings.NO_LOGGED_VALUES;
+    boolean logsValues = settings.get(Setting.LOG_VALUE_BYTES) != Settings.NO_LOGGED_VALUES;
     return signs.size() == Sign.values().length - (logsValues ? 0 : 1);
   }
 }

@@ -6,7 +6,7 @@ import io.levee.faults.archive.ArchiveVolume;
 import io.levee.faults.archive.Ledger;
 import io.levee.faults.archive.StoredMessages;
 import io.levee.faults.embedded.child.Contents;
-import io.levee.faults.embedded.child.Settings.Key;
+import io.levee.faults.embedded.child.Settings.Setting;
 import io.levee.faults.embedded.child.StoreChild;
 import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Run;
@@ -60,14 +60,14 @@ public final class ArchivedStore extends Embedded {
         incidents.stream().flatMap(incident -> incident.archive().stream()).toList();
     settings =
         settings.with(
-            Key.ARCHIVE_WAKE_COMMITS,
+            Setting.ARCHIVE_WAKE_COMMITS,
             random.nextBoolean() || incidents.isEmpty() ? random.nextInt(1, 6) : 0);
-    limit(random.nextInt(5) == 0, Key.ARCHIVE_RETENTION_MILLIS, 2_000);
-    limit(random.nextInt(5) == 0, Key.ARCHIVE_BYTES, MIB);
+    limit(random.nextInt(5) == 0, Setting.ARCHIVE_RETENTION_MILLIS, 2_000);
+    limit(random.nextInt(5) == 0, Setting.ARCHIVE_BYTES, MIB);
     // The workload could overrun this limit even on a healthy disk, where no gap is accepted.
     limit(
         random.nextInt(3) == 0 && faults.stream().anyMatch(ArchiveFault::isOutage),
-        Key.ARCHIVE_BACKLOG_BYTES,
+        Setting.ARCHIVE_BACKLOG_BYTES,
         MIB);
     volume =
         faults.stream().anyMatch(ArchiveFault::needsDisk)
@@ -85,7 +85,7 @@ public final class ArchivedStore extends Embedded {
   }
 
   /** Makes an option small enough to act within a round. */
-  private void limit(boolean chosen, Key key, long value) {
+  private void limit(boolean chosen, Setting key, long value) {
     if (chosen) {
       settings = settings.with(key, value);
       run.count("small limit", Fault.label(key));
@@ -165,7 +165,7 @@ public final class ArchivedStore extends Embedded {
   }
 
   void allowOverrun() {
-    if (settings.is(Key.ARCHIVE_BACKLOG_BYTES)) {
+    if (settings.is(Setting.ARCHIVE_BACKLOG_BYTES)) {
       allowGap();
     }
   }

@@ -45,7 +45,11 @@ final class Census {
       List<String> parts = keysOf(copy);
       Optional<String> name =
           Names.find(copy.value())
-              .or(() -> Names.find(HEX.parseHex(copy.key())))
+              .or(
+                  () ->
+                      copy.key().startsWith(BRANCH)
+                          ? Names.findBranch(copy.value())
+                          : Names.find(HEX.parseHex(copy.key())))
               .or(() -> parts.size() > 1 ? findName(parts.get(1)) : Optional.empty());
       if (name.isPresent()) {
         related.computeIfAbsent(name.get(), first -> new HashSet<>()).addAll(parts);

@@ -1,7 +1,7 @@
 package io.levee.faults.embedded;
 
 import io.levee.faults.archive.ArchiveOracle;
-import io.levee.faults.embedded.child.Settings.Key;
+import io.levee.faults.embedded.child.Settings.Setting;
 import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Round;
 import io.levee.faults.system.Directories;
@@ -57,7 +57,8 @@ public record CutCopy() implements Fault<ArchivedStore> {
     long commit = store.awaitArchived().commit();
     store.stop(); // rclone fails if a file vanishes
     rclone(store, copy).run();
-    if (store.settings.is(Key.ARCHIVE_RETENTION_MILLIS) || store.settings.is(Key.ARCHIVE_BYTES)) {
+    if (store.settings.is(Setting.ARCHIVE_RETENTION_MILLIS)
+        || store.settings.is(Setting.ARCHIVE_BYTES)) {
       oracle.allowMissingFiles(); // the retention has deleted some before they were copied
     }
     oracle.settle(range -> range.lastCommit() >= commit, Duration.ZERO);

@@ -5,7 +5,7 @@ import io.levee.faults.check.Prefix;
 import io.levee.faults.check.Prefix.Bound;
 import io.levee.faults.check.Prefix.Violation;
 import io.levee.faults.embedded.child.Settings;
-import io.levee.faults.embedded.child.Settings.Key;
+import io.levee.faults.embedded.child.Settings.Setting;
 import io.levee.faults.embedded.child.StoreChild;
 import io.levee.faults.embedded.child.StoreChild.Reply;
 import io.levee.faults.history.Finding;
@@ -80,7 +80,7 @@ final class DamagedCopies {
     for (boolean skip : List.of(false, true)) {
       Directories.copy(store.home, copy);
       StoreChild child = store.take(false);
-      Settings settings = store.settings.with(Key.SKIP_DAMAGED, skip);
+      Settings settings = store.settings.with(Setting.SKIP_DAMAGED, skip);
       Trial trial =
           use(
               child,
@@ -96,9 +96,9 @@ final class DamagedCopies {
   }
 
   void runTrial(SplittableRandom random) throws Exception {
-    Settings settings = store.settings.with(Key.SKIP_DAMAGED, random.nextBoolean());
+    Settings settings = store.settings.with(Setting.SKIP_DAMAGED, random.nextBoolean());
     Damage damage = Damage.choose(settings.store(store.home), random);
-    String context = damage + " with skipDamagedMessages=" + settings.is(Key.SKIP_DAMAGED);
+    String context = damage + " with skipDamagedMessages=" + settings.is(Setting.SKIP_DAMAGED);
     store.run.history().note(context);
     Directories.copy(store.home, copy);
     damage.applyTo(settings.store(copy));
@@ -149,7 +149,7 @@ final class DamagedCopies {
     Set<String> warnings = new HashSet<>();
     for (Reply reply : all) {
       reply.requireAlive("a damaged store");
-      Finding.FAILED.unless(settings.is(Key.BROKER) || !reply.isForeignFailure(), reply.text());
+      Finding.FAILED.unless(settings.is(Setting.BROKER) || !reply.isForeignFailure(), reply.text());
       warnings.addAll(reply.warnings());
     }
     List<Violation> violations = new ArrayList<>();

@@ -4,7 +4,7 @@ import io.levee.faults.check.Prefix;
 import io.levee.faults.check.Prefix.Cell;
 import io.levee.faults.embedded.RawFiles.Kind;
 import io.levee.faults.embedded.child.Names;
-import io.levee.faults.embedded.child.Settings.Key;
+import io.levee.faults.embedded.child.Settings.Setting;
 import io.levee.faults.embedded.child.StoreChild;
 import io.levee.faults.embedded.child.StoreChild.Reply;
 import io.levee.faults.harness.Run;
@@ -215,7 +215,7 @@ final class DamagedStore {
   void interruptStart() throws IOException, InterruptedException {
     run.count("crash", "in-skip-start");
     StoreChild child = store.take(true);
-    child.submit("open", home, store.settings.with(Key.SKIP_DAMAGED, true));
+    child.submit("open", home, store.settings.with(Setting.SKIP_DAMAGED, true));
     // A new JVM takes a while to reach the store.
     for (int left = 300; left > 0 && !hasNewNames(); left--) {
       Thread.sleep(10);
@@ -237,7 +237,7 @@ final class DamagedStore {
     String action = skipDamaged ? "skip-start" : "start";
     String name = store.newRead();
     StoreChild child = store.take(false);
-    Reply opened = child.call("open", home, store.settings.with(Key.SKIP_DAMAGED, skipDamaged));
+    Reply opened = child.call("open", home, store.settings.with(Setting.SKIP_DAMAGED, skipDamaged));
     Reply read = opened.isDone() ? child.call("read", name) : opened;
     List<Cell> content = store.prefix.content(name);
     if (read.isDone()) {

@@ -4,7 +4,7 @@ import io.levee.faults.check.Prefix;
 import io.levee.faults.check.Prefix.Bound;
 import io.levee.faults.embedded.child.Names;
 import io.levee.faults.embedded.child.Settings;
-import io.levee.faults.embedded.child.Settings.Key;
+import io.levee.faults.embedded.child.Settings.Setting;
 import io.levee.faults.embedded.child.StoreChild;
 import io.levee.faults.embedded.child.StoreChild.Reply;
 import io.levee.faults.harness.Campaign;
@@ -95,16 +95,18 @@ public class Embedded implements Topology {
     settings =
         Settings.random(random, broker)
             .with(
-                Key.ROCKSDB,
+                Setting.ROCKSDB,
                 run.options().optional(Options.INDEX).map("rocksdb"::equals).orElse(rocksDb))
-            .with(Key.RESERVE_BYTES, upcoming.contains(StoreFault.DISK_FULL) ? RESERVE_BYTES : 0);
+            .with(
+                Setting.RESERVE_BYTES, upcoming.contains(StoreFault.DISK_FULL) ? RESERVE_BYTES : 0);
     if (combined) {
       settings =
           settings
-              .with(Key.WRITERS, 1 << random.nextInt(3))
-              .with(Key.BUFFERED_PERCENT, broker ? 0 : List.of(0, 40, 90).get(random.nextInt(3)));
+              .with(Setting.WRITERS, 1 << random.nextInt(3))
+              .with(
+                  Setting.BUFFERED_PERCENT, broker ? 0 : List.of(0, 40, 90).get(random.nextInt(3)));
     } else if (copied && run.number() % 3 == 2) {
-      settings = settings.with(Key.RESERVE_BYTES, 1 << 20); // a reserve adds the ballast file
+      settings = settings.with(Setting.RESERVE_BYTES, 1 << 20); // a reserve adds the ballast file
     }
   }
 
@@ -159,7 +161,7 @@ public class Embedded implements Topology {
     home = newPath("store");
     run.history().note(settings.toString());
     run.count("index", settings.index());
-    run.count("front end", settings.is(Key.BROKER) ? "broker" : "embedded");
+    run.count("front end", settings.is(Setting.BROKER) ? "broker" : "embedded");
   }
 
   private void mount(String type, long mebibytes) throws IOException {
@@ -211,7 +213,7 @@ public class Embedded implements Topology {
 
   /** Returns a pooled child. It ends with the series, unless it is released. */
   final StoreChild take(boolean victim) throws IOException {
-    Optional<StoreChild> idle = pool.take(settings.is(Key.BROKER), victim);
+    Optional<StoreChild> idle = pool.take(settings.is(Setting.BROKER), victim);
     idle.ifPresent(child -> child.assign(run.history(), run.directory().resolve("store.log")));
     idle.ifPresent(children::add);
     StoreChild child = idle.isPresent() ? idle.get() : launch(pool.launcher(false, false));
@@ -221,7 +223,8 @@ public class Embedded implements Topology {
 
   /** Starts a child that is not reused. RocksDB's library would dominate every copy of a store. */
   final StoreChild launch(List<String> wrapper, boolean writev) throws IOException {
-    return launch(pool.launcher(!combined && !settings.is(Key.ROCKSDB), writev).wrapper(wrapper));
+    return launch(
+        pool.launcher(!combined && !settings.is(Setting.ROCKSDB), writev).wrapper(wrapper));
   }
 
   final StoreChild launch(Launcher launcher) throws IOException {
@@ -235,7 +238,7 @@ public class Embedded implements Topology {
   final void release(StoreChild child) {
     children.remove(child);
     if (pooled.remove(child)) {
-      pool.release(settings.is(Key.BROKER), child);
+      pool.release(settings.is(Setting.BROKER), child);
     } else {
       child.close();
     }
@@ -258,7 +261,9 @@ public class Embedded implements Topology {
   final String inspect(Path other) throws IOException, InterruptedException {
     String read = newRead();
     StoreChild child = take(false);
-    child.call("open", other, settings.with(Key.SKIP_DAMAGED, false)).require("opening " + other);
+    child
+        .call("open", other, settings.with(Setting.SKIP_DAMAGED, false))
+        .require("opening " + other);
     child.call("read", read).require("reading " + other);
     child.call("close").require("closing " + other);
     release(child);
@@ -334,12 +339,19 @@ public class Embedded implements Topology {
     StoreChild child = running();
     long wanted = child.confirmations() + confirmations;
     child.call("run", 0).require("a start of the writers");
-    long start = System.nanoTime();
-    while (child.confirmations() < wanted) { // a slower poll would miss the first commits
+    long seen = -1;
+    long progress = 0;
+    while (seen < wanted) { // a slower poll would miss the first commits
+      if (child.confirmations() > seen) {
+        seen = child.confirmations();
+        progress = System.nanoTime();
+      }
+
       child.process().requireAlive();
       requireNoFailure(child);
       Finding.STALLED.unless(
-          System.nanoTime() - start < Run.LIMIT.toNanos(), "The writers do not commit");
+          System.nanoTime() - progress < ANSWER_LIMIT.toNanos(),
+          "No commit was confirmed for " + ANSWER_LIMIT.toSeconds() + " s");
       Thread.sleep(1);
     }
     return child;

@@ -2,7 +2,7 @@ package io.levee.faults.embedded;
 
 import io.levee.faults.archive.ArchiveFault;
 import io.levee.faults.archive.DamagedFile;
-import io.levee.faults.embedded.child.Settings.Key;
+import io.levee.faults.embedded.child.Settings.Setting;
 import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Need;
 import io.levee.faults.harness.Round;
@@ -173,7 +173,7 @@ public record Incident(Optional<ArchiveFault> archive, Optional<StoreFault> stor
     }
     on.work(10);
     on.run.count(on.await(STALL).archived() ? "archive went on" : "archive stalled", fault);
-    if (on.settings.is(Key.ARCHIVE_BACKLOG_BYTES) || random.nextInt(3) == 0) {
+    if (on.settings.is(Setting.ARCHIVE_BACKLOG_BYTES) || random.nextInt(3) == 0) {
       on.churn(OVERRUN_BYTES);
     }
   }
@@ -229,7 +229,7 @@ public record Incident(Optional<ArchiveFault> archive, Optional<StoreFault> stor
     on.volume.remove(file);
     // A store lists its archive when it opens, and four times per retention or once a minute.
     strikeStore(on, random);
-    boolean listsSoon = on.settings.is(Key.ARCHIVE_RETENTION_MILLIS);
+    boolean listsSoon = on.settings.is(Setting.ARCHIVE_RETENTION_MILLIS);
     if (!listsSoon && (store.isEmpty() || is(StoreFault.DISK_FULL))) {
       on.restart();
     }

@@ -1,7 +1,7 @@
 package io.levee.faults.embedded;
 
 import io.levee.faults.embedded.child.Settings;
-import io.levee.faults.embedded.child.Settings.Key;
+import io.levee.faults.embedded.child.Settings.Setting;
 import io.levee.faults.embedded.child.StoreChild;
 import io.levee.faults.embedded.child.StoreMain;
 import io.levee.faults.harness.Option;
@@ -33,7 +33,8 @@ public final class Migration {
 
   static void interrupt(Embedded main, int round, SplittableRandom random) throws Exception {
     // Housekeeping would expire recorded messages.
-    Settings settings = main.settings.with(Key.BROKER, false).with(Key.HOUSEKEEPING_MILLIS, 0);
+    Settings settings =
+        main.settings.with(Setting.BROKER, false).with(Setting.HOUSEKEEPING_MILLIS, 0);
     try (Embedded store = new Embedded(main, settings, "m" + round + "r")) {
       Optional<Path> checkout = main.run.options().optional(BASELINE).map(Path::of);
       if (checkout.isPresent()) {
@@ -76,7 +77,7 @@ public final class Migration {
                 scratch -> new Baseline(Build.prepare(checkout, Optional.empty(), scratch)))
             .build();
     Settings settings = store.settings;
-    store.settings = settings.with(Key.FORMAT_1, true).with(Key.DELAYED_PERCENT, 0);
+    store.settings = settings.with(Setting.FORMAT_1, true).with(Setting.DELAYED_PERCENT, 0);
     store.startIn(store.launch(build.launcher(StoreChild.JVM_OPTIONS, StoreMain.class)));
     store.work(random.nextInt(200, 600));
     if (random.nextBoolean()) {

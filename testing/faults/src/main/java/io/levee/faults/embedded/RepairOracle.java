@@ -149,7 +149,7 @@ final class RepairOracle {
     return back;
   }
 
-  /** Reports what was stored and an earlier repair saved, and a later one does not. */
+  /** Returns what was stored and an earlier repair saved, and a later one does not. */
   List<String> destroyed(List<Cell> earlier, List<Cell> later) {
     List<String> lost = new ArrayList<>(missing(later));
     lost.removeAll(missing(earlier));

@@ -2,7 +2,7 @@ package io.levee.faults.embedded;
 
 import io.levee.faults.check.Prefix.Bound;
 import io.levee.faults.embedded.child.Names;
-import io.levee.faults.embedded.child.Settings.Key;
+import io.levee.faults.embedded.child.Settings.Setting;
 import io.levee.faults.embedded.child.StoreChild;
 import io.levee.faults.embedded.child.StoreChild.Reply;
 import io.levee.faults.harness.Fault;
@@ -123,7 +123,7 @@ public enum StoreFault implements Fault<Embedded> {
   /** A format 1 store has a LevelDB index. */
   @Override
   public boolean appliesTo(Embedded store) {
-    return this != KILL_IN_MIGRATION || !store.settings.is(Key.ROCKSDB);
+    return this != KILL_IN_MIGRATION || !store.settings.is(Setting.ROCKSDB);
   }
 
   boolean mayEndProcess() {
@@ -189,7 +189,7 @@ public enum StoreFault implements Fault<Embedded> {
           store.damaged.start(true);
         } else {
           store.stop();
-          store.settings = store.settings.with(Key.SKIP_DAMAGED, true);
+          store.settings = store.settings.with(Setting.SKIP_DAMAGED, true);
           store.work(10);
         }
       }
@@ -258,7 +258,8 @@ public enum StoreFault implements Fault<Embedded> {
       IoFault fault;
       do {
         fault = IoFault.choose(random, lasting, attempt);
-      } while (store.settings.is(Key.BROKER) && fault.calls().equals("write")); // hits the sockets
+      } while (store.settings.is(Setting.BROKER)
+          && fault.calls().equals("write")); // hits the sockets
       store.run.history().note(fault.toString());
       store.stop();
       String reaction =
@@ -289,7 +290,8 @@ public enum StoreFault implements Fault<Embedded> {
     String reaction = "open-refused";
     if (replies.get(0).isDone()) {
       Reply read = store.read();
-      Reply work = child.call("work", TRANSACTIONS_PER_WRITER * store.settings.get(Key.WRITERS));
+      Reply work =
+          child.call("work", TRANSACTIONS_PER_WRITER * store.settings.get(Setting.WRITERS));
       Finding.FAILED.unless(
           read.isDone() || child.confirmations() == 0, "It commits after " + read.text());
       replies.addAll(List.of(read, work, child.call("close")));
@@ -309,14 +311,15 @@ public enum StoreFault implements Fault<Embedded> {
   /** The embedded store may fail only with its own exception. */
   private static void requireRefusal(Embedded store, Reply reply) {
     reply.requireAlive("a store with a failing disk");
-    Finding.FAILED.unless(store.settings.is(Key.BROKER) || !reply.isForeignFailure(), reply.text());
+    Finding.FAILED.unless(
+        store.settings.is(Setting.BROKER) || !reply.isForeignFailure(), reply.text());
   }
 
   private static void fillDisk(Embedded store, SplittableRandom random) throws Exception {
     StoreChild child = store.load(random.nextInt(20, store.combined ? 40 : 400));
     Path filler = store.disk.resolve("filler");
     // Small writes give the store time to notice; large ones take the reserve at once.
-    ScratchFileSystem.fill(filler, 4096 << 4 * random.nextInt(4));
+    ScratchFileSystem.fill(filler, 4096 << (4 * random.nextInt(4)));
     int pause = random.nextBoolean() ? 10 : 100;
     for (int left = random.nextInt(100, 600); left > 0; left -= pause) {
       ScratchFileSystem.fill(filler, 4096); // takes what the store has freed
@@ -332,7 +335,9 @@ public enum StoreFault implements Fault<Embedded> {
       reply = resume(store, child);
     }
     Finding.FAILED.unless(
-        !reply.text().startsWith("DISK_"), "The disk has room again: " + reply.text());
+        reply.isDone()
+            || !(reply.text().startsWith("DISK_") || child.call("stopped").text().equals("false")),
+        "The disk has room again: " + reply.text());
     if (reply.isDone()) {
       store.run.count("full disk", refused ? "refused-then-resumed" : "unaffected");
       if (!store.combined) {

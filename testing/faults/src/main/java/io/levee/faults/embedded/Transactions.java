@@ -2,7 +2,7 @@ package io.levee.faults.embedded;
 
 import io.levee.faults.check.Prefix.Cell;
 import io.levee.faults.embedded.child.Names;
-import io.levee.faults.embedded.child.Settings.Key;
+import io.levee.faults.embedded.child.Settings.Setting;
 import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Run;
 import io.levee.faults.harness.Workload;
@@ -136,7 +136,7 @@ final class Transactions implements Workload {
     }
     store.running().call("limit", ALLOWANCE_BYTES).require("a limit");
     // The long pause leaves a housekeeping round without deletions between two messages.
-    long interval = store.settings.get(Key.HOUSEKEEPING_MILLIS);
+    long interval = store.settings.get(Setting.HOUSEKEEPING_MILLIS);
     long pause = store.random.nextInt(4) == 0 ? interval / 4 : 2 * interval + 400;
     Thread.sleep(3_000); // or the compactions that are still due would reclaim the backlog too
     for (int i = 0; i < BACKLOG_MESSAGES; i++) {

@@ -85,14 +85,14 @@ public final class SharedPair implements Topology {
     String owner = run.options().text(OWNER);
     Settings settings =
         Settings.random(run.random(), !owner.equals("embedded"))
-            .with(Settings.Key.ROCKSDB, run.options().text(Options.INDEX).equals("rocksdb"))
-            .with(Settings.Key.STANDBY, true)
-            .with(Settings.Key.WRITERS, 2)
-            .with(Settings.Key.BUFFERED_PERCENT, 0)
-            .with(Settings.Key.HOUSEKEEPING_MILLIS, 1_000)
+            .with(Settings.Setting.ROCKSDB, run.options().text(Options.INDEX).equals("rocksdb"))
+            .with(Settings.Setting.STANDBY, true)
+            .with(Settings.Setting.WRITERS, 2)
+            .with(Settings.Setting.BUFFERED_PERCENT, 0)
+            .with(Settings.Setting.HOUSEKEEPING_MILLIS, 1_000)
             // Each round rolls segments, and the collector has to move values to free one.
-            .with(Settings.Key.WRITE_BUFFER_BYTES, 128 << 10)
-            .with(Settings.Key.LOG_VALUE_BYTES, 256);
+            .with(Settings.Setting.WRITE_BUFFER_BYTES, 128 << 10)
+            .with(Settings.Setting.LOG_VALUE_BYTES, 256);
     return owner.equals("kahadb") ? settings.onKahaDb() : settings;
   }
 
@@ -223,7 +223,7 @@ public final class SharedPair implements Topology {
 
   /** The drain shows that each branch can end, and that each delayed message still arrives. */
   private void checkAndDrain() throws Exception {
-    if (!settings.is(Settings.Key.KAHADB)) {
+    if (!settings.is(Settings.Setting.KAHADB)) {
       call("close");
       String faults = call("check", settings.store(home(activeHost)), settings);
       Finding.INCONSISTENT.unless(faults.isEmpty(), "StoreCheck finds " + faults);

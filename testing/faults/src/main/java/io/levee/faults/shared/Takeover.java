@@ -162,7 +162,7 @@ final class Takeover {
             () -> standby.hasOpened() || former.hasEnded() || former.commits() >= before + PROOF),
         "neither works nor gives way");
     former.pace(IDLE_MILLIS);
-    Duration twoTries = Duration.ofSeconds(pair.settings.is(Settings.Key.BROKER) ? 25 : 5);
+    Duration twoTries = Duration.ofSeconds(pair.settings.is(Settings.Setting.BROKER) ? 25 : 5);
     if (run.reaches(twoTries, () -> standby.hasOpened() || former.hasEnded())) {
       note(former + (former.hasEnded() ? " stopped first" : " ran during the takeover"));
       former.pace(BUSY_MILLIS);
@@ -190,7 +190,7 @@ final class Takeover {
       note(former + " crashed");
       run.count("former owners", "jvm-crashes");
       // LevelDB writes through memory maps, so a revoked file ends its process with SIGBUS.
-      if (pair.settings.is(Settings.Key.ROCKSDB) || pair.settings.is(Settings.Key.KAHADB)) {
+      if (pair.settings.is(Settings.Setting.ROCKSDB) || pair.settings.is(Settings.Setting.KAHADB)) {
         run.history()
             .report(Finding.CRASHED, "The JVM of a former owner crashed. See " + former + ".log");
       }

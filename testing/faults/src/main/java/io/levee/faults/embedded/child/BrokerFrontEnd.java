@@ -2,7 +2,7 @@ package io.levee.faults.embedded.child;
 
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.faults.check.Prefix;
-import io.levee.faults.embedded.child.Settings.Key;
+import io.levee.faults.embedded.child.Settings.Setting;
 import io.levee.faults.system.PrivateFields;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.archive.ArchiveOptions;
@@ -50,14 +50,14 @@ final class BrokerFrontEnd implements FrontEnd {
   private final String url;
 
   BrokerFrontEnd(Path home, Settings settings, Optional<Path> archive) throws Exception {
-    adapter = settings.is(Key.KAHADB) ? kahaDb(home, settings) : levee(home, settings, archive);
+    adapter = settings.is(Setting.KAHADB) ? kahaDb(home, settings) : levee(home, settings, archive);
     broker.setPersistenceAdapter(adapter);
     broker.setDataDirectoryFile(home.resolveSibling("broker-data").toFile());
     broker.setUseJmx(false);
     broker.setUseShutdownHook(false);
     broker.setAdvisorySupport(false);
     broker.setRestartAllowed(false);
-    broker.setSchedulerSupport(!settings.is(Key.KAHADB));
+    broker.setSchedulerSupport(!settings.is(Setting.KAHADB));
     broker.getSystemUsage().setSendFailIfNoSpace(true);
     broker.getSystemUsage().getMemoryUsage().setLimit(64 << 20);
     broker.addConnector("tcp://127.0.0.1:0");
@@ -74,11 +74,11 @@ final class BrokerFrontEnd implements FrontEnd {
     LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
     adapter.setDirectory(home.toFile());
     adapter.setIndex(settings.index());
-    adapter.setWriteBufferSize(Long.toString(settings.get(Key.WRITE_BUFFER_BYTES)));
-    adapter.setInlineLimit(Long.toString(settings.get(Key.INLINE_BYTES)));
-    adapter.setLogValueSize(Long.toString(settings.get(Key.LOG_VALUE_BYTES)));
-    adapter.setDiskReserve(Long.toString(settings.get(Key.RESERVE_BYTES)));
-    adapter.setSkipDamagedMessages(settings.is(Key.SKIP_DAMAGED));
+    adapter.setWriteBufferSize(Long.toString(settings.get(Setting.WRITE_BUFFER_BYTES)));
+    adapter.setInlineLimit(Long.toString(settings.get(Setting.INLINE_BYTES)));
+    adapter.setLogValueSize(Long.toString(settings.get(Setting.LOG_VALUE_BYTES)));
+    adapter.setDiskReserve(Long.toString(settings.get(Setting.RESERVE_BYTES)));
+    adapter.setSkipDamagedMessages(settings.is(Setting.SKIP_DAMAGED));
     if (archive.isPresent()) {
       ArchiveOptions options = settings.archive(archive.get());
       adapter.setArchiveDirectory(options.directory().toString());
@@ -96,7 +96,7 @@ final class BrokerFrontEnd implements FrontEnd {
     PersistenceAdapter kahaDb =
         new TestBroker(TestBroker.Store.KAHADB, home).storeIn(home).newAdapter();
     if (!IntrospectionSupport.setProperty(
-            kahaDb, "journalMaxFileLength", settings.number(Key.WRITE_BUFFER_BYTES))
+            kahaDb, "journalMaxFileLength", settings.number(Setting.WRITE_BUFFER_BYTES))
         || !IntrospectionSupport.setProperty(kahaDb, "cleanupInterval", 5_000L)) {
       throw new IllegalStateException(kahaDb + " refuses small files");
     }
@@ -223,8 +223,10 @@ final class BrokerFrontEnd implements FrontEnd {
 
     @Override
     public void disconnect() throws JMSException {
-      try (Connection first = local == null ? null : local.connection;
-          Connection second = xa == null ? null : xa.connection) {
+      Connection first = local == null ? null : local.connection;
+      Connection second = xa == null ? null : xa.connection;
+      try (first;
+          second) {
         local = null;
         xa = null;
       }

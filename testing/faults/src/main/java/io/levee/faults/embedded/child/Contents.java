@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.activemq.command.ActiveMQBytesMessage;
+import org.apache.activemq.command.CommandTypes;
 import org.apache.activemq.openwire.OpenWireFormat;
 import org.apache.activemq.util.ByteSequence;
 
@@ -52,13 +53,13 @@ public final class Contents {
   Contents(MessageStore store, Settings settings) {
     this.store = store;
     attempt(this::readBranches);
-    if (settings.is(Settings.Key.BROKER)) {
+    if (settings.is(Settings.Setting.BROKER)) {
       attempt(this::readScheduled);
       return;
     }
     attempt(
         () -> store.collections().list().forEach(info -> attempt(() -> readItems(info.name()))));
-    if (!settings.is(Settings.Key.FORMAT_1)) {
+    if (!settings.is(Settings.Setting.FORMAT_1)) {
       attempt(() -> store.destinations().forEach(info -> attempt(() -> readJobs(info))));
     }
   }
@@ -71,7 +72,7 @@ public final class Contents {
   /** Reads a store that no front end has open. */
   public static List<Cell> of(MessageStore store, Settings settings) throws Exception {
     Contents contents = new Contents(store, settings);
-    contents.readQueues(settings.is(Settings.Key.BROKER));
+    contents.readQueues(settings.is(Settings.Setting.BROKER));
     contents.requireComplete();
     return contents.cells();
   }
@@ -109,7 +110,7 @@ public final class Contents {
 
   private void readBranches() {
     for (BranchInfo branch : store.dtx().list(0, 100_000).items()) {
-      String name = Names.find(branch.id().globalId().toArray()).orElse("xid" + branch.id());
+      String name = Names.findBranch(branch.id().globalId().toArray()).orElse("xid" + branch.id());
       others.add(new Cell(name, Names.BRANCH + branch.state()));
     }
   }
@@ -156,7 +157,7 @@ public final class Contents {
       return;
     }
     OpenWireFormat format = new OpenWireFormat();
-    format.setVersion(org.apache.activemq.command.CommandTypes.PROTOCOL_STORE_VERSION);
+    format.setVersion(CommandTypes.PROTOCOL_STORE_VERSION);
     OfflineJobs.Visitor visitor =
         (job, sent) -> {
           if (!sent) {

@@ -1,7 +1,7 @@
 package io.levee.faults.embedded.child;
 
 import io.levee.faults.check.Prefix;
-import io.levee.faults.embedded.child.Settings.Key;
+import io.levee.faults.embedded.child.Settings.Setting;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.BranchId;
@@ -34,13 +34,13 @@ final class EmbeddedFrontEnd implements FrontEnd {
     StoreOptions options =
         settings
             .options()
-            .withDiskReserveBytes(settings.get(Key.RESERVE_BYTES))
-            .withSkipDamagedMessages(settings.is(Key.SKIP_DAMAGED));
+            .withDiskReserveBytes(settings.get(Setting.RESERVE_BYTES))
+            .withSkipDamagedMessages(settings.is(Setting.SKIP_DAMAGED));
     if (archive.isPresent()) {
       options = options.withArchive(settings.archive(archive.get()));
     }
-    store = open(home, options, settings.is(Key.STANDBY));
-    identities = settings.is(Key.IDENTITIES);
+    store = open(home, options, settings.is(Setting.STANDBY));
+    identities = settings.is(Setting.IDENTITIES);
   }
 
   private static LevelDbMessageStore open(Path home, StoreOptions options, boolean standby)

@@ -31,8 +31,14 @@ public final class Names {
 
   private Names() {}
 
+  /** That of a branch differs, because a broker's message has its XID before its own marker. */
   public static String marker(String name) {
-    return "swarm#" + name + "#";
+    return (name.matches(".*\\.x\\d+") ? "branch#" : "swarm#") + name + "#";
+  }
+
+  /** Returns the name in the XID that a stored record holds. */
+  public static Optional<String> findBranch(byte[] record) {
+    return find(new String(record, StandardCharsets.ISO_8859_1).replace("branch#", "swarm#"));
   }
 
   /** Returns the name in the first marker of a stored record. */

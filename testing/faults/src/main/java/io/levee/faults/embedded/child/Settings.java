@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /** The front end, the store's options and the workload's mix, in a form for a child JVM. */
-public record Settings(Map<Key, Long> values) {
+public record Settings(Map<Setting, Long> values) {
 
   /** A key that is not set is 0. A flag is 0 or 1. */
-  public enum Key {
+  public enum Setting {
     BROKER,
     ROCKSDB,
     /** A broker runs on KahaDB, as a control. */
@@ -53,20 +53,20 @@ public record Settings(Map<Key, Long> values) {
   /** Draws a LevelDB store with four writers. Small buffers let it age within a megabyte or two. */
   public static Settings random(SplittableRandom random, boolean broker) {
     return new Settings(Map.of())
-        .with(Key.BROKER, broker)
-        .with(Key.WRITE_BUFFER_BYTES, oneOf(random, 64, 64, 64, 128, 128, 256) * KIB)
-        .with(Key.INLINE_BYTES, oneOf(random, 0, 1, 4, 4, 4, 64) * KIB)
-        .with(Key.CHUNK_BYTES, oneOf(random, 4, 16, 256, 256) * KIB)
+        .with(Setting.BROKER, broker)
+        .with(Setting.WRITE_BUFFER_BYTES, oneOf(random, 64, 64, 64, 128, 128, 256) * KIB)
+        .with(Setting.INLINE_BYTES, oneOf(random, 0, 1, 4, 4, 4, 64) * KIB)
+        .with(Setting.CHUNK_BYTES, oneOf(random, 4, 16, 256, 256) * KIB)
         .with(
-            Key.LOG_VALUE_BYTES,
+            Setting.LOG_VALUE_BYTES,
             oneOf(random, 1, 64, 256, 256, 256, 256, 256, KIB, NO_LOGGED_VALUES))
-        .with(Key.HOUSEKEEPING_MILLIS, broker ? 1_000 : oneOf(random, 20, 40))
-        .with(Key.IDENTITIES, random.nextBoolean())
-        .with(Key.WRITERS, 4)
-        .with(Key.BUFFERED_PERCENT, broker ? 0 : 40)
-        .with(Key.XA_PERCENT, oneOf(random, 5, 15, 40))
-        .with(Key.DELAYED_PERCENT, oneOf(random, 2, 5, 15))
-        .with(Key.SEED, random.nextLong());
+        .with(Setting.HOUSEKEEPING_MILLIS, broker ? 1_000 : oneOf(random, 20, 40))
+        .with(Setting.IDENTITIES, random.nextBoolean())
+        .with(Setting.WRITERS, 4)
+        .with(Setting.BUFFERED_PERCENT, broker ? 0 : 40)
+        .with(Setting.XA_PERCENT, oneOf(random, 5, 15, 40))
+        .with(Setting.DELAYED_PERCENT, oneOf(random, 2, 5, 15))
+        .with(Setting.SEED, random.nextLong());
   }
 
   private static long oneOf(SplittableRandom random, int... values) {
@@ -75,65 +75,65 @@ public record Settings(Map<Key, Long> values) {
 
   /** Reverses {@link #toString}. */
   static Settings parse(String text) {
-    Map<Key, Long> values = new EnumMap<>(Key.class);
+    Map<Setting, Long> values = new EnumMap<>(Setting.class);
     for (String field : text.split(",", -1)) {
       String[] parts = field.split("=", 2);
-      values.put(Key.valueOf(parts[0]), Long.parseLong(parts[1]));
+      values.put(Setting.valueOf(parts[0]), Long.parseLong(parts[1]));
     }
     return new Settings(values);
   }
 
-  public Settings with(Key key, long value) {
-    Map<Key, Long> changed = new EnumMap<>(Key.class);
+  public Settings with(Setting key, long value) {
+    Map<Setting, Long> changed = new EnumMap<>(Setting.class);
     changed.putAll(values);
     changed.put(key, value);
     return new Settings(changed);
   }
 
-  public Settings with(Key key, boolean flag) {
+  public Settings with(Setting key, boolean flag) {
     return with(key, flag ? 1 : 0);
   }
 
   /** Only KahaDB's queues can be read, so it gets no branches and no delayed messages. */
   public Settings onKahaDb() {
-    return with(Key.KAHADB, true).with(Key.XA_PERCENT, 0).with(Key.DELAYED_PERCENT, 0);
+    return with(Setting.KAHADB, true).with(Setting.XA_PERCENT, 0).with(Setting.DELAYED_PERCENT, 0);
   }
 
-  public long get(Key key) {
+  public long get(Setting key) {
     return values.getOrDefault(key, 0L);
   }
 
-  public int number(Key key) {
+  public int number(Setting key) {
     return Math.toIntExact(get(key));
   }
 
-  public boolean is(Key flag) {
+  public boolean is(Setting flag) {
     return get(flag) != 0;
   }
 
   /** Returns the store's own directory within the one that the front end is given. */
   public Path store(Path home) {
-    return is(Key.BROKER) ? home.resolve("store") : home;
+    return is(Setting.BROKER) ? home.resolve("store") : home;
   }
 
   /** Returns the options of a tool, which needs no reserve and skips nothing. */
   StoreOptions options() {
     StoreOptions options =
         StoreOptions.DEFAULT
-            .withWriteBufferBytes(number(Key.WRITE_BUFFER_BYTES))
-            .withInlineBytes(number(Key.INLINE_BYTES))
-            .withChunkBytes(number(Key.CHUNK_BYTES))
+            .withWriteBufferBytes(number(Setting.WRITE_BUFFER_BYTES))
+            .withInlineBytes(number(Setting.INLINE_BYTES))
+            .withChunkBytes(number(Setting.CHUNK_BYTES))
             .withDiskReserveBytes(0)
-            .withHousekeepingIntervalMillis(get(Key.HOUSEKEEPING_MILLIS));
-    return is(Key.FORMAT_1)
+            .withHousekeepingIntervalMillis(get(Setting.HOUSEKEEPING_MILLIS));
+    return is(Setting.FORMAT_1)
         ? options
         : options
             .withIndex(IndexType.parse(index()))
-            .withLogValueBytes(number(Key.LOG_VALUE_BYTES));
+            .withLogValueBytes(number(Setting.LOG_VALUE_BYTES));
   }
 
   public String index() {
-    return is(Key.ROCKSDB) ? "rocksdb" : "leveldb";
+    return is(Setting.ROCKSDB) ? "rocksdb" : "leveldb";
   }
 
   /** Returns the options of an archive in {@code directory}. */
@@ -141,9 +141,9 @@ public record Settings(Map<Key, Long> values) {
     ArchiveOptions usual = ArchiveOptions.of(directory);
     return new ArchiveOptions(
         directory,
-        values.getOrDefault(Key.ARCHIVE_RETENTION_MILLIS, usual.retentionMillis()),
-        values.getOrDefault(Key.ARCHIVE_BYTES, usual.maxBytes()),
-        values.getOrDefault(Key.ARCHIVE_BACKLOG_BYTES, usual.maxBacklogBytes()));
+        values.getOrDefault(Setting.ARCHIVE_RETENTION_MILLIS, usual.retentionMillis()),
+        values.getOrDefault(Setting.ARCHIVE_BYTES, usual.maxBytes()),
+        values.getOrDefault(Setting.ARCHIVE_BACKLOG_BYTES, usual.maxBacklogBytes()));
   }
 
   @Override

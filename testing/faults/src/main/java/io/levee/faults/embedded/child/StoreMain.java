@@ -1,7 +1,7 @@
 package io.levee.faults.embedded.child;
 
 import io.levee.faults.check.Prefix;
-import io.levee.faults.embedded.child.Settings.Key;
+import io.levee.faults.embedded.child.Settings.Setting;
 import io.levee.faults.history.Event;
 import io.levee.faults.system.Child;
 import io.levee.store.StoreException;
@@ -61,7 +61,7 @@ public final class StoreMain {
     for (boolean broker : List.of(false, true)) {
       Settings trained =
           Settings.random(new SplittableRandom(0), broker)
-              .with(Key.ROCKSDB, broker || !Platform.hasLevelDb());
+              .with(Setting.ROCKSDB, broker || !Platform.hasLevelDb());
       String home = directory.resolve(trained.index() + broker).toString();
       for (String read : List.of("a", "b")) {
         execute("open", home, trained.toString(), home + "-archive");
@@ -117,7 +117,7 @@ public final class StoreMain {
     settings = chosen;
     Optional<Path> directory = Optional.of(archive).filter(name -> !name.isEmpty()).map(Path::of);
     frontEnd =
-        settings.is(Key.BROKER)
+        settings.is(Setting.BROKER)
             ? new BrokerFrontEnd(home, settings, directory)
             : new EmbeddedFrontEnd(home, settings, directory);
   }
@@ -127,8 +127,8 @@ public final class StoreMain {
     boolean written = !writers.isEmpty();
     dropWriters();
     Contents contents =
-        settings.is(Key.KAHADB) ? new Contents() : new Contents(frontEnd.store(), settings);
-    if (written && settings.is(Key.BUFFERED_PERCENT)) {
+        settings.is(Setting.KAHADB) ? new Contents() : new Contents(frontEnd.store(), settings);
+    if (written && settings.is(Setting.BUFFERED_PERCENT)) {
       contents.attempt(frontEnd.store()::flush); // no power cut may undo what a read has found
     }
     contents.attempt(() -> frontEnd.readQueues(contents));
@@ -137,7 +137,7 @@ public final class StoreMain {
       List<String> part = cells.subList(i, Math.min(cells.size(), i + CELLS_PER_ENTRY));
       Output.entry("store", name, Event.FOUND, String.join(" ", part));
     }
-    for (int number = 0; number < settings.get(Key.WRITERS); number++) {
+    for (int number = 0; number < settings.get(Setting.WRITERS); number++) {
       writers.add(new Writer(frontEnd, settings, number, name, contents));
     }
     contents.requireComplete();
@@ -165,7 +165,7 @@ public final class StoreMain {
 
   private void step(Writer writer) {
     writer.step();
-    int wake = settings.number(Key.ARCHIVE_WAKE_COMMITS);
+    int wake = settings.number(Setting.ARCHIVE_WAKE_COMMITS);
     if (wake > 0 && steps.incrementAndGet() % wake == 0 && !writer.hasStopped()) {
       try {
         frontEnd.store().awaitArchived(Duration.ZERO);

@@ -4,7 +4,7 @@ import io.levee.activemq.offline.OfflineStore;
 import io.levee.activemq.schema.BrokerCollections;
 import io.levee.engine.Engine;
 import io.levee.engine.KeyRange;
-import io.levee.faults.embedded.child.Settings.Key;
+import io.levee.faults.embedded.child.Settings.Setting;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreBackup;
 import io.levee.leveldb.StoreCheck;
@@ -77,7 +77,8 @@ final class Tools {
   }
 
   private static String repair(Path source, Path target, Settings settings) {
-    NameResolver names = settings.is(Key.BROKER) ? OfflineStore.nameResolver() : NameResolver.NONE;
+    NameResolver names =
+        settings.is(Setting.BROKER) ? OfflineStore.nameResolver() : NameResolver.NONE;
     RepairReport report =
         StoreRepair.repair(source, target, settings.options(), names, ProgressListener.NONE);
     report.lines().forEach(line -> Output.print("Report: " + line));
@@ -88,7 +89,10 @@ final class Tools {
   /** Returns the faults that {@code StoreCheck} finds. */
   private static String check(Path store, Settings settings, boolean compact) {
     var options =
-        settings.options().withSkipDamagedMessages(settings.is(Key.SKIP_DAMAGED)).engineOptions();
+        settings
+            .options()
+            .withSkipDamagedMessages(settings.is(Setting.SKIP_DAMAGED))
+            .engineOptions();
     try (Engine engine = LevelDbEngine.open(store, options).engine()) {
       if (compact) {
         engine.compact(KeyRange.closed(new byte[] {0}, new byte[] {(byte) 0xff}));

@@ -3,7 +3,7 @@ package io.levee.faults.embedded.child;
 import io.levee.faults.check.Prefix;
 import io.levee.faults.check.Prefix.Cell;
 import io.levee.faults.check.Prefix.Mode;
-import io.levee.faults.embedded.child.Settings.Key;
+import io.levee.faults.embedded.child.Settings.Setting;
 import io.levee.faults.history.Event;
 import io.levee.faults.history.Finding;
 import java.time.Duration;
@@ -70,7 +70,7 @@ final class Writer {
     this.id = "w" + number;
     this.read = read;
     client = frontEnd.newClient(id, id + "." + read);
-    SplittableRandom shape = new SplittableRandom(settings.get(Key.SEED));
+    SplittableRandom shape = new SplittableRandom(settings.get(Setting.SEED));
     fastQueues = shape.nextInt(1, 4);
     slowQueues = shape.nextInt(8) == 0 ? 12 : shape.nextInt(1, 4);
     slowPercent = shape.nextInt(5, 25);
@@ -100,7 +100,7 @@ final class Writer {
 
   /** A broker's consumer cannot choose its messages, so there each writer has its own queues. */
   private String queue(String name) {
-    return settings.is(Key.BROKER) ? name + "." + id : name;
+    return settings.is(Setting.BROKER) ? name + "." + id : name;
   }
 
   boolean hasStopped() {
@@ -120,16 +120,18 @@ final class Writer {
       probe();
     } else if (inDoubt.isPresent() && doubtLeft-- <= 0) {
       complete(random.nextInt(4) > 0 ? Mode.COMMIT : Mode.ROLLBACK);
-    } else if (rejected && random.nextBoolean() && consumeSome(1)) {
-      return; // a full disk still accepts a transaction that only consumes
-    } else if (inDoubt.isEmpty() && chance(Key.XA_PERCENT)) {
+    } else if (rejected
+        && random.nextBoolean()
+        && backlog.values().stream().anyMatch(count -> count > 0)) {
+      consumeSome(1); // a full disk still accepts a transaction that only consumes
+    } else if (inDoubt.isEmpty() && chance(Setting.XA_PERCENT)) {
       prepare();
     } else {
-      transact(chance(Key.BUFFERED_PERCENT) ? Mode.BUFFERED : Mode.SYNC, "", this::mix);
+      transact(chance(Setting.BUFFERED_PERCENT) ? Mode.BUFFERED : Mode.SYNC, "", this::mix);
     }
   }
 
-  private boolean chance(Key percent) {
+  private boolean chance(Setting percent) {
     return random.nextInt(100) < settings.get(percent);
   }
 
@@ -153,7 +155,7 @@ final class Writer {
       }
       receive(queue.getKey(), Math.min(wanted, queue.getValue()), true);
     }
-    if (settings.is(Key.DELAYED_PERCENT) && random.nextInt(4) == 0) {
+    if (settings.is(Setting.DELAYED_PERCENT) && random.nextInt(4) == 0) {
       receive(queue(Names.LATER), random.nextInt(1, 8), false);
     }
   }
@@ -227,7 +229,7 @@ final class Writer {
 
   /** An embedded store must refuse every commit after one that has failed. */
   private void probe() {
-    Mode mode = settings.is(Key.BROKER) ? Mode.SYNC : Mode.BUFFERED;
+    Mode mode = settings.is(Setting.BROKER) ? Mode.SYNC : Mode.BUFFERED;
     if (transact(mode, "", () -> send(queue(FAST + 0), 100, 0)) && mustStayFailed) {
       Output.report(Finding.FAILED, "The store did not stop after a failed commit of " + id);
     }
@@ -235,7 +237,7 @@ final class Writer {
   }
 
   private void sendNowOrLater(String queue) throws Exception {
-    if (!chance(Key.DELAYED_PERCENT)) {
+    if (!chance(Setting.DELAYED_PERCENT)) {
       send(queue(queue), size(), 0);
     } else if (random.nextInt(10) == 0 && counter < 200) {
       send(queue(Names.LATER), random.nextInt(6_000), NEVER_MILLIS + random.nextInt(2));
@@ -330,7 +332,7 @@ final class Writer {
   }
 
   private void fail(String text, boolean ending) {
-    boolean embedded = !settings.is(Key.BROKER);
+    boolean embedded = !settings.is(Setting.BROKER);
     if (embedded && text.startsWith(Output.OTHER)) {
       Output.report(Finding.FAILED, "The store threw an undocumented exception: " + text);
     }
