@@ -221,7 +221,7 @@ final class DamagedStore {
       Thread.sleep(10);
     }
     Thread.sleep(random.nextInt(1 << random.nextInt(10)));
-    child.close();
+    store.end(child);
   }
 
   private boolean hasNewNames() throws IOException {

@@ -378,15 +378,21 @@ public class Embedded implements Topology {
 
   /** Sends SIGKILL to the running store. */
   final void kill() {
-    running.close();
+    end(running);
     running = null;
+  }
+
+  /** Sends SIGKILL to a child. */
+  final void end(StoreChild child) {
+    children.remove(child);
+    pool.forget(child);
+    child.close();
   }
 
   /** A scratch disk is gone afterwards, so its stores are copied for a bad series to keep. */
   @Override
   public void close() throws IOException {
-    children.forEach(StoreChild::close);
-    children.forEach(pool::forget);
+    List.copyOf(children).forEach(this::end);
     if (disk != null) {
       try {
         Directories.copy(stores, directory.resolve("stores"));

@@ -114,7 +114,8 @@ public final class ChildProcess implements AutoCloseable {
 
   /** As {@link #waitFor}, but ignores interrupts. */
   public int join() {
-    return process.onExit().join().exitValue();
+    // onExit waits by process id, which after the end may belong to another process.
+    return process.isAlive() ? process.onExit().join().exitValue() : process.exitValue();
   }
 
   /** Sends SIGKILL and waits for the end. What the process has printed can still be read. */
