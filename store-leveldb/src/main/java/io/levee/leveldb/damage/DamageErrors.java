@@ -53,7 +53,11 @@ public final class DamageErrors {
   private String describe(byte[] key) {
     Described known = last;
     if (known == null || !known.key().equals(Bytes.wrap(key))) {
-      known = new Described(Bytes.wrap(key), names.describe(key));
+      try {
+        known = new Described(Bytes.wrap(key), names.describe(key));
+      } catch (EngineException e) { // the fault that failed the read may also stop the engine
+        return "a record whose name cannot be looked up (" + e.detail() + ")";
+      }
       last = known;
     }
     return known.text();
