@@ -63,7 +63,7 @@ public class CompetingConsumers extends QueueClients {
   }
 
   @Override
-  public final void start() throws JMSException {
+  public final void start() throws JMSException, InterruptedException {
     for (int pair = 0; pair < pairs; pair++) {
       startSender(url, List.of(QUEUE), 0, Gate.OPEN);
       startReceiver(url, QUEUE, Gate.OPEN);

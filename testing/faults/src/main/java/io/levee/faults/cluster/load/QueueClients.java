@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -76,7 +77,7 @@ public abstract class QueueClients implements Workload {
 
   /** Starts a client that sends to the queues in turn. With a size of 0 it has no transactions. */
   protected final void startSender(String url, List<String> queues, int transactionSize, Gate gate)
-      throws JMSException {
+      throws JMSException, InterruptedException {
     launch(senders, new Sender(url, queues, transactionSize, Long.MAX_VALUE, gate));
   }
 
@@ -89,13 +90,18 @@ public abstract class QueueClients implements Workload {
   }
 
   /** Starts a client that receives in transactions. */
-  protected final void startReceiver(String url, String queue, Gate gate) throws JMSException {
+  protected final void startReceiver(String url, String queue, Gate gate)
+      throws JMSException, InterruptedException {
     launch(receivers, new Receiver(url, queue, gate));
   }
 
-  private static void launch(List<Looping> group, Looping client) {
+  /** Returns when the client is connected, so that the first fault finds it at work. */
+  private static void launch(List<Looping> group, Looping client) throws InterruptedException {
     group.add(client);
     client.start();
+    boolean connected = client.connected.await(Run.LIMIT.toSeconds(), TimeUnit.SECONDS);
+    client.requireNoError();
+    Finding.STALLED.unless(connected, "Client " + client.name + " cannot connect");
   }
 
   /** Returns the confirmed sends and transactions of the running senders. */
@@ -176,6 +182,7 @@ public abstract class QueueClients implements Workload {
 
   private abstract class Looping extends Client {
     private final Gate gate;
+    final CountDownLatch connected = new CountDownLatch(1);
     volatile boolean stopping;
 
     Looping(String role, String url, Gate gate) throws JMSException {
@@ -184,6 +191,7 @@ public abstract class QueueClients implements Workload {
     }
 
     final void repeat(Step step) throws JMSException, InterruptedException {
+      connected.countDown();
       while (!stopping) {
         if (gate.pass()) {
           working.readLock().lock();

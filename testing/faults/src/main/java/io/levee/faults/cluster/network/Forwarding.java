@@ -6,9 +6,7 @@ import io.levee.faults.harness.Run;
 import io.levee.faults.history.Finding;
 import io.levee.faults.history.Item;
 import io.levee.faults.history.Rule;
-import jakarta.jms.JMSException;
 import jakarta.jms.Message;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +39,7 @@ public final class Forwarding extends QueueClients {
   }
 
   @Override
-  public void start() throws IOException, JMSException {
+  public void start() throws Exception {
     run.watch(this::requireNoError);
     for (String queue : QUEUES) {
       if (!bridge.audited) {
