@@ -12,10 +12,14 @@ public enum Mix {
 
   static final int ATTEMPTS = 4;
 
+  @SuppressWarnings("ImmutableEnumChecker") // both lists are immutable
   final List<Destination> queues;
+
+  @SuppressWarnings("ImmutableEnumChecker")
+  final List<Long> backoffMillis;
+
   final int workersPerQueue;
   final long leaseMillis;
-  final List<Long> backoffMillis;
   final int maxJobsPerRound;
 
   Mix(List<String> queues, int workers, long leaseMillis, List<Long> backoffMillis, int maxJobs) {

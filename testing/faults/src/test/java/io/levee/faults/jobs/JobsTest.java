@@ -1,18 +1,13 @@
 package io.levee.faults.jobs;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.levee.faults.Campaigns;
-import io.levee.faults.Command;
+import io.levee.faults.ShortCampaign;
 import io.levee.faults.history.History;
 import io.levee.faults.jobs.Steps.Step;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -37,18 +32,12 @@ class JobsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"worker-kill --rounds=3", "job-kill --rounds=5"})
+  @ValueSource(
+      strings = {"worker-kill --rounds=3", "job-kill --rounds=5", "job-power-cut --rounds=2"})
   @Tag("slow")
   @Tag("harnesses")
-  void aFewRoundsAreGood(String command) {
-    String words = command + " --seed=" + Long.getLong("levee.faults.seed", 1);
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-
-    int status =
-        Command.run(
-            Campaigns.all(), List.of(words.split(" ", -1)), new PrintStream(out, true, UTF_8));
-
-    assertThat(status).as("%s", out.toString(UTF_8)).isEqualTo(Command.GOOD);
+  void aFewRoundsAreGood(String command) throws Exception {
+    assertThat(ShortCampaign.run(command, 1)).contains("done=");
   }
 
   @Test

@@ -1,10 +1,8 @@
 package io.levee.faults.repair;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.faults.Campaigns;
-import io.levee.faults.Command;
+import io.levee.faults.ShortCampaign;
 import io.levee.faults.system.Damage;
 import io.levee.faults.system.Directories;
 import io.levee.leveldb.StoreOptions;
@@ -12,9 +10,7 @@ import io.levee.leveldb.StoreRepair;
 import io.levee.store.NameResolver;
 import io.levee.store.ProgressListener;
 import io.levee.store.RepairReport;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.BitSet;
@@ -35,18 +31,11 @@ class RepairTest {
   @Test
   @Tag("slow")
   @Tag("harnesses")
-  void aFewRoundsOnSmallStoresOfEveryShape() {
-    List<String> words =
-        List.of(
-            "repair",
-            "--messages=4000",
-            "--rounds=" + Integer.getInteger("levee.faults.rounds", 24),
-            "--seed=" + Long.getLong("levee.faults.seed", 1));
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
+  void aFewRoundsOnSmallStoresOfEveryShape() throws Exception {
+    int rounds = Integer.getInteger("levee.faults.rounds", 24);
 
-    int status = Command.run(Campaigns.all(), words, new PrintStream(out, true, UTF_8));
-
-    assertThat(status).as("%s", out.toString(UTF_8)).isEqualTo(Command.GOOD);
+    assertThat(ShortCampaign.run("repair --messages=4000 --rounds=" + rounds, 1))
+        .contains(rounds + " good rounds");
   }
 
   @Test
