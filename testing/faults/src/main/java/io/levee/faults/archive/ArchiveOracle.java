@@ -1,19 +1,17 @@
 package io.levee.faults.archive;
 
-import io.levee.engine.Engine;
 import io.levee.engine.IndexType;
+import io.levee.faults.check.Stores;
 import io.levee.faults.history.Finding;
 import io.levee.faults.system.Directories;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreArchive;
-import io.levee.leveldb.StoreCheck;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.archive.ArchiveOptions;
 import io.levee.leveldb.archive.ArchiveReport;
 import io.levee.leveldb.archive.ArchiveReport.Range;
 import io.levee.leveldb.archive.RestorePoint;
 import io.levee.leveldb.archive.RestoredState;
-import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.store.MessageStore;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;
@@ -251,9 +249,9 @@ public final class ArchiveOracle {
         new Ledger.Moment(
             state.commitNumber(), state.committedAt().toEpochMilli(), until.toEpochMilli());
     Path directory = Files.isDirectory(target.resolve("store")) ? target.resolve("store") : target;
-    try (Engine engine = LevelDbEngine.openReadOnly(directory, OPTIONS.engineOptions()).engine()) {
+    try {
       // A reader does not see the keys that are left below a queue's watermark.
-      List<String> faults = StoreCheck.faults(engine);
+      List<String> faults = Stores.faults(directory);
       if (!faults.isEmpty()) {
         return Optional.of("with " + faults.size() + " fault(s), such as: " + faults.get(0));
       }

@@ -2,7 +2,6 @@ package io.levee.faults.archive;
 
 import io.levee.faults.system.Damage;
 import io.levee.faults.system.Directories;
-import io.levee.faults.system.Fingerprint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -101,7 +100,7 @@ public final class DamagedFile {
 
   private Optional<String> fingerprint() throws IOException {
     try {
-      return Optional.of(Fingerprint.of(Files.readAllBytes(target.file())));
+      return Optional.of(Directories.fingerprint(target.file()));
     } catch (NoSuchFileException deleted) {
       return Optional.empty();
     }

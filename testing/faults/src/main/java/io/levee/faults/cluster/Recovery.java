@@ -3,6 +3,7 @@ package io.levee.faults.cluster;
 import io.levee.faults.history.Finding;
 import io.levee.store.StoreException;
 import io.levee.store.cluster.ClusterStatus;
+import io.levee.store.cluster.ReplicaHealth;
 import io.levee.store.cluster.ReplicaStatus;
 import io.levee.store.cluster.Verification;
 import io.levee.system.TestBroker;
@@ -60,8 +61,17 @@ public record Recovery(TestCluster cluster) {
     }
   }
 
+  /** All nodes must be members, follow one leader, have applied the index and report no damage. */
   private static boolean isHealthy(Optional<ClusterStatus> status, long index) {
-    return status.isPresent() && ClusterHealth.isHealthy(status.get(), index);
+    return status.isPresent()
+        && TestCluster.hasCaughtUp(status.get(), index)
+        && status.get().nodes().stream()
+            .allMatch(node -> node.member() && node.status().flatMap(Recovery::damage).isEmpty());
+  }
+
+  /** Returns the damage that a node has found and not yet healed. */
+  public static Optional<String> damage(ReplicaStatus status) {
+    return status.health().flatMap(ReplicaHealth::damage);
   }
 
   private Optional<String> verify() {
@@ -110,6 +120,6 @@ public record Recovery(TestCluster cluster) {
   }
 
   private static String describe(Optional<ClusterStatus> status) {
-    return status.map(ClusterHealth::describe).orElse(" no node answers");
+    return status.map(known -> " " + known.nodes()).orElse(" no node answers");
   }
 }

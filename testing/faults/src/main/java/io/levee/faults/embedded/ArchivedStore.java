@@ -4,7 +4,7 @@ import io.levee.faults.archive.ArchiveFault;
 import io.levee.faults.archive.ArchiveOracle;
 import io.levee.faults.archive.ArchiveVolume;
 import io.levee.faults.archive.Ledger;
-import io.levee.faults.archive.StoredMessages;
+import io.levee.faults.check.Stores;
 import io.levee.faults.embedded.child.Contents;
 import io.levee.faults.embedded.child.Settings.Setting;
 import io.levee.faults.embedded.child.StoreChild;
@@ -100,7 +100,7 @@ public final class ArchivedStore extends Embedded {
 
   private Optional<String> compare(MessageStore restored, Ledger.Moment moment) throws Exception {
     for (DestinationInfo queue : restored.destinations()) {
-      StoredMessages.of(restored, queue); // checks its counter
+      Stores.messages(restored, queue); // checks its counter
     }
     return prefix.compareAt(
         Contents.of(restored, settings),

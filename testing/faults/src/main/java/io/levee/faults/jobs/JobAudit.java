@@ -1,18 +1,13 @@
 package io.levee.faults.jobs;
 
-import io.levee.engine.Engine;
+import io.levee.faults.check.Stores;
 import io.levee.faults.history.Finding;
 import io.levee.faults.history.History;
 import io.levee.faults.history.Item;
 import io.levee.leveldb.LevelDbMessageStore;
-import io.levee.leveldb.StoreCheck;
 import io.levee.leveldb.StoreOptions;
-import io.levee.leveldb.engine.EngineOptions;
-import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
-import io.levee.store.Page;
-import io.levee.store.PageRequest;
 import io.levee.store.QueueConsumer;
 import io.levee.store.StoredMessage;
 import io.levee.store.WorkQueueOptions;
@@ -64,13 +59,14 @@ final class JobAudit implements AutoCloseable {
 
   /** Records all jobs and results as consumed, and compares the store's counters with them. */
   void record(History history) {
-    List<StoredMessage> results = browse(Attempt.RESULTS);
+    List<StoredMessage> results = Stores.messages(store, Attempt.RESULTS);
     findings.report(
         Finding.ALTERED,
         "the bodies of jobs",
         results.stream().filter(result -> result.bodySize() > 0).map(Attempt::item).toList());
     List<Item> all = new ArrayList<>(deadLetters());
-    mix.queues.forEach(queue -> browse(queue).forEach(job -> all.add(Attempt.item(job))));
+    mix.queues.forEach(
+        queue -> Stores.messages(store, queue).forEach(job -> all.add(Attempt.item(job))));
     results.forEach(result -> all.add(Attempt.item(result)));
     history.consumed("audit", all);
 
@@ -97,26 +93,13 @@ final class JobAudit implements AutoCloseable {
   }
 
   List<Item> deadLetters() {
-    return browse(JobsMain.FAILED).stream().map(Attempt::item).toList();
-  }
-
-  private List<StoredMessage> browse(Destination place) {
-    List<StoredMessage> all = new ArrayList<>();
-    Page<StoredMessage> page;
-    do {
-      long after = all.isEmpty() ? 0 : all.get(all.size() - 1).position().sequence();
-      page = store.browse(place, PageRequest.after(after, 10_000));
-      all.addAll(page.items());
-    } while (page.more());
-    return all;
+    return Stores.messages(store, JobsMain.FAILED).stream().map(Attempt::item).toList();
   }
 
   /** Also runs the store's own check. */
   @Override
   public void close() {
     store.close();
-    try (Engine engine = LevelDbEngine.openExisting(directory, EngineOptions.defaults()).engine()) {
-      findings.report(Finding.INCONSISTENT, "faults of the store", StoreCheck.faults(engine));
-    }
+    findings.report(Finding.INCONSISTENT, "faults of the store", Stores.faults(directory));
   }
 }

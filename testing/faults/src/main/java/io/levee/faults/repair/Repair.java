@@ -1,6 +1,6 @@
 package io.levee.faults.repair;
 
-import io.levee.engine.Engine;
+import io.levee.faults.check.Stores;
 import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Round;
 import io.levee.faults.harness.Run;
@@ -8,9 +8,7 @@ import io.levee.faults.history.Finding;
 import io.levee.faults.repair.RepairSample.Contents;
 import io.levee.faults.system.Damage;
 import io.levee.faults.system.Directories;
-import io.levee.leveldb.StoreCheck;
 import io.levee.leveldb.StoreRepair;
-import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.store.NameResolver;
 import io.levee.store.ProgressListener;
 import io.levee.store.RepairReport;
@@ -38,7 +36,6 @@ public enum Repair implements Fault<RepairSample> {
   DELETE;
 
   private static final int BLOCK_BYTES = 4096;
-  private static final int EDGE_BYTES = 64;
 
   /** How often each {@link Damage#kind} of file is hit. */
   private static final Map<String, Integer> WEIGHTS =
@@ -80,11 +77,8 @@ public enum Repair implements Fault<RepairSample> {
             damaged, repaired, sample.options(), NameResolver.NONE, ProgressListener.NONE);
     Finding.DESTROYED_EVIDENCE.unless(
         before.equals(RepairSample.listing(damaged)), trial + "the repair changed its source");
-    try (Engine engine =
-        LevelDbEngine.openReadOnly(repaired, sample.options().engineOptions()).engine()) {
-      List<String> faults = StoreCheck.faults(engine);
-      Finding.INCONSISTENT.unless(faults.isEmpty(), trial + faults);
-    }
+    List<String> faults = Stores.faults(repaired);
+    Finding.INCONSISTENT.unless(faults.isEmpty(), trial + faults);
     Contents contents = sample.read(repaired);
     int lost = contents.missing().cardinality();
     boolean changed = lost > 0 || contents.consumedAgain() > 0 || contents.misplaced() > 0;
@@ -143,16 +137,11 @@ public enum Repair implements Fault<RepairSample> {
   }
 
   private static int aim(byte[] bytes, SplittableRandom random) {
-    int used = bytes.length;
-    while (used > 1 && bytes[used - 1] == 0) {
-      used--;
-    }
+    int used = Math.max(1, Damage.usedBytes(bytes));
     return switch (random.nextInt(6)) {
-      case 0 -> random.nextInt(Math.min(used, EDGE_BYTES)); // a header
-      case 1 -> random.nextInt(Math.min(used, BLOCK_BYTES)); // checkpoint, names and counters
-      case 2 -> used - 1 - random.nextInt(Math.min(used, EDGE_BYTES)); // a footer, the last commit
-      case 3 -> used - 1 - random.nextInt(1 + used / 100); // an index block, the newest commits
-      default -> random.nextInt(used);
+      case 0 -> random.nextInt(Math.min(used, BLOCK_BYTES)); // checkpoint, names and counters
+      case 1 -> used - 1 - random.nextInt(1 + used / 100); // an index block, the newest commits
+      default -> Damage.aim(bytes, random);
     };
   }
 

@@ -1,6 +1,7 @@
 package io.levee.faults.repair;
 
 import io.levee.engine.IndexType;
+import io.levee.faults.check.Stores;
 import io.levee.faults.harness.Option;
 import io.levee.faults.harness.Options;
 import io.levee.faults.harness.Run;
@@ -16,8 +17,6 @@ import io.levee.store.DestinationInfo;
 import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
 import io.levee.store.MessageStore;
-import io.levee.store.Page;
-import io.levee.store.PageRequest;
 import io.levee.store.Position;
 import io.levee.store.Receipt;
 import io.levee.store.StoreTransaction;
@@ -80,7 +79,6 @@ public final class RepairSample implements Topology {
   private static final int QUEUES = 4;
   private static final int CONSUMED_EVERY = 5;
   private static final int CONSUMER_LAG = 300;
-  private static final int PAGE_SIZE = 1000;
   private static final int COPY_ATTEMPTS = 20;
 
   private final Shape shape;
@@ -215,28 +213,21 @@ public final class RepairSample implements Topology {
     int misplaced = 0;
     try (MessageStore opened = LevelDbMessageStore.openReadOnly(store, StoreOptions.DEFAULT)) {
       for (DestinationInfo info : opened.destinations()) {
-        Page<StoredMessage> page;
-        long after = 0;
         int previous = -1;
-        do {
-          page = opened.browse(info.destination(), PageRequest.after(after, PAGE_SIZE));
-          for (StoredMessage message : page.items()) {
-            int number = ByteBuffer.wrap(message.header().toArray()).getInt(Long.BYTES);
-            if (found.get(number)) {
-              throw Finding.DOUBLED.failure(
-                  "Message " + number + " is also at " + message.position());
-            } else if (number <= previous) {
-              throw Finding.OUT_OF_ORDER.failure(
-                  message.position() + " is older than the one before");
-            } else if (!opened.readBody(message).equals(Bytes.copyOf(body(number)))) {
-              throw Finding.ALTERED.failure("The body at " + message.position() + " has changed");
-            }
-            found.set(number);
-            misplaced += info.destination().equals(queueOf(number)) ? 0 : 1;
-            previous = number;
-            after = message.position().sequence();
+        for (StoredMessage message : Stores.messages(opened, info)) {
+          int number = ByteBuffer.wrap(message.header().toArray()).getInt(Long.BYTES);
+          boolean intact = opened.readBody(message).equals(Bytes.copyOf(body(number)));
+          if (found.get(number) || number <= previous || !intact) {
+            Finding finding =
+                found.get(number)
+                    ? Finding.DOUBLED
+                    : intact ? Finding.OUT_OF_ORDER : Finding.ALTERED;
+            throw finding.failure("Message " + number + " at " + message.position());
           }
-        } while (page.more());
+          found.set(number);
+          misplaced += info.destination().equals(queueOf(number)) ? 0 : 1;
+          previous = number;
+        }
       }
     }
     BitSet missing = (BitSet) live.clone();

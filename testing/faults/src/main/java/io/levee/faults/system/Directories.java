@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 
 /** Operations on directory trees. None follows symbolic links. */
 public final class Directories {
@@ -99,13 +100,20 @@ public final class Directories {
     }
   }
 
+  /** Stands for the content of a file. */
+  public static String fingerprint(Path file) throws IOException {
+    CRC32 crc = new CRC32(); // some damage is made to pass a CRC-32C
+    crc.update(Files.readAllBytes(file));
+    return Files.size(file) + ":" + crc.getValue();
+  }
+
   /** The fingerprint of each file by relative path. Directories and links have an empty one. */
   public static Map<String, String> fingerprints(Path root) throws IOException {
     Map<String, String> fingerprints = new TreeMap<>();
     for (Path path : list(root)) {
       Path file = root.resolve(path);
       boolean regular = Files.isRegularFile(file, NOFOLLOW_LINKS);
-      fingerprints.put(path.toString(), regular ? Fingerprint.of(Files.readAllBytes(file)) : "");
+      fingerprints.put(path.toString(), regular ? fingerprint(file) : "");
     }
     return fingerprints;
   }

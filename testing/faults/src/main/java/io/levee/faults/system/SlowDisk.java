@@ -35,12 +35,6 @@ public final class SlowDisk {
         .run();
   }
 
-  public static void checkPrerequisites() throws IOException {
-    if (!Prerequisites.exists("cc")) {
-      throw new IOException("cc is not installed; install a C compiler such as gcc");
-    }
-  }
-
   /** Starts a new report, and returns the words for {@link Launcher#wrapper}. */
   public List<String> wrapper(int failingSync) throws IOException {
     Files.writeString(report, "");

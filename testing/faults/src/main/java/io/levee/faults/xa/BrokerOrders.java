@@ -3,6 +3,7 @@ package io.levee.faults.xa;
 import io.levee.faults.cluster.BrokerInspector;
 import io.levee.faults.cluster.Brokers;
 import io.levee.faults.harness.Run;
+import io.levee.faults.history.Body;
 import io.levee.faults.history.Finding;
 import io.levee.faults.history.Item;
 import jakarta.jms.Message;

@@ -1,5 +1,6 @@
 package io.levee.faults.xa;
 
+import io.levee.faults.history.Body;
 import io.levee.faults.history.Event;
 import io.levee.faults.history.History;
 import io.levee.faults.history.Item;

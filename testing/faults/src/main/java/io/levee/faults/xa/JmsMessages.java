@@ -1,5 +1,6 @@
 package io.levee.faults.xa;
 
+import io.levee.faults.history.Body;
 import io.levee.faults.history.Finding;
 import io.levee.faults.history.History;
 import io.levee.faults.history.Item;
@@ -64,7 +65,7 @@ final class JmsMessages implements Messages {
       Session session = connection.createSession(Session.SESSION_TRANSACTED);
       MessageProducer producer = session.createProducer(null);
       for (Item order : orders) {
-        producer.send(session.createQueue(order.queue()), message(session, Body.ofOrder(order)));
+        producer.send(session.createQueue(order.queue()), message(session, XaOrders.bodyOf(order)));
       }
       session.commit();
     }

@@ -4,6 +4,7 @@ import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.dtx.XaResourceManager;
 import io.levee.dtx.XaSession;
 import io.levee.engine.Engine;
+import io.levee.faults.history.Body;
 import io.levee.faults.history.Item;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.engine.LevelDbEngine;
@@ -81,7 +82,7 @@ public enum Rig {
       store.declare(Destination.queue(XaOrders.INVOICES));
       StoreTransaction work = store.begin();
       for (Item order : orders) {
-        work.enqueue(Destination.queue(order.queue()), message(Body.ofOrder(order)));
+        work.enqueue(Destination.queue(order.queue()), message(XaOrders.bodyOf(order)));
       }
       for (var stored : work.commit().outcomes()) {
         offered.add(new Order(orders.get(offered.size()), stored.position().orElseThrow()));

@@ -2,20 +2,18 @@ package io.levee.faults.xa;
 
 import io.levee.dtx.XaResourceManager;
 import io.levee.dtx.XaSession;
-import io.levee.engine.Engine;
+import io.levee.faults.check.Stores;
+import io.levee.faults.history.Body;
 import io.levee.faults.history.Finding;
 import io.levee.faults.history.History;
 import io.levee.faults.history.Item;
 import io.levee.leveldb.LevelDbMessageStore;
-import io.levee.leveldb.StoreCheck;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.engine.EngineOptions;
-import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
-import io.levee.store.PageRequest;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.io.InputStream;
@@ -50,18 +48,8 @@ record StoreFiles(Path directory) {
   List<Item> read(String queue) throws IOException {
     List<Item> items = new ArrayList<>();
     try (MessageStore store = open()) {
-      Destination destination = Destination.queue(queue);
-      int lanes = store.find(destination).map(info -> info.options().lanes()).orElse(0);
-      for (int lane = 0; lane < lanes; lane++) {
-        long after = 0;
-        for (boolean more = true; more; ) {
-          var page = store.browse(destination, PageRequest.after(after, PAGE).inLane(lane));
-          for (StoredMessage message : page.items()) {
-            items.add(Body.read(queue, body(store, message)));
-            after = message.position().sequence();
-          }
-          more = page.more();
-        }
+      for (StoredMessage message : Stores.messages(store, Destination.queue(queue))) {
+        items.add(Body.read(queue, body(store, message)));
       }
     }
     return items;
@@ -94,9 +82,7 @@ record StoreFiles(Path directory) {
   void audit(History history) throws IOException {
     history.consumed(XaOrders.AUDIT, read(XaOrders.ORDERS));
     history.consumed(XaOrders.AUDIT, read(XaOrders.INVOICES));
-    try (Engine engine = LevelDbEngine.openExisting(directory, ENGINE_OPTIONS).engine()) {
-      history.report(Finding.INCONSISTENT, "faults in the store", StoreCheck.faults(engine));
-    }
+    history.report(Finding.INCONSISTENT, "faults in the store", Stores.faults(directory));
   }
 
   /** Ends each prepared branch as an operator would, who reads the decisions in {@code log}. */

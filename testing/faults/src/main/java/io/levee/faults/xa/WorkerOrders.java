@@ -4,6 +4,7 @@ import io.levee.faults.cluster.Brokers;
 import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Option;
 import io.levee.faults.harness.Run;
+import io.levee.faults.history.Body;
 import io.levee.faults.history.Event;
 import io.levee.faults.history.Finding;
 import io.levee.faults.history.History;

@@ -3,8 +3,10 @@ package io.levee.faults.xa;
 import io.levee.faults.harness.Check;
 import io.levee.faults.harness.Run;
 import io.levee.faults.harness.Workload;
+import io.levee.faults.history.Body;
 import io.levee.faults.history.Finding;
 import io.levee.faults.history.History;
+import io.levee.faults.history.Item;
 import io.levee.faults.system.Child;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;
@@ -64,6 +66,11 @@ abstract class XaOrders implements Workload {
     this.database = database;
     history = run.history();
     random = run.random();
+  }
+
+  /** Some orders are large, because taking one must move nothing, whatever its size. */
+  static byte[] bodyOf(Item order) {
+    return Body.of(order, order.sequence() % 7 == 0 ? 5_000 : 0);
   }
 
   @Override

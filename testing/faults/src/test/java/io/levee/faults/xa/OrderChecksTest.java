@@ -10,6 +10,7 @@ import io.levee.faults.harness.Campaign;
 import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Options;
 import io.levee.faults.harness.Runner;
+import io.levee.faults.history.Body;
 import io.levee.faults.history.Entry;
 import io.levee.faults.history.Event;
 import io.levee.faults.history.History;

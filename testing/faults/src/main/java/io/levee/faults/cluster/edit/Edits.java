@@ -80,8 +80,8 @@ public final class Edits extends QueueClients {
   }
 
   @Override
-  protected String label(String queue, long sequence) {
-    return queue.equals(ORDERS) && sequence % 3 == 0 ? DELETABLE : queue;
+  protected List<String> labels(String queue, long sequence) {
+    return List.of(queue.equals(ORDERS) && sequence % 3 == 0 ? DELETABLE : queue);
   }
 
   @Override

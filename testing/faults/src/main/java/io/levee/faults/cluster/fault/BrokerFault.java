@@ -2,7 +2,6 @@ package io.levee.faults.cluster.fault;
 
 import io.levee.faults.check.Progress;
 import io.levee.faults.cluster.Brokers;
-import io.levee.faults.cluster.load.Probe;
 import io.levee.faults.cluster.load.Queues;
 import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Need;
@@ -103,7 +102,7 @@ public enum BrokerFault implements Fault<Brokers> {
     TestCluster cluster = brokers.cluster();
     Queues queues = run.workload(Queues.class);
     TestBroker leader = brokers.active();
-    Probe pinned = queues.connectProbe(leader);
+    Queues.Probe pinned = queues.connectProbe(leader);
     burst(round);
     if (this == PAUSE) {
       leader.pause();
@@ -117,7 +116,7 @@ public enum BrokerFault implements Fault<Brokers> {
     }
     pinned.send();
     run.setPace(Pace.LIGHT);
-    Probe majority = queues.connectProbe(cluster.awaitActiveAmong(cluster.others(leader)));
+    Queues.Probe majority = queues.connectProbe(cluster.awaitActiveAmong(cluster.others(leader)));
     majority.send();
     run.await("a confirmation by the majority", majority::isConfirmed);
     if (this == PAUSE) {

@@ -3,6 +3,7 @@ package io.levee.faults.cluster.load;
 import io.levee.faults.cluster.BrokerInspector;
 import io.levee.faults.harness.Run;
 import io.levee.faults.harness.Workload;
+import io.levee.faults.history.Body;
 import io.levee.faults.history.Event;
 import io.levee.faults.history.Finding;
 import io.levee.faults.history.History;
@@ -15,7 +16,6 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -24,12 +24,15 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.stream.LongStream;
+import java.util.function.IntSupplier;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
+import org.apache.activemq.command.ActiveMQDestination;
 
 /**
- * The base of a workload that chooses its own queues, brokers and clients. A message's body is its
- * {@link Item}, so the message can move to another queue or broker.
+ * The base of the workloads of plain JMS clients. A message's {@link Body} names its item, so the
+ * message can move to another queue or broker. A client's error, other than a failed commit, fails
+ * the campaign.
  */
 public abstract class QueueClients implements Workload {
   /** The property with a message's sequence, for selectors. */
@@ -40,8 +43,13 @@ public abstract class QueueClients implements Workload {
   /** For a URL. The client's duplicate filter would hide a second copy. */
   public static final String UNFILTERED = "&jms.checkForDuplicates=false";
 
-  private static final int RECEIVES_PER_COMMIT = 10;
-  private static final long WAIT_MILLIS = 100;
+  /** A receiver ends after a message from a sender whose name begins so. */
+  static final String LAST = "last";
+
+  private static final long WAIT_MILLIS = 20;
+
+  /** A client keeps the messages of its open transaction. */
+  private static final long MAX_RECEIVED_BYTES = 20 << 20;
 
   /** Waits before a client's next step, and returns whether it may take the step. */
   protected interface Gate {
@@ -50,10 +58,20 @@ public abstract class QueueClients implements Workload {
     boolean pass() throws InterruptedException;
   }
 
+  /**
+   * What a sender sends.
+   *
+   * @param size of the next transaction; always 0 for a sender without transactions
+   * @param destination a queue's name, or {@code topic://NAME}, by a message's sequence
+   * @param limit it ends after this many messages
+   */
+  record Traffic(
+      IntSupplier size, LongFunction<String> destination, IntSupplier bodyBytes, long limit) {}
+
   protected final History history;
+  final List<Looping> senders = new CopyOnWriteArrayList<>();
+  final List<Looping> receivers = new CopyOnWriteArrayList<>();
   private final int bodyBytes;
-  private final List<Looping> senders = new CopyOnWriteArrayList<>();
-  private final List<Looping> receivers = new CopyOnWriteArrayList<>();
   private final ReadWriteLock working = new ReentrantReadWriteLock(true);
   private int started;
 
@@ -63,13 +81,15 @@ public abstract class QueueClients implements Workload {
     this.bodyBytes = bodyBytes;
   }
 
-  /** Returns the queue's name in the history, which decides on a message's rules. */
-  protected String label(String queue, long sequence) {
-    return queue;
+  /** Returns the queues in the history that a message must reach. They decide on its rules. */
+  protected List<String> labels(String destination, long sequence) {
+    return List.of(destination);
   }
 
-  /** Is called on a receiver's thread, before the commit. */
-  protected void received(Item item, Message message) {}
+  /** Returns the item that has arrived in a queue or subscription. It is called before a commit. */
+  protected Item read(String source, Message message) throws JMSException {
+    return Body.read(message.getBody(byte[].class));
+  }
 
   protected Event commit(Session session) throws JMSException {
     return Client.commit(session);
@@ -78,30 +98,42 @@ public abstract class QueueClients implements Workload {
   /** Starts a client that sends to the queues in turn. With a size of 0 it has no transactions. */
   protected final void startSender(String url, List<String> queues, int transactionSize, Gate gate)
       throws JMSException, InterruptedException {
-    launch(senders, new Sender(url, queues, transactionSize, Long.MAX_VALUE, gate));
+    LongFunction<String> inTurn = sequence -> queues.get((int) (sequence % queues.size()));
+    launch(
+        senders,
+        new Sender(
+            "sender",
+            url,
+            new Traffic(() -> transactionSize, inTurn, () -> bodyBytes, Long.MAX_VALUE),
+            gate));
   }
 
   /** Adds a backlog in large transactions, and waits for them. */
   protected final void burst(String url, String queue, int messages) throws Exception {
-    Sender sender = new Sender(url, List.of(queue), 500, messages, Gate.OPEN);
-    launch(senders, sender);
-    sender.join();
+    Sender sender =
+        new Sender(
+            "sender",
+            url,
+            new Traffic(() -> 500, sequence -> queue, () -> bodyBytes, messages),
+            Gate.OPEN);
+    launch(senders, sender).join();
     senders.remove(sender);
   }
 
   /** Starts a client that receives in transactions. */
   protected final void startReceiver(String url, String queue, Gate gate)
       throws JMSException, InterruptedException {
-    launch(receivers, new Receiver(url, queue, gate));
+    launch(receivers, new Receiver("receiver-" + started++, url, queue, 10, gate));
   }
 
   /** Returns when the client is connected, so that the first fault finds it at work. */
-  private static void launch(List<Looping> group, Looping client) throws InterruptedException {
+  static <C extends Looping> C launch(List<Looping> group, C client) throws InterruptedException {
     group.add(client);
     client.start();
     boolean connected = client.connected.await(Run.LIMIT.toSeconds(), TimeUnit.SECONDS);
     client.requireNoError();
     Finding.STALLED.unless(connected, "Client " + client.name + " cannot connect");
+    return client;
   }
 
   /** Returns the confirmed sends and transactions of the running senders. */
@@ -144,20 +176,13 @@ public abstract class QueueClients implements Workload {
       throws JMSException, InterruptedException {
     List<Item> items = new ArrayList<>();
     for (Message message : new BrokerInspector(brokers).drain(queue)) {
-      items.add(read(message));
+      items.add(read(queue, message));
     }
     return items;
   }
 
-  private Item read(Message message) throws JMSException {
-    Item item =
-        Item.parse(new String(message.getBody(byte[].class), StandardCharsets.UTF_8).strip());
-    received(item, message);
-    return item;
-  }
-
   @Override
-  public final List<String> clients() {
+  public List<String> clients() {
     return all().map(client -> client.name).toList();
   }
 
@@ -167,7 +192,7 @@ public abstract class QueueClients implements Workload {
   }
 
   @Override
-  public final void close() {
+  public void close() {
     all().forEach(client -> client.stopping = true);
     all().forEach(Client::abort);
   }
@@ -176,17 +201,21 @@ public abstract class QueueClients implements Workload {
     return Stream.concat(senders.stream(), receivers.stream());
   }
 
+  private static ActiveMQDestination destination(String name) {
+    return ActiveMQDestination.createDestination(name, ActiveMQDestination.QUEUE_TYPE);
+  }
+
   private interface Step {
     void take() throws JMSException;
   }
 
-  private abstract class Looping extends Client {
+  abstract class Looping extends Client {
     private final Gate gate;
-    final CountDownLatch connected = new CountDownLatch(1);
     volatile boolean stopping;
+    final CountDownLatch connected = new CountDownLatch(1);
 
-    Looping(String role, String url, Gate gate) throws JMSException {
-      super(role + "-" + started++, url, QueueClients.this.history);
+    Looping(String name, String url, Gate gate) throws JMSException {
+      super(name, url, QueueClients.this.history);
       this.gate = gate;
     }
 
@@ -205,84 +234,99 @@ public abstract class QueueClients implements Workload {
     }
   }
 
-  private final class Sender extends Looping {
-    private final List<String> queues;
-    private final int transactionSize;
-    private final long limit;
+  final class Sender extends Looping {
+    private final Traffic traffic;
     private long sequence;
 
-    Sender(String url, List<String> queues, int transactionSize, long limit, Gate gate)
-        throws JMSException {
-      super("sender", url, gate);
-      this.queues = queues;
-      this.transactionSize = transactionSize;
-      this.limit = limit;
+    Sender(String role, String url, Traffic traffic, Gate gate) throws JMSException {
+      super(role + "-" + started++, url, gate);
+      this.traffic = traffic;
     }
 
     @Override
     void run(Connection connection) throws JMSException, InterruptedException {
       Session session =
           connection.createSession(
-              transactionSize > 0 ? Session.SESSION_TRANSACTED : Session.AUTO_ACKNOWLEDGE);
+              traffic.size().getAsInt() > 0
+                  ? Session.SESSION_TRANSACTED
+                  : Session.AUTO_ACKNOWLEDGE);
       MessageProducer producer = session.createProducer(null);
       repeat(() -> send(session, producer));
     }
 
     private void send(Session session, MessageProducer producer) throws JMSException {
-      List<Item> items =
-          LongStream.range(sequence, sequence + Math.max(1, transactionSize))
-              .mapToObj(number -> new Item(label(queue(number), number), name, number))
-              .toList();
+      List<String> targets = new ArrayList<>();
+      List<Item> items = new ArrayList<>();
+      for (long number = sequence, end = sequence + Math.max(1, traffic.size().getAsInt());
+          number < end;
+          number++) {
+        targets.add(traffic.destination().apply(number));
+        for (String label : labels(targets.get(targets.size() - 1), number)) {
+          items.add(new Item(label, name, number));
+        }
+      }
       String transaction = history.begin(name, Event.SEND, items);
-      for (Item item : items) {
-        String text = item.toString();
+      for (String target : targets) {
         BytesMessage message = session.createBytesMessage();
         message.writeBytes(
-            (text + " ".repeat(Math.max(0, bodyBytes - text.length())))
-                .getBytes(StandardCharsets.UTF_8));
-        message.setLongProperty(SEQUENCE, sequence);
-        producer.send(session.createQueue(queue(sequence++)), message);
+            Body.of(
+                new Item(labels(target, sequence).get(0), name, sequence),
+                traffic.bodyBytes().getAsInt()));
+        message.setLongProperty(SEQUENCE, sequence++);
+        producer.send(destination(target), message);
       }
       history.end(
           name,
           transaction,
-          transactionSize > 0 ? QueueClients.this.commit(session) : Event.COMMITTED);
-      if (sequence >= limit) {
+          session.getTransacted() ? QueueClients.this.commit(session) : Event.COMMITTED);
+      if (sequence >= traffic.limit()) {
         stopping = true;
       }
     }
-
-    private String queue(long number) {
-      return queues.get((int) (number % queues.size()));
-    }
   }
 
-  private final class Receiver extends Looping {
-    private final String queue;
+  /** On a topic, it has a durable subscription of its own name. */
+  final class Receiver extends Looping {
+    private final ActiveMQDestination source;
+    private final int transactionSize;
 
-    Receiver(String url, String queue, Gate gate) throws JMSException {
-      super("receiver", url, gate);
-      this.queue = queue;
+    Receiver(String name, String url, String source, int transactionSize, Gate gate)
+        throws JMSException {
+      super(name, url, gate);
+      this.source = destination(source);
+      this.transactionSize = transactionSize;
     }
 
     @Override
     void run(Connection connection) throws JMSException, InterruptedException {
       Session session = connection.createSession(Session.SESSION_TRANSACTED);
-      MessageConsumer consumer = session.createConsumer(session.createQueue(queue));
+      MessageConsumer consumer =
+          source instanceof jakarta.jms.Topic topic
+              ? session.createDurableSubscriber(topic, name)
+              : session.createConsumer(source);
       repeat(() -> receive(session, consumer));
     }
 
     private void receive(Session session, MessageConsumer consumer) throws JMSException {
       List<Item> items = new ArrayList<>();
+      long bytes = 0;
       for (Message next;
-          items.size() < RECEIVES_PER_COMMIT && (next = consumer.receive(WAIT_MILLIS)) != null; ) {
-        items.add(read(next));
+          items.size() < transactionSize
+              && bytes < MAX_RECEIVED_BYTES
+              && (next = consumer.receive(WAIT_MILLIS)) != null; ) {
+        bytes += ((BytesMessage) next).getBodyLength();
+        items.add(read(source.isTopic() ? name : source.getPhysicalName(), next));
       }
       if (items.isEmpty()) {
         QueueClients.this.commit(session); // ends a transaction that a failover has left open
-      } else {
-        String transaction = history.begin(name, Event.RECEIVE, items);
-        history.end(name, transaction, QueueClients.this.commit(session));
+        return;
+      }
+      String transaction = history.begin(name, Event.RECEIVE, items);
+      Event outcome = QueueClients.this.commit(session);
+      history.end(name, transaction, outcome);
+      if (outcome != Event.ROLLED_BACK
+          && items.stream().anyMatch(item -> item.producer().startsWith(LAST))) {
+        stopping = true;
       }
     }
   }

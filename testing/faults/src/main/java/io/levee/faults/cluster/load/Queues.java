@@ -3,54 +3,97 @@ package io.levee.faults.cluster.load;
 import io.levee.faults.archive.Ledger;
 import io.levee.faults.check.Delivery;
 import io.levee.faults.cluster.Brokers;
-import io.levee.faults.cluster.load.Producer.Kind;
 import io.levee.faults.harness.Run;
-import io.levee.faults.harness.Workload;
+import io.levee.faults.history.Body;
+import io.levee.faults.history.Finding;
 import io.levee.faults.history.History;
+import io.levee.faults.history.Item;
 import io.levee.faults.history.Rule;
 import io.levee.store.MessageStore;
 import io.levee.system.TestBroker;
 import io.levee.system.TestCluster;
-import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
-import jakarta.jms.Session;
+import jakarta.jms.Message;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Plain and transacted producers, and transacted consumers on a queue and a durable subscription. A
- * client's error, other than a failed commit, fails the campaign.
+ * Plain and transacted senders, and transacted receivers on a queue and a durable subscription. A
+ * second queue and a second subscription are read only at the end, so they show what was stored
+ * without the doubt of failed acknowledgements.
  */
-public final class Queues implements Workload {
-  private static final List<Kind> USUAL =
-      List.of(Kind.PLAIN, Kind.TRANSACTED, Kind.PLAIN, Kind.TRANSACTED);
+public final class Queues extends QueueClients {
+
+  /** A sender that has connected to one node, and sends one message on command. */
+  public final class Probe {
+    private final CountDownLatch released = new CountDownLatch(1);
+    private final Sender sender;
+
+    private Probe(String url) throws JMSException, InterruptedException {
+      sender =
+          launch(
+              probes,
+              new Sender("probe", url, once(BACKLOG), () -> released.await(1, TimeUnit.SECONDS)));
+    }
+
+    /** Does not wait for the answer. */
+    public void send() {
+      released.countDown();
+    }
+
+    public boolean isConfirmed() {
+      return history.commits(sender.name) > 0;
+    }
+
+    /** Returns whether the send has returned or failed. */
+    public boolean isAnswered() {
+      return sender.isDone();
+    }
+  }
+
+  /** The least and the most messages in a sender's transactions; 0 if it has none. */
+  private record Kind(String name, int least, int most) {
+    /** Such a sender sends too much for every round to wait for several of its commits. */
+    static boolean isHeavy(String sender) {
+      return sender.startsWith("large");
+    }
+  }
+
+  static final String ORDERS = "orders";
+  static final String BACKLOG = "backlog";
+  static final String TOPIC = "events";
+  static final List<String> SUBSCRIPTIONS = List.of("subscription", "subscription-backlog");
+
+  private static final List<String> DESTINATIONS = List.of(ORDERS, BACKLOG, "topic://" + TOPIC);
+  private static final List<Kind> SMALL =
+      List.of(new Kind("plain", 0, 0), new Kind("transacted", 1, 5));
+  private static final String LARGE_MESSAGES = "large-messages";
   private static final int BACKLOG_TRANSACTION_SIZE = 200;
 
   private final Callable<TestCluster> brokers;
-  private final History history;
   private final SplittableRandom random;
-  private final List<Producer> producers = new ArrayList<>();
-  private final List<Client> clients = new CopyOnWriteArrayList<>();
-  private final List<Probe> probes = new ArrayList<>();
-  private List<Kind> kinds = USUAL;
+  private final List<Looping> probes = new ArrayList<>();
+  private List<Kind> otherKinds = SMALL;
   private int transactionSize = 5;
   private String urlOptions = "";
-  private Callable<?> beforeDrain = () -> null;
+  private Optional<Brokers> topology = Optional.empty();
   private TestCluster cluster;
+  private Pace pace = Pace.LIGHT;
 
   /** For a test outside a campaign. {@code brokers} is called at the start. */
   public Queues(Callable<TestCluster> brokers, History history, SplittableRandom random) {
+    super(history, 0);
     this.brokers = brokers;
-    this.history = history;
     this.random = random;
   }
 
@@ -58,99 +101,118 @@ public final class Queues implements Workload {
   public static Queues usual(Run run, Brokers brokers) {
     Queues queues = new Queues(brokers::cluster, run.history(), run.random());
     run.watch(queues::requireNoError);
-    // This comparison includes the backlogs.
-    queues.beforeDrain =
-        () -> {
-          brokers.verify();
-          return null;
-        };
+    queues.topology = Optional.of(brokers);
     return queues;
   }
 
-  /** Adds messages of 10 to 100 MB. */
+  /** Adds messages of 10 to 100 MB, singly and in transactions. */
   public static Queues largeMessages(Run run, Brokers brokers) {
-    Queues queues = heavy(run, brokers, Kind.LARGE_MESSAGES, Kind.LARGE_MESSAGES_TRANSACTED);
+    Queues queues =
+        heavy(run, brokers, new Kind(LARGE_MESSAGES, 0, 0), new Kind(LARGE_MESSAGES, 1, 2));
     queues.urlOptions = "&jms.prefetchPolicy.all=1"; // the default would not fit into any heap
     return queues;
   }
 
   /** Adds transactions of 2,000 to 20,000 sends, and acknowledges as many at once. */
   public static Queues largeTransactions(Run run, Brokers brokers) {
-    Queues queues = heavy(run, brokers, Kind.LARGE_TRANSACTIONS);
+    Queues queues = heavy(run, brokers, new Kind("large-transactions", 2_000, 20_000));
     queues.transactionSize = 20_000;
     return queues;
   }
 
-  private static Queues heavy(Run run, Brokers brokers, Kind... more) {
+  private static Queues heavy(Run run, Brokers brokers, Kind... kinds) {
     brokers.settings().defaultJvm().jvmOptions("-Xmx3g");
     Queues queues = usual(run, brokers);
-    queues.kinds = Stream.concat(Stream.of(Kind.PLAIN, Kind.TRANSACTED), Stream.of(more)).toList();
+    queues.otherKinds = List.of(kinds);
     return queues;
+  }
+
+  @Override
+  protected List<String> labels(String destination, long sequence) {
+    return destination.endsWith(TOPIC) ? SUBSCRIPTIONS : List.of(destination);
+  }
+
+  @Override
+  protected Item read(String source, Message message) throws JMSException {
+    return Body.read(source, message.getBody(byte[].class));
   }
 
   @Override
   public void start() throws Exception {
     cluster = brokers.call();
-    Stream.of(Route.values()).forEach(route -> history.declare(route.name(), Rule.ORDERED));
-    Client subscriber =
-        launch(
-            new Client(Route.SUBSCRIPTION_BACKLOG.name(), url(), history) {
-              @Override
-              void run(Connection connection) throws JMSException {
-                Route.SUBSCRIPTION_BACKLOG.subscribe(
-                    connection.createSession(Session.SESSION_TRANSACTED));
-              }
-            });
-    launch(new Consumer(Route.QUEUE, transactionSize, url(), history));
-    Consumer durable = launch(new Consumer(Route.SUBSCRIPTION, transactionSize, url(), history));
-    await("the subscriptions", () -> subscriber.isDone() && durable.isSubscribed());
-    clients.remove(subscriber);
-    for (Kind kind : kinds) {
-      producers.add(launch(new Producer(kind, producers.size(), url(), history, random.split())));
+    Stream.concat(Stream.of(ORDERS, BACKLOG), SUBSCRIPTIONS.stream())
+        .forEach(queue -> history.declare(queue, Rule.ORDERED));
+    receive(SUBSCRIPTIONS.get(1), 1);
+    stopReceivers(); // the subscription stays
+    receive(ORDERS, transactionSize);
+    receive(SUBSCRIPTIONS.get(0), transactionSize);
+    for (Kind kind : Stream.concat(SMALL.stream(), otherKinds.stream()).toList()) {
+      SplittableRandom own = random.split();
+      boolean heavy = Kind.isHeavy(kind.name());
+      Traffic traffic =
+          new Traffic(
+              () -> own.nextInt(kind.least(), kind.most() + 1),
+              // Only a little of a heavy load stays in the backlogs.
+              sequence ->
+                  heavy && own.nextInt(5) > 0
+                      ? ORDERS
+                      : DESTINATIONS.get(own.nextInt(DESTINATIONS.size())),
+              () ->
+                  kind.name().equals(LARGE_MESSAGES)
+                      ? (int) Math.pow(10, own.nextDouble(7, 8))
+                      : usualBytes(own),
+              Long.MAX_VALUE);
+      launch(senders, new Sender(kind.name(), url(), traffic, () -> pause(own, heavy ? 40 : 1)));
     }
+  }
+
+  private static int usualBytes(SplittableRandom random) {
+    int draw = random.nextInt(2_000);
+    return draw == 0 ? 1_200_000 : draw < 10 ? 100_000 : random.nextInt(1_000);
   }
 
   private String url() {
     return cluster.failoverUrl() + urlOptions;
   }
 
-  private <C extends Client> C launch(C client) {
-    clients.add(client);
-    client.start();
-    return client;
+  private void receive(String queue, int size) throws JMSException, InterruptedException {
+    String source = SUBSCRIPTIONS.contains(queue) ? "topic://" + TOPIC : queue;
+    launch(receivers, new Receiver(queue, url(), source, size, Gate.OPEN));
   }
 
+  @SuppressWarnings("WaitNotInLoop") // an early wake-up only shortens a random pause
+  private synchronized boolean pause(SplittableRandom own, long factor)
+      throws InterruptedException {
+    if (pace != Pace.FULL) {
+      wait(1 + factor * own.nextInt(pace == Pace.IDLE ? 1_500 : 250));
+    }
+    return true;
+  }
+
+  /** Also ends the current pauses. */
   @Override
-  public void setPace(Pace pace) {
-    producers.forEach(producer -> producer.setPace(pace));
+  public synchronized void setPace(Pace next) {
+    pace = next;
+    notifyAll();
   }
 
   @Override
   public List<String> clients() {
-    return clients.stream().filter(client -> !isHeavy(client)).map(client -> client.name).toList();
+    return super.clients().stream().filter(name -> !Kind.isHeavy(name)).toList();
   }
 
-  private static boolean isHeavy(Client client) {
-    return client instanceof Producer producer && producer.isHeavy();
-  }
-
-  /** Waits for one new commit of each heavy producer, which {@link #clients} leaves out. */
+  /** Waits for one new commit of each heavy sender, which {@link #clients} leaves out. */
   @Override
   public void resume() throws InterruptedException {
-    Map<String, Long> before = new HashMap<>();
-    clients.stream()
-        .filter(Queues::isHeavy)
-        .forEach(client -> before.put(client.name, history.commits(client.name)));
+    Map<String, Long> before =
+        super.clients().stream()
+            .filter(Kind::isHeavy)
+            .collect(Collectors.toMap(name -> name, history::commits));
     for (Map.Entry<String, Long> client : before.entrySet()) {
       await(
           "a commit of " + client.getKey(),
           () -> history.commits(client.getKey()) > client.getValue());
     }
-  }
-
-  /** Throws if a client has failed. */
-  public void requireNoError() {
-    clients.forEach(Client::requireNoError);
   }
 
   /** Returns how a restored store differs from what the clients had done, if it does. */
@@ -168,55 +230,52 @@ public final class Queues implements Workload {
 
   /** Connects a client to {@code node} alone. Its message is part of the history. */
   public Probe connectProbe(TestBroker node) throws JMSException, InterruptedException {
-    Probe probe = new Probe("probe-" + probes.size(), node.url(), Target.ARCHIVE, history);
-    probes.add(probe);
-    probe.start();
-    await("a connection to node " + node, () -> probe.isDone() || probe.isConnected());
-    probe.requireNoError();
-    return probe;
+    return new Probe(node.url());
+  }
+
+  private static Traffic once(String destination) {
+    return new Traffic(() -> 0, sequence -> destination, () -> 0, 1);
   }
 
   @Override
   public void finish() throws Exception {
-    producers.forEach(Producer::stop);
-    await("the producers to stop", () -> producers.stream().allMatch(Client::isDone));
-    beforeDrain.call();
-    launch(new Consumer(Route.QUEUE_BACKLOG, BACKLOG_TRANSACTION_SIZE, url(), history));
-    launch(new Consumer(Route.SUBSCRIPTION_BACKLOG, BACKLOG_TRANSACTION_SIZE, url(), history));
-    drain(Target.OF_PRODUCERS);
-    launch(new Consumer(Route.DEAD_LETTERS, BACKLOG_TRANSACTION_SIZE, url(), history));
-    drain(List.of(Target.DEAD_LETTERS));
-  }
-
-  private void drain(List<Target> targets) throws JMSException, InterruptedException {
-    for (Target target : targets) {
-      launch(new Probe(Consumer.END_MARKER + target, url(), target, history)).send();
+    senders.forEach(sender -> sender.stopping = true);
+    setPace(Pace.FULL);
+    stopSenders();
+    if (topology.isPresent()) {
+      topology.get().verify(); // this comparison includes the backlogs
     }
-    for (Client client : clients) {
+    receive(BACKLOG, BACKLOG_TRANSACTION_SIZE);
+    receive(SUBSCRIPTIONS.get(1), BACKLOG_TRANSACTION_SIZE);
+    for (String destination : DESTINATIONS) {
+      launch(senders, new Sender(LAST, url(), once(destination), Gate.OPEN));
+    }
+    for (Client receiver : receivers) {
       // A large backlog may take longer than one wait, as long as it shrinks.
-      while (!client.isDone()) {
-        long commits = history.commits(client.name);
+      while (!receiver.isDone()) {
+        long commits = history.commits(receiver.name);
         await(
-            "client " + client.name + " to finish",
-            () -> client.isDone() || history.commits(client.name) > commits + 10);
+            "the last message in " + receiver.name,
+            () -> receiver.isDone() || history.commits(receiver.name) > commits + 10);
       }
     }
-    requireNoError();
+    stopReceivers();
+    // Clients and brokers send the duplicates that they suppress there.
+    history.report(Finding.DEAD_LETTERED, "at the end", drain(cluster, DEAD_LETTERS));
   }
 
   private void await(String what, BooleanSupplier condition) throws InterruptedException {
     cluster.await(
         what,
         () -> {
-          boolean reached = condition.getAsBoolean();
           requireNoError();
-          return reached;
+          return condition.getAsBoolean();
         });
   }
 
   @Override
   public void close() {
-    clients.forEach(Client::abort);
-    probes.forEach(Client::abort);
+    senders.addAll(probes);
+    super.close();
   }
 }

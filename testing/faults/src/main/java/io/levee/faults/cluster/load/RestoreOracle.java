@@ -4,8 +4,9 @@ import io.levee.activemq.offline.OfflineStore;
 import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.faults.archive.Ledger.Moment;
-import io.levee.faults.archive.StoredMessages;
 import io.levee.faults.check.Delivery.Violation;
+import io.levee.faults.check.Stores;
+import io.levee.faults.history.Body;
 import io.levee.faults.history.Finding;
 import io.levee.faults.history.Item;
 import io.levee.faults.history.Operation;
@@ -18,13 +19,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.apache.activemq.command.ActiveMQDestination;
 
 /**
  * Checks a restored store against a {@link History}. Clients learn no commit numbers, so the times
@@ -33,35 +34,28 @@ import org.apache.activemq.command.ActiveMQDestination;
  */
 record RestoreOracle(List<Operation> operations) {
 
-  /** Returns the messages of each route in their stored order, and checks their bodies. */
+  /** Returns the messages of {@link Queues} in their stored order, and checks their bodies. */
   static List<Item> read(MessageStore store) throws IOException, JMSException {
+    Map<String, List<StoredMessage>> stored = new LinkedHashMap<>();
+    for (String queue : List.of(Queues.ORDERS, Queues.BACKLOG, Queues.DEAD_LETTERS)) {
+      stored.put(queue, Stores.messages(store, Destination.queue(queue)));
+    }
+    for (String name : Queues.SUBSCRIPTIONS) {
+      store
+          .subscriptions()
+          .find(Destination.topic(Queues.TOPIC), JmsSubscriptions.name(name, name))
+          .ifPresent(subscription -> stored.put(name, Stores.messages(store, subscription)));
+    }
     JmsMessages codec = new OfflineStore(store).newMessageCodec();
     List<Item> items = new ArrayList<>();
-    for (Route route : Route.values()) {
-      for (StoredMessage stored : messages(store, route)) {
-        BytesMessage message = (BytesMessage) codec.toJms(stored).orElseThrow();
+    for (Map.Entry<String, List<StoredMessage>> queue : stored.entrySet()) {
+      for (StoredMessage each : queue.getValue()) {
+        BytesMessage message = (BytesMessage) codec.toJms(each).orElseThrow();
         message.reset();
-        items.add(Payloads.read(route, message));
+        items.add(Body.read(queue.getKey(), message.getBody(byte[].class)));
       }
     }
     return items;
-  }
-
-  private static List<StoredMessage> messages(MessageStore store, Route route) {
-    ActiveMQDestination target = (ActiveMQDestination) route.target().destination();
-    if (target.isQueue()) {
-      return store
-          .find(Destination.queue(target.getPhysicalName()))
-          .map(queue -> StoredMessages.of(store, queue))
-          .orElse(List.of());
-    }
-    return store
-        .subscriptions()
-        .find(
-            Destination.topic(target.getPhysicalName()),
-            JmsSubscriptions.name(route.name(), route.name()))
-        .map(subscription -> StoredMessages.of(store, subscription))
-        .orElse(List.of());
   }
 
   List<Violation> violations(List<Item> content, Moment moment) {

@@ -6,6 +6,7 @@ import io.levee.faults.harness.Run;
 import io.levee.faults.history.Finding;
 import io.levee.faults.history.Item;
 import io.levee.faults.history.Rule;
+import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,10 +61,12 @@ public final class Forwarding extends QueueClients {
   }
 
   @Override
-  protected void received(Item item, Message message) {
+  protected Item read(String source, Message message) throws JMSException {
+    Item item = super.read(source, message);
     stamps
         .computeIfAbsent(item, first -> ConcurrentHashMap.newKeySet())
         .add(((ActiveMQMessage) message).getBrokerInTime());
+    return item;
   }
 
   void awaitTraffic(int messages) throws Exception {

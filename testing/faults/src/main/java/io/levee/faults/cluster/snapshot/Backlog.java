@@ -4,7 +4,9 @@ import io.levee.faults.cluster.Brokers;
 import io.levee.faults.harness.Option;
 import io.levee.faults.harness.Run;
 import io.levee.faults.harness.Workload;
+import io.levee.faults.history.Body;
 import io.levee.faults.history.Finding;
+import io.levee.faults.history.Item;
 import io.levee.system.TestBroker;
 import io.levee.system.TestCluster;
 import jakarta.jms.BytesMessage;
@@ -16,8 +18,6 @@ import jakarta.jms.Session;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.SplittableRandom;
 import org.apache.activemq.ActiveMQConnectionFactory;
 
 /**
@@ -30,7 +30,7 @@ public final class Backlog implements Workload {
 
   static final int BODY_BYTES = 1_024;
 
-  private static final String QUEUE = "backlog";
+  private static final String QUEUE = "resting";
   private static final int PER_TRANSACTION = 500;
 
   private long head;
@@ -86,8 +86,7 @@ public final class Backlog implements Workload {
       MessageProducer producer = session.createProducer(session.createQueue(QUEUE));
       for (long sent = 1; sent <= count; sent++) {
         BytesMessage message = session.createBytesMessage();
-        message.writeLong(tail);
-        message.writeBytes(body(tail++));
+        message.writeBytes(Body.of(new Item(QUEUE, "p", tail++), BODY_BYTES));
         producer.send(message);
         if (sent % PER_TRANSACTION == 0 || sent == count) {
           session.commit();
@@ -103,34 +102,18 @@ public final class Backlog implements Workload {
       Session session = connection.createSession(Session.SESSION_TRANSACTED);
       MessageConsumer consumer = session.createConsumer(session.createQueue(QUEUE));
       for (long received = 1; received <= count; received++) {
-        check((BytesMessage) consumer.receive(TestCluster.TIMEOUT.toMillis()), head++);
+        var message = consumer.receive(Run.LIMIT.toMillis());
+        Finding.LOST.unless(
+            message != null, "Message " + head + " of the backlog was not dispatched");
+        long number = Body.read(message.getBody(byte[].class)).sequence();
+        Finding.OUT_OF_ORDER.unless(
+            number == head, "Expected message " + head + " of the backlog, got " + number);
+        head++;
         if (received % PER_TRANSACTION == 0 || received == count) {
           session.commit();
         }
       }
     }
-  }
-
-  private static void check(BytesMessage message, long expected) throws JMSException {
-    if (message == null) {
-      throw Finding.LOST.failure("Message " + expected + " of the backlog was not dispatched");
-    }
-    long number = message.readLong();
-    if (number != expected) {
-      throw Finding.OUT_OF_ORDER.failure(
-          "Expected message " + expected + " of the backlog, got " + number);
-    }
-    byte[] body = new byte[(int) message.getBodyLength() - Long.BYTES];
-    message.readBytes(body);
-    if (!Arrays.equals(body, body(number))) {
-      throw Finding.ALTERED.failure("Message " + number + " of the backlog has another body");
-    }
-  }
-
-  private static byte[] body(long number) {
-    byte[] body = new byte[BODY_BYTES - Long.BYTES];
-    new SplittableRandom(number).nextBytes(body);
-    return body;
   }
 
   private static Connection connect(TestBroker broker) throws JMSException {

@@ -2,7 +2,6 @@ package io.levee.faults.cluster.swarm;
 
 import io.levee.faults.check.Progress;
 import io.levee.faults.cluster.Brokers;
-import io.levee.faults.cluster.ClusterHealth;
 import io.levee.faults.cluster.Recovery;
 import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Round;
@@ -221,8 +220,7 @@ final class SwarmRound {
         status ->
             victims.stream()
                 .anyMatch(
-                    node ->
-                        Recovery.statusOf(node, status).flatMap(ClusterHealth::damage).isPresent());
+                    node -> Recovery.statusOf(node, status).flatMap(Recovery::damage).isPresent());
     ClusterStatus status =
         rig.recovery()
             .awaitStatus(
@@ -232,7 +230,7 @@ final class SwarmRound {
         AgedCluster.EVENTS,
         status.leader().isPresent() ? "two-nodes-went-on" : "two-nodes-stopped");
     if (status.leader().isEmpty()) {
-      run.print("stopped:" + ClusterHealth.describe(status));
+      run.print("stopped: " + status.nodes());
       cluster.kill();
       // Going back to the saved files is safe only if no client has had a confirmation since.
       if (Progress.commits(run) == commits) {
