@@ -6,7 +6,6 @@ import io.levee.activemq.BrokerSupervisor;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.store.cluster.ReplicaRole;
 import io.levee.store.cluster.ReplicaStatus;
-import io.levee.testkit.ForkedJvm;
 import io.levee.testkit.process.Launcher;
 import io.levee.testkit.process.Ports;
 import io.levee.testkit.process.Signals;
@@ -58,7 +57,7 @@ public final class TestBroker implements AutoCloseable {
   private final List<String> jvmOptions = new ArrayList<>();
   private final List<Connection> connections = new CopyOnWriteArrayList<>();
   private Function<List<String>, Launcher> launchers =
-      options -> ForkedJvm.launcher(options, ForkedBroker.class);
+      options -> Launcher.testJvm(options, ForkedBroker.class);
   private Path log;
   private boolean forked;
   private boolean paused;

@@ -6,10 +6,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * A child JVM on this JVM's class path. A test can exchange lines with it, and kill it.
@@ -20,7 +18,6 @@ import java.util.stream.Stream;
 public final class ForkedJvm implements AutoCloseable {
 
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
-  private static final Pattern MEMORY_OPTION = Pattern.compile("-XX:[+-]Use\\w+GC\\b|-Xmx");
 
   /** The JVM prints this without a line break, so another thread's line can follow it. */
   private static final Pattern DYING_THREADS = Pattern.compile("^(Exception in thread \".*?\" )+");
@@ -44,30 +41,7 @@ public final class ForkedJvm implements AutoCloseable {
    */
   public static ForkedJvm start(List<String> jvmArgs, Class<?> main, String... args)
       throws IOException {
-    return new ForkedJvm(launcher(jvmArgs, main).arguments(args).start());
-  }
-
-  /** Returns the command that {@link #start(List, Class, String...)} runs, without arguments. */
-  public static Launcher launcher(List<String> jvmArgs, Class<?> main) {
-    List<String> options =
-        new ArrayList<>(List.of("-ea", "-XX:TieredStopAtLevel=1", "-XX:+ErrorFileToStdout"));
-    if (!configuresMemory(jvmArgs)) {
-      options.add("-XX:+UseSerialGC");
-    }
-    if (System.getProperty("levee.index") != null) { // a test run that chose an index keeps to it
-      options.add("-Dlevee.index=" + System.getProperty("levee.index"));
-    }
-    options.addAll(jvmArgs);
-    return Launcher.java(options, main);
-  }
-
-  /** A JVM refuses to start with two collectors, and it also takes options from the environment. */
-  private static boolean configuresMemory(List<String> jvmArgs) {
-    Stream<String> inherited =
-        Stream.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
-            .map(System::getenv)
-            .filter(Objects::nonNull);
-    return Stream.concat(jvmArgs.stream(), inherited).anyMatch(MEMORY_OPTION.asPredicate());
+    return new ForkedJvm(Launcher.testJvm(jvmArgs, main).arguments(args).start());
   }
 
   /** Returns the process id. */

@@ -5,12 +5,17 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Builds a command and starts it, any number of times. By default, standard error is merged into
  * standard output, which the caller reads from the {@link ChildProcess}.
  */
 public final class Launcher {
+
+  private static final Pattern MEMORY_OPTION = Pattern.compile("-XX:[+-]Use\\w+GC\\b|-Xmx");
 
   private final ProcessBuilder builder;
 
@@ -39,6 +44,32 @@ public final class Launcher {
         .arguments("-cp", classPath)
         .arguments(jvmOptions)
         .arguments(main.getName());
+  }
+
+  /**
+   * Launches {@code main} with assertions and a short start-up, unless {@code jvmArgs} override
+   * that.
+   */
+  public static Launcher testJvm(List<String> jvmArgs, Class<?> main) {
+    List<String> options =
+        new ArrayList<>(List.of("-ea", "-XX:TieredStopAtLevel=1", "-XX:+ErrorFileToStdout"));
+    if (!configuresMemory(jvmArgs)) {
+      options.add("-XX:+UseSerialGC");
+    }
+    if (System.getProperty("levee.index") != null) { // a test run that chose an index keeps to it
+      options.add("-Dlevee.index=" + System.getProperty("levee.index"));
+    }
+    options.addAll(jvmArgs);
+    return java(options, main);
+  }
+
+  /** A JVM refuses to start with two collectors, and it also takes options from the environment. */
+  private static boolean configuresMemory(List<String> jvmArgs) {
+    Stream<String> inherited =
+        Stream.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
+            .map(System::getenv)
+            .filter(Objects::nonNull);
+    return Stream.concat(jvmArgs.stream(), inherited).anyMatch(MEMORY_OPTION.asPredicate());
   }
 
   /** Appends to the command. */
