@@ -109,10 +109,6 @@ public final class TestCluster implements AutoCloseable {
     return nodes.stream().filter(node -> node.id().equals(id)).findFirst().orElseThrow();
   }
 
-  public String id(TestBroker node) {
-    return node.id();
-  }
-
   /** Returns all nodes but {@code node}. */
   public List<TestBroker> others(TestBroker node) {
     return nodes.stream().filter(other -> !other.equals(node)).toList();

@@ -61,7 +61,7 @@ final class JoinedClustersTest {
       visit(west, east);
       visit(east, west);
       visit(west, east);
-      west.admin().transfer(west.id(west.standbys().get(0)), LIMIT);
+      west.admin().transfer(west.standbys().get(0).id(), LIMIT);
       visit(east, west);
       visit(west, east);
 
