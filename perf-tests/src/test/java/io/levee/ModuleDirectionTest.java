@@ -1,6 +1,7 @@
 package io.levee;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -234,6 +235,21 @@ class ModuleDirectionTest {
         .dependOnClassesThat()
         .resideInAPackage("io.levee.faults..")
         .because("neither the product nor a measurement injects faults")
+        .check(LEVEE);
+  }
+
+  @Test
+  void theFaultHarnessKnowsNoCampaign() {
+    String[] harness = {
+      "io.levee.faults.harness", "io.levee.faults.history", "io.levee.faults.system"
+    };
+    noClasses()
+        .that()
+        .resideInAnyPackage(harness)
+        .should()
+        .dependOnClassesThat(
+            resideInAnyPackage("io.levee.faults..").and(resideOutsideOfPackages(harness)))
+        .because("any topology, workload or fault can be combined with it")
         .check(LEVEE);
   }
 

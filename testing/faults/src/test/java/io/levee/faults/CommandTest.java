@@ -14,6 +14,7 @@ import io.levee.faults.system.Directories;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -48,6 +49,20 @@ class CommandTest {
     assertThat(run(Campaigns.all(), "partition --help")).isEqualTo(Command.GOOD);
     assertThat(output.toString(UTF_8))
         .contains("  leader-kill  ", "Faults: [partition]", "nftables", "default 30");
+  }
+
+  @Test
+  void thePagesNameEachCampaignAndPlantedFaultAndQuoteARealRow() throws IOException {
+    String readme = Files.readString(Path.of("README.md"));
+    String methods = Files.readString(Path.of("campaigns.md"));
+
+    assertThat(Campaigns.all())
+        .allSatisfy(row -> assertThat(methods).contains('`' + row.name() + '`'));
+    assertThat(Directories.list(Path.of("planted")))
+        .allSatisfy(
+            patch -> assertThat(readme).contains('`' + patch.toString().replace(".patch", "`")));
+    assertThat(Files.readString(Path.of("src/main/java/io/levee/faults/Campaigns.java")))
+        .containsIgnoringWhitespaces(readme.replaceAll("(?s).*```java(.*?)```.*", "$1"));
   }
 
   @Test
