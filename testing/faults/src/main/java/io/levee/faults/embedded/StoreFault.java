@@ -58,6 +58,10 @@ public enum StoreFault implements Fault<Embedded> {
   REPAIR(3),
   RESTART(0);
 
+  private interface Load {
+    Reply run(StoreChild child) throws Exception;
+  }
+
   private static final int MAX_IO_ATTEMPTS = 5;
   private static final int TRANSACTIONS_PER_WRITER = 80;
 
@@ -263,7 +267,10 @@ public enum StoreFault implements Fault<Embedded> {
       store.run.history().note(fault.toString());
       store.stop();
       String reaction =
-          runThrough(store, store.launch(fault.wrapper(trace), fault.calls().equals("write")));
+          runThrough(
+              store,
+              store.launch(fault.wrapper(trace), fault.calls().equals("write")),
+              child -> child.call("work", transactions(store)));
       if (IoFault.wasInjected(trace)) {
         store.run.count("io error", (lasting ? "lasting-" : "one-off-") + reaction);
         return;
@@ -276,22 +283,37 @@ public enum StoreFault implements Fault<Embedded> {
 
   private static void loseWrites(Embedded store, SplittableRandom random) throws Exception {
     store.stop();
-    runThrough(store, store.launch(store.slowDisk().wrapper(random.nextInt(20, 50)), false));
+    // Much work after the error would free the segment that has lost writes.
+    Load untilError =
+        child -> {
+          Reply reply = child.call("work", 20);
+          for (long left = transactions(store);
+              left > 0 && reply.isDone() && !store.slowDisk().hasLostWrites();
+              left -= 20) {
+            reply = child.call("work", 20);
+          }
+          return reply;
+        };
+    runThrough(
+        store, store.launch(store.slowDisk().wrapper(random.nextInt(20, 50)), false), untilError);
     store.bound = Bound.SYNCED;
     store.run.count(
         "writeback error",
         store.slowDisk().dropLostWrites() ? store.slowDisk().label() : "not-injected");
   }
 
+  private static long transactions(Embedded store) {
+    return TRANSACTIONS_PER_WRITER * store.settings.get(Setting.WRITERS);
+  }
+
   /** Opens, uses and closes the store in a child that meets errors. Returns how it has reacted. */
-  private static String runThrough(Embedded store, StoreChild child) throws Exception {
+  private static String runThrough(Embedded store, StoreChild child, Load load) throws Exception {
     store.beginOpen(child);
     List<Reply> replies = new ArrayList<>(List.of(child.reply(Run.LIMIT)));
     String reaction = "open-refused";
     if (replies.get(0).isDone()) {
       Reply read = store.read();
-      Reply work =
-          child.call("work", TRANSACTIONS_PER_WRITER * store.settings.get(Setting.WRITERS));
+      Reply work = load.run(child);
       Finding.FAILED.unless(
           read.isDone() || child.confirmations() == 0, "It commits after " + read.text());
       replies.addAll(List.of(read, work, child.call("close")));

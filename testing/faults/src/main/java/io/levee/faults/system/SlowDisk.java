@@ -50,6 +50,11 @@ public final class SlowDisk {
     return Files.readAllLines(report).contains("overlap") ? "overlapping" : "slow";
   }
 
+  /** Returns whether the last process has reached the failing sync. */
+  public boolean hasLostWrites() throws IOException {
+    return Files.readString(report).contains("lost ");
+  }
+
   /**
    * Zeroes what the failed sync did not write, as if the kernel had evicted those pages.
    *

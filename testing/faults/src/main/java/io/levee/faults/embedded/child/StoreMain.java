@@ -2,6 +2,7 @@ package io.levee.faults.embedded.child;
 
 import io.levee.faults.check.Prefix;
 import io.levee.faults.embedded.child.Settings.Setting;
+import io.levee.faults.harness.Run;
 import io.levee.faults.history.Event;
 import io.levee.faults.system.Child;
 import io.levee.store.StoreException;
@@ -13,7 +14,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -41,6 +44,13 @@ public final class StoreMain {
     Output.captureLog();
     StoreMain child = new StoreMain();
     if (arguments.length > 0) {
+      // The campaign waits for this process without a limit.
+      CompletableFuture.delayedExecutor(Run.LIMIT.toSeconds(), TimeUnit.SECONDS)
+          .execute(
+              () -> {
+                Output.print("The workload hangs even without faults");
+                Runtime.getRuntime().halt(1);
+              });
       child.train(Path.of(arguments[0]));
       System.exit(0);
     }
@@ -63,10 +73,10 @@ public final class StoreMain {
           Settings.random(new SplittableRandom(0), broker)
               .with(Setting.ROCKSDB, broker || !Platform.hasLevelDb());
       String home = directory.resolve(trained.index() + broker).toString();
-      for (String read : List.of("a", "b")) {
+      for (String transactions : List.of("30", "0")) {
         execute("open", home, trained.toString(), home + "-archive");
-        execute("read", read);
-        execute("work", "30");
+        execute("read", "r" + transactions);
+        execute("work", transactions);
         execute("close");
       }
     }
