@@ -126,7 +126,7 @@ public final class Campaigns {
         .checks(Delivery.CHECK)
         .series(50, 1, 1);
     row("job-power-cut", 60, "both kinds of jobs on ext4 and XFS", JobHost::new)
-        .workload((run, host) -> new Jobs(run, host, Mix.values()[run.number() / 2 % 2]))
+        .workload((run, host) -> new Jobs(run, host, run.number() % 4 < 2 ? Mix.BUSY : Mix.MIXED))
         .faults(JobFault.POWER_CUT)
         .checks(Delivery.CHECK)
         .series(15, 4, 1);

@@ -91,6 +91,15 @@ class CommandTest {
     Directories.delete(kept.getParent());
   }
 
+  @Test
+  void anUnmetPreconditionIsNoFinding() {
+    Campaign<Topology> campaign = campaign(-1).needs(options -> Files.size(Path.of("no-server")));
+
+    assertThat(run(List.of(campaign), "test")).isEqualTo(Command.CANNOT_RUN);
+    assertThat(output.toString(UTF_8)).contains("cannot run", "no-server");
+    assertThat(steps).isEmpty();
+  }
+
   private int run(List<Campaign<?>> table, String line) {
     return Command.run(table, List.of(line.split(" ", -1)), new PrintStream(output, true, UTF_8));
   }

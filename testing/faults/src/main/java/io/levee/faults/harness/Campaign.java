@@ -1,5 +1,6 @@
 package io.levee.faults.harness;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -32,6 +33,11 @@ public final class Campaign<T extends Topology> {
     void run(Run run) throws Exception;
   }
 
+  /** A need that depends on the options. */
+  public interface Precondition {
+    void require(Options options) throws IOException;
+  }
+
   private final String name;
   private final String summary;
   final int rounds;
@@ -42,6 +48,7 @@ public final class Campaign<T extends Topology> {
   final List<Option> options = new ArrayList<>();
   final Set<Need> needs = EnumSet.noneOf(Need.class);
   Plan<T> plan = (round, all, random) -> all.isEmpty() ? all : List.of(all.get(round % all.size()));
+  Precondition precondition = given -> {};
   int seriesLength = Integer.MAX_VALUE;
   boolean shuffled;
   Optional<Host> host = Optional.empty();
@@ -97,6 +104,11 @@ public final class Campaign<T extends Topology> {
   /** Names what it cannot run without, apart from the needs of its faults. */
   public Campaign<T> needs(Need... more) {
     needs.addAll(List.of(more));
+    return this;
+  }
+
+  public Campaign<T> needs(Precondition chosen) {
+    precondition = chosen;
     return this;
   }
 

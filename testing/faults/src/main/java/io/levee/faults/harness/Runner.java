@@ -152,6 +152,7 @@ public final class Runner<T extends Topology> {
   }
 
   private void selectFaults() throws IOException {
+    campaign.precondition.require(options);
     for (Need need : campaign.needs) {
       need.require(scratch);
     }

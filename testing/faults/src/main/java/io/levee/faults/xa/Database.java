@@ -1,7 +1,7 @@
 package io.levee.faults.xa;
 
-import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Option;
+import io.levee.faults.harness.Options;
 import io.levee.faults.harness.Run;
 import io.levee.faults.harness.Topology;
 import io.levee.faults.history.Item;
@@ -82,6 +82,16 @@ final class Database implements Topology {
     return new Database(Type.H2, url, Optional.empty(), () -> {});
   }
 
+  static void requireInstalled(Options options) throws IOException {
+    Type type = options.choice(TYPE, Type.class);
+    if (type == Type.POSTGRESQL && !PostgresServer.isInstalled()) {
+      throw new IOException("--database postgresql " + PostgresServer.NEEDS_PACKAGE);
+    }
+    if (type == Type.MARIADB && !MariaDbServer.isInstalled()) {
+      throw new IOException("--database mariadb " + MariaDbServer.NEEDS_PACKAGE);
+    }
+  }
+
   /** Starts the server that the options name. */
   static Database start(Run run) throws IOException, SQLException {
     return start(run, run.options().choice(TYPE, Type.class));
@@ -92,13 +102,8 @@ final class Database implements Topology {
     if (type == Type.H2) {
       return startH2(directory);
     }
-    boolean postgresql = type == Type.POSTGRESQL;
-    if (!(postgresql ? PostgresServer.isInstalled() : MariaDbServer.isInstalled())) {
-      String need = postgresql ? PostgresServer.NEEDS_PACKAGE : MariaDbServer.NEEDS_PACKAGE;
-      throw new IOException("--database " + Fault.label(type) + " " + need);
-    }
     SqlServer server =
-        postgresql
+        type == Type.POSTGRESQL
             ? PostgresServer.create(directory, "max_prepared_transactions=1000")
             : MariaDbServer.create(directory);
     return new Database(type, server.url(SqlServer.ADMIN), Optional.of(server), server::close);

@@ -80,6 +80,7 @@ public final class XaCampaigns {
         .checks(
             new Progress(WorkerOrders.PROGRESS_LIMIT), Delivery.CHECK, XaOrders.NOTHING_IN_DOUBT)
         .series(ROUNDS_PER_TOPOLOGY, shapes, 1)
+        .needs(Database::requireInstalled)
         .options(Brokers.TOPOLOGY, Database.TYPE, WorkerOrders.LOGINS, WorkerOrders.JVM_OPTIONS);
   }
 
@@ -88,6 +89,7 @@ public final class XaCampaigns {
     return new Campaign<Database>(name, rounds, summary, Database::start)
         .workload((run, database) -> new ConsumerOrders(run, database, events))
         .checks(Delivery.CHECK, XaOrders.NOTHING_IN_DOUBT)
+        .needs(Database::requireInstalled)
         .options(ConsumerOrders.MAX_RUN, ConsumerOrders.ATTEMPTS);
   }
 }
