@@ -1,6 +1,5 @@
 package io.levee.system;
 
-
 import static io.levee.system.TestBrokerTest.peek;
 import static io.levee.system.TestBrokerTest.send;
 import static org.assertj.core.api.Assertions.assertThat;
