@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** Kills the migration of a closed or killed format 1 store, which is recorded or written anew. */
+/** Kills the migration of a format 1 store, which is a fixture or written by an old build. */
 public final class Migration {
 
   public static final Option BASELINE =
