@@ -165,8 +165,10 @@ final class ArchiveMountTest extends ArchiveCase {
   void anArchiveThatCanOnlyBeReadGetsOneGap() throws Exception {
     Path run = archiveFiles(".base").get(0).getParent();
     String id = run.getFileName().toString().replaceAll(".*-", "");
-    // No commit file can be created, also not by root.
+    // No commit file can be created, also not by root. The archive must not use the name meanwhile.
+    hang();
     Path obstacle = Files.createDirectories(run.resolveSibling(id + "-commits.tmp/obstacle"));
+    resume();
     consume(1);
     churn(3 * MIB);
     await().until(() -> status().gaps() > 0);
