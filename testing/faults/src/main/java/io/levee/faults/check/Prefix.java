@@ -380,25 +380,23 @@ public final class Prefix {
       Session session, List<Cell> content, Bound bound) {
     Map<String, String> before = map(session.content);
     Map<String, String> found = map(content);
-    Map<String, List<Write>> candidates = new TreeMap<>();
-    Map<String, Integer> counts = new HashMap<>();
-    int horizon = 0;
-    for (Map.Entry<String, List<Write>> writer : session.writers.entrySet()) {
-      List<Write> writes =
-          writer.getValue().stream()
-              .filter(write -> !write.refused)
-              .takeWhile(bound.excluded.negate())
-              .toList();
-      int count = closestPrefix(writes, through(writes, bound.required), before, found);
-      horizon = Math.max(horizon, count == 0 ? 0 : writes.get(count - 1).begun);
-      candidates.put(writer.getKey(), writes);
-      counts.put(writer.getKey(), count);
+    Map<String, List<Write>> survivors = new TreeMap<>();
+    // A write that another one requires can change the closest prefix: a rollback may follow it.
+    for (int horizon = 0, previous = -1; horizon > previous; ) {
+      previous = horizon;
+      Predicate<Write> required = bound.required.or(Bound.confirmedWithin(horizon).required);
+      for (Map.Entry<String, List<Write>> writer : session.writers.entrySet()) {
+        List<Write> writes =
+            writer.getValue().stream()
+                .filter(write -> !write.refused)
+                .takeWhile(bound.excluded.negate())
+                .toList();
+        int count = closestPrefix(writes, through(writes, required), before, found);
+        horizon = Math.max(horizon, count == 0 ? 0 : writes.get(count - 1).begun);
+        survivors.put(writer.getKey(), writes.subList(0, count));
+      }
     }
-    Predicate<Write> earlier = Bound.confirmedWithin(horizon).required;
-    candidates.replaceAll(
-        (writer, writes) ->
-            writes.subList(0, Math.max(counts.get(writer), through(writes, earlier))));
-    return candidates;
+    return survivors;
   }
 
   /** Returns the length of the shortest prefix that has all {@code required} writes. */

@@ -96,6 +96,10 @@ class PrefixTest {
     write("w0 ok SYNC +b=2");
     assertThat(compare("a=1", bound)).isEmpty();
     assertThat(compare("", bound)).isEqualTo("LOST a");
+
+    write("w0 ok PREPARE x -a=1; w1 ok SYNC +c=3; w0 ok ROLLBACK x");
+    assertThat(compare("a=1 b=2 c=3", bound)).as("after the rollback").isEmpty();
+    assertThat(compare("b=2 c=3", bound)).isEqualTo("TORN x");
   }
 
   @Test
