@@ -48,7 +48,7 @@ class CommandTest {
     assertThat(run(Campaigns.all(), "--help")).isEqualTo(Command.GOOD);
     assertThat(run(Campaigns.all(), "partition --help")).isEqualTo(Command.GOOD);
     assertThat(output.toString(UTF_8))
-        .contains("  leader-kill  ", "Faults: [partition]", "nftables", "default 30");
+        .contains("  leader-kill  ", "Faults: [partition]", "iproute2", "default 30");
   }
 
   @Test

@@ -122,9 +122,7 @@ public class Brokers implements Topology {
           settings.adapter("allowPlaintext", true);
         }
       }
-      if (run.needs(Need.PACKET_FILTER)) {
-        network.createFilters();
-      }
+
       if (run.needs(Need.DISKS)) {
         for (String id : shape == Shape.CLUSTER ? ClusterBuilder.NODE_IDS : List.of("a")) {
           Path home = Files.createDirectory(run.directory().resolve("disk-" + id));

@@ -15,7 +15,7 @@ public enum Need {
   DISKS("root, e2fsprogs and xfsprogs"),
   /** A network namespace for each node. */
   NETWORK("root and iproute2"),
-  PACKET_FILTER("root and nftables"),
+
   /** A virtual machine with file servers. It takes 1.5 GB in {@code /dev/shm}. */
   LAB(
       "root on x86-64 Debian, and apt-get install --no-install-recommends user-mode-linux nfs-kernel-server samba cifs-utils iproute2 kmod e2fsprogs"),
@@ -44,19 +44,10 @@ public enum Need {
         Prerequisites.requireRoot("ip", "unshare", "nsenter");
         Network.requireEmptyNamespace();
       }
-      case PACKET_FILTER -> Prerequisites.requireRoot("nft");
       case LAB -> {
         try {
-          Prerequisites.requireRoot(
-              "linux.uml",
-              "rpc.nfsd",
-              "smbd",
-              "mount.cifs",
-              "ip",
-              "modprobe",
-              "mkfs.ext4",
-              "setpriv",
-              "unshare");
+          Prerequisites.requireRoot("linux.uml", "rpc.nfsd", "smbd", "mount.cifs", "ip");
+          Prerequisites.requireRoot("modprobe", "mkfs.ext4", "setpriv", "unshare");
         } catch (IOException e) {
           throw new IOException("A lab needs " + description, e);
         }

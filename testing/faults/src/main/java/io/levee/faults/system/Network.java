@@ -2,7 +2,6 @@ package io.levee.faults.system;
 
 import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,8 +20,9 @@ public final class Network implements AutoCloseable {
 
   private static final Path ROUTES = Path.of("/proc/self/net/fib_trie");
   private static final String BRIDGE = "levee";
-  private static final String UNUSED_HARDWARE_ADDRESS = "02:00:00:00:00:01";
-  private static final String CHAIN = "inet levee input";
+
+  /** A routing table whose gateway has a hardware address that no node has. */
+  private static final String LOSS_TABLE = " table 9";
 
   private final Map<String, ChildProcess> holders = new HashMap<>();
   private final Map<String, String> hosts = new HashMap<>();
@@ -82,14 +82,8 @@ public final class Network implements AutoCloseable {
     run(enter(id), "ip link set lo up");
     run(enter(id), "ip address add " + host(id) + "/24 dev eth0");
     run(enter(id), "ip link set eth0 up");
-  }
-
-  /** Prepares {@link #drop} and {@link #heal}, which need nftables. */
-  public void createFilters() throws IOException {
-    for (String id : holders.keySet()) {
-      run(enter(id), "nft add table inet levee");
-      run(enter(id), "nft add chain " + CHAIN + " { type filter hook input priority 0 ; }");
-    }
+    run(enter(id), "ip neighbour add " + SUBNET + "253 dev eth0 lladdr 02:00:00:00:00:01");
+    run(enter(id), "ip route add default via " + SUBNET + "253" + LOSS_TABLE);
   }
 
   /** Returns the address of node {@code id}. */
@@ -114,39 +108,29 @@ public final class Network implements AutoCloseable {
     run(List.of(), "ip link set dev node-" + id + " master " + BRIDGE);
   }
 
-  /** Drops the packets from one node to another, on arrival, so the sender sees no error. */
+  /** Loses the packets from one node to another until {@link #heal}. The sender sees no error. */
   public void drop(String from, String to) throws IOException {
-    run(enter(to), "nft add rule %s ip saddr %s drop".formatted(CHAIN, host(from)));
+    run(enter(from), "ip rule add to " + host(to) + LOSS_TABLE);
   }
 
   /** As {@link #drop(String, String)}, for one port. Replies on other connections get through. */
   public void drop(String from, String to, int port) throws IOException {
-    run(
-        enter(to),
-        "nft add rule %s ip saddr %s tcp dport %d drop".formatted(CHAIN, host(from), port));
+    run(enter(from), "ip rule add to " + host(to) + " ipproto tcp dport " + port + LOSS_TABLE);
+  }
+
+  /** Drops all packets between node {@code id} and the other nodes. */
+  public void isolate(String id) throws IOException {
+    for (String other : holders.keySet()) {
+      if (!other.equals(id)) {
+        drop(id, other);
+        drop(other, id);
+      }
+    }
   }
 
   public void heal() throws IOException {
     for (String id : holders.keySet()) {
-      run(enter(id), "nft flush chain " + CHAIN);
-    }
-  }
-
-  /**
-   * Loses all packets between node {@code id} and the other nodes until the result is closed. They
-   * go to a hardware address that no node has, so the sender sees no error.
-   */
-  public Closeable isolate(String id) throws IOException {
-    changeNeighbours(id, "ip neighbour replace %s dev eth0 lladdr " + UNUSED_HARDWARE_ADDRESS);
-    return () -> changeNeighbours(id, "ip neighbour delete %s dev eth0");
-  }
-
-  private void changeNeighbours(String id, String command) throws IOException {
-    for (String other : holders.keySet()) {
-      if (!other.equals(id)) {
-        run(enter(id), command.formatted(host(other)));
-        run(enter(other), command.formatted(host(id)));
-      }
+      run(enter(id), "ip rule flush" + LOSS_TABLE);
     }
   }
 

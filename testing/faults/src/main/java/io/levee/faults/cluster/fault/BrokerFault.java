@@ -48,9 +48,7 @@ public enum BrokerFault implements Fault<Brokers> {
 
   @Override
   public Set<Need> needs() {
-    return isPartition()
-        ? Set.of(Need.NETWORK, Need.PACKET_FILTER)
-        : this == POWER_CUT ? Set.of(Need.DISKS) : Set.of();
+    return isPartition() ? Set.of(Need.NETWORK) : this == POWER_CUT ? Set.of(Need.DISKS) : Set.of();
   }
 
   @Override

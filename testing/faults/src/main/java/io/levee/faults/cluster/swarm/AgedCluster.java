@@ -187,7 +187,8 @@ public final class AgedCluster extends Brokers {
 
   Closeable isolate(TestBroker node) throws IOException {
     node.note("partitioned");
-    return network().isolate(node.id());
+    network().isolate(node.id());
+    return network()::heal;
   }
 
   /** Copies the directory of a stopped or paused node to its disk, with its hard links. */
