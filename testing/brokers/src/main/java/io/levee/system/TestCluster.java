@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -282,7 +283,8 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  private <T> T poll(
+  /** Repeats {@code attempt} until it has a result, and watches the processes meanwhile. */
+  public <T> T poll(
       Supplier<String> what, long intervalMillis, Duration limit, Supplier<Optional<T>> attempt)
       throws InterruptedException {
     long start = System.nanoTime();
@@ -293,7 +295,8 @@ public final class TestCluster implements AutoCloseable {
         return result.get();
       }
       if (System.nanoTime() - start > limit.toNanos()) {
-        throw new ClusterFailure("Waited " + limit.toSeconds() + " s for " + what.get());
+        String message = "Waited " + limit.toSeconds() + " s for " + what.get();
+        throw new ClusterFailure(message, new TimeoutException());
       }
       Thread.sleep(intervalMillis);
     }

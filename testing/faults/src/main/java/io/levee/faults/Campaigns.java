@@ -137,7 +137,7 @@ public final class Campaigns {
         .plan((round, all, random) -> List.of(all.get(random.nextInt(5) % all.size())))
         .series(50, RepairSample.VARIANTS, 1);
     row("space", 36, "no fault: disk use a minute after a drain; needs 3 GB", AgedStore::new)
-        .checks(AgedStore.SPACE_IS_FREED)
+        .checks((run, store) -> store.requireFreedSpace(run))
         .series(1, 1, 3);
   }
 
@@ -245,7 +245,7 @@ public final class Campaigns {
         .shuffled()
         .series(12, 1, 1)
         .options(SharedPair.OWNER)
-        .checks(SharedPair.CHECK);
+        .checks((run, pair) -> pair.checkAndDrain());
     inLab(row("shared-rate", 5, "Levee's and KahaDB's sends there", SendRates::new), run -> {})
         .options(SendRates.SENDERS)
         .checks(SendRates.CHECK);

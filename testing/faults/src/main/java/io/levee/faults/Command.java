@@ -87,7 +87,7 @@ public final class Command {
         "scripts/campaign %s %s, in %s%n",
         campaign.name(), String.join(" ", options.words()), work);
     try {
-      return new Runner<>(campaign, options, work, out).run();
+      return new Runner<>(campaign, options, work, out).run(result -> {});
     } finally {
       if (Directories.children(work).isEmpty()) {
         Files.delete(work);

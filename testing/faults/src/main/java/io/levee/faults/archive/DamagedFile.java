@@ -9,11 +9,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 
 /** Damage to a commit file, or to the manifest or a piece of a base. */
 public final class DamagedFile {
@@ -35,19 +33,12 @@ public final class DamagedFile {
   static DamagedFile create(
       Path archive, Set<Path> damagedBases, boolean flip, SplittableRandom random)
       throws IOException {
-    Map<String, List<Target>> byKind = new TreeMap<>();
-    for (Target target : targets(archive)) {
-      if (!damagedBases.contains(target.named())) {
-        byKind.computeIfAbsent(target.kind(), kind -> new ArrayList<>()).add(target);
-      }
-    }
-    List<List<Target>> kinds = List.copyOf(byKind.values());
-    // Half of the damage hits the first kind, the commit files.
-    List<Target> targets = kinds.get(random.nextBoolean() ? 0 : random.nextInt(kinds.size()));
+    List<Target> targets = targets(archive);
+    targets.removeIf(target -> damagedBases.contains(target.named()));
     Target target =
-        targets.get(random.nextInt(3) == 0 ? targets.size() - 1 : random.nextInt(targets.size()));
+        Damage.pick(targets, Target::kind, kind -> kind.equals("commits") ? 4 : 1, random);
     Path file = archive.relativize(target.file());
-    Damage deletion = new Damage(Damage.Operation.DELETE, file, 0, 0, 0);
+    Damage deletion = Damage.deletion(file);
     Damage damage =
         random.nextInt(5) == 0 ? deletion : Damage.draw(archive, file, random).orElse(deletion);
     if (flip) {

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * Attaches strace to the archive's threads in a child process, and fails their system calls. Those
@@ -80,11 +79,9 @@ final class WriteErrors {
 
   private static List<Path> threads(ProcessHandle writer) throws IOException {
     List<Path> threads = new ArrayList<>();
-    try (Stream<Path> tasks = Files.list(Path.of("/proc/" + writer.pid() + "/task"))) {
-      for (Path thread : tasks.toList()) {
-        if (read(thread, "comm").map(String::strip).filter(THREADS::contains).isPresent()) {
-          threads.add(thread);
-        }
+    for (Path thread : Directories.children(Path.of("/proc/" + writer.pid() + "/task"))) {
+      if (read(thread, "comm").map(String::strip).filter(THREADS::contains).isPresent()) {
+        threads.add(thread);
       }
     }
     if (threads.isEmpty()) {

@@ -21,6 +21,9 @@ public record Progress(Duration limit) implements Check<Object> {
     await(run);
   }
 
+  @Override
+  public void atEnd(Run run, Object topology) {}
+
   /** Waits until each client has had new confirmations. A fault can call it too. */
   public void await(Run run) throws InterruptedException {
     await(run.history(), clients(run), run::requireAlive);

@@ -1,10 +1,12 @@
 package io.levee.faults.cluster;
 
+import io.levee.faults.history.Finding;
 import io.levee.system.ClusterFailure;
 import io.levee.system.Logins;
 import io.levee.system.TestCluster;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
+import jakarta.jms.MapMessage;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
@@ -27,7 +29,7 @@ import org.apache.activemq.ScheduledMessage;
 public record BrokerInspector(TestCluster brokers, String login) {
 
   /** The client's duplicate filter and redelivery limit would hide messages. */
-  private static final String UNFILTERED =
+  public static final String UNFILTERED =
       "?jms.checkForDuplicates=false&jms.redeliveryPolicy.maximumRedeliveries=-1";
 
   private static final int MESSAGES_PER_COMMIT = 500;
@@ -38,6 +40,22 @@ public record BrokerInspector(TestCluster brokers, String login) {
 
   private String url() throws InterruptedException {
     return brokers.awaitActive().url() + UNFILTERED + login;
+  }
+
+  /** Asks a broker with {@code Setups.STATISTICS} for the counters of a destination. */
+  public static MapMessage statistics(Session session, String name, boolean topic)
+      throws JMSException {
+    Message request = session.createMessage();
+    request.setJMSReplyTo(session.createTemporaryQueue());
+    String service = "ActiveMQ.Statistics.Destination." + name;
+    try (MessageConsumer replies = session.createConsumer(request.getJMSReplyTo())) {
+      session
+          .createProducer(topic ? session.createTopic(service) : session.createQueue(service))
+          .send(request);
+      Message reply = replies.receive(TestCluster.TIMEOUT.toMillis());
+      Finding.STALLED.unless(reply != null, "The broker sent no statistics of " + name);
+      return (MapMessage) reply;
+    }
   }
 
   /** Returns the branches that are in doubt. ActiveMQ 6.4 hides those of other users. */

@@ -4,10 +4,8 @@ import io.levee.faults.history.Finding;
 import io.levee.faults.system.Directories;
 import io.levee.system.TestBroker;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The files that a node sets aside when it heals. They show a heal without the node's reports. */
 public final class DamagedFiles {
@@ -24,21 +22,16 @@ public final class DamagedFiles {
 
   /** Throws if the node in {@code directory} keeps more than one set. It must not be healing. */
   public static void requireAtMostOneSet(Path directory) throws IOException {
-    List<Path> roots;
-    try (Stream<Path> files = Files.list(directory)) {
-      roots = files.filter(file -> file.getFileName().toString().startsWith(DIRECTORY)).toList();
-    }
-    if (roots.size() > 1) {
-      throw Finding.SPACE_NOT_FREED.failure("A node keeps several sets of damaged files: " + roots);
-    }
+    List<Path> roots =
+        Directories.children(directory).stream()
+            .filter(file -> file.getFileName().toString().startsWith(DIRECTORY))
+            .toList();
+    Finding.SPACE_NOT_FREED.unless(roots.size() <= 1, "Several sets of damaged files: " + roots);
     for (Path root : roots) {
       List<Path> files = Directories.list(root);
       for (String name : ONCE_IN_A_SET) {
         List<Path> copies = files.stream().filter(file -> file.endsWith(name)).toList();
-        if (copies.size() > 1) {
-          throw Finding.SPACE_NOT_FREED.failure(
-              root + " holds several sets of damaged files: " + copies);
-        }
+        Finding.SPACE_NOT_FREED.unless(copies.size() <= 1, root + " holds several sets: " + copies);
       }
     }
   }

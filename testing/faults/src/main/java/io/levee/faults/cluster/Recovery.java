@@ -1,6 +1,5 @@
 package io.levee.faults.cluster;
 
-import io.levee.faults.history.Finding;
 import io.levee.store.StoreException;
 import io.levee.store.cluster.ClusterStatus;
 import io.levee.store.cluster.ReplicaHealth;
@@ -11,6 +10,8 @@ import io.levee.system.TestCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -32,40 +33,24 @@ public record Recovery(TestCluster cluster) {
 
   /** Waits until all nodes are healthy, and {@code problem} then returns an empty text. */
   public void awaitHealthy(Duration limit, Supplier<String> problem) throws InterruptedException {
-    long start = System.nanoTime();
-    long committed = Long.MAX_VALUE;
-    String last = "none has run";
-    while (true) {
-      cluster.checkNotCrashed();
-      Optional<ClusterStatus> status = cluster.status();
-      long current =
-          status
-              .flatMap(ClusterStatus::leader)
-              .map(ReplicaStatus::commitIndex)
-              .orElse(Long.MAX_VALUE);
-      // Under load the commit index keeps moving, so that of the previous poll is enough.
-      long index = Math.min(committed, current);
-      if (isHealthy(status, index)) {
-        last = problem.get();
-        if (last.isEmpty() && isHealthy(cluster.status(), index)) {
-          return;
-        }
-      }
-      if (System.nanoTime() - start > limit.toNanos()) {
-        throw Finding.STALLED.failure(
-            "The cluster did not recover within %d s:%s\n  Last check: %s"
-                .formatted(limit.toSeconds(), describe(status), last));
-      }
-      committed = current;
-      Thread.sleep(POLL_MILLIS);
-    }
+    AtomicLong committed = new AtomicLong(Long.MAX_VALUE);
+    AtomicReference<String> last = new AtomicReference<>("none has run");
+    Predicate<ClusterStatus> recovered =
+        status -> {
+          long current = status.leader().map(ReplicaStatus::commitIndex).orElse(Long.MAX_VALUE);
+          // Under load the commit index keeps moving, so that of the previous poll is enough.
+          long index = Math.min(committed.getAndSet(current), current);
+          return isHealthy(status, index)
+              && last.updateAndGet(old -> problem.get()).isEmpty()
+              && cluster.status().filter(after -> isHealthy(after, index)).isPresent();
+        };
+    awaitStatus(() -> "a recovery (last check: " + last + ")", limit, recovered);
   }
 
   /** All nodes must be members, follow one leader, have applied the index and report no damage. */
-  private static boolean isHealthy(Optional<ClusterStatus> status, long index) {
-    return status.isPresent()
-        && TestCluster.hasCaughtUp(status.get(), index)
-        && status.get().nodes().stream()
+  private static boolean isHealthy(ClusterStatus status, long index) {
+    return TestCluster.hasCaughtUp(status, index)
+        && status.nodes().stream()
             .allMatch(node -> node.member() && node.status().flatMap(Recovery::damage).isEmpty());
   }
 
@@ -97,19 +82,17 @@ public record Recovery(TestCluster cluster) {
 
   public ClusterStatus awaitStatus(String what, Predicate<ClusterStatus> condition)
       throws InterruptedException {
-    long start = System.nanoTime();
-    while (true) {
-      cluster.checkNotCrashed();
-      Optional<ClusterStatus> status = cluster.status();
-      if (status.filter(condition).isPresent()) {
-        return status.get();
-      }
-      if (System.nanoTime() - start > LIMIT.toNanos()) {
-        throw Finding.STALLED.failure(
-            "Waited %d s for %s:%s".formatted(LIMIT.toSeconds(), what, describe(status)));
-      }
-      Thread.sleep(POLL_MILLIS);
-    }
+    return awaitStatus(() -> what, LIMIT, condition);
+  }
+
+  private ClusterStatus awaitStatus(
+      Supplier<String> what, Duration limit, Predicate<ClusterStatus> condition)
+      throws InterruptedException {
+    return cluster.poll(
+        () -> what.get() + " in " + cluster.status(),
+        POLL_MILLIS,
+        limit,
+        () -> cluster.status().filter(condition));
   }
 
   public static Optional<ReplicaStatus> statusOf(TestBroker node, ClusterStatus status) {
@@ -117,9 +100,5 @@ public record Recovery(TestCluster cluster) {
         .filter(each -> each.peer().id().equals(node.id()))
         .findFirst()
         .flatMap(ClusterStatus.Node::status);
-  }
-
-  private static String describe(Optional<ClusterStatus> status) {
-    return status.map(known -> " " + known.nodes()).orElse(" no node answers");
   }
 }

@@ -30,20 +30,6 @@ import java.util.stream.Stream;
 final class DamagedStore {
 
   private static final String ORIGINALS = "levee.damaged.";
-  private static final Map<Kind, Integer> WEIGHTS =
-      Map.of(
-          Kind.SEGMENT,
-          4,
-          Kind.TABLE,
-          4,
-          Kind.INDEX_LOG,
-          3,
-          Kind.MANIFEST,
-          1,
-          Kind.SPARE,
-          1,
-          Kind.MARKER,
-          1);
 
   private final Embedded store;
   private final Run run;
@@ -123,14 +109,7 @@ final class DamagedStore {
     Optional<Integer> torn = raw.tornEnd(damage).map(first -> Math.min(first, damage.offset()));
     torn.ifPresent(start -> run.count("last commit", "rolled-back"));
     Damage exposed =
-        torn.map(
-                start ->
-                    new Damage(
-                        Damage.Operation.TRUNCATE,
-                        damage.file(),
-                        start,
-                        Integer.MAX_VALUE - start,
-                        0))
+        torn.map(start -> Damage.truncation(damage.file(), start, Integer.MAX_VALUE))
             .orElse(damage);
     RepairOracle result = new RepairOracle(run.history(), store.prefix, expected, census, exposed);
     run.count("damaged file", Damage.kind(damage.file()));
@@ -155,7 +134,7 @@ final class DamagedStore {
     }
     List<Kind> kinds =
         Stream.of(Kind.values())
-            .flatMap(kind -> Collections.nCopies(WEIGHTS.get(kind), kind).stream())
+            .flatMap(kind -> Collections.nCopies(kind.weight, kind).stream())
             .toList();
     while (true) {
       Kind kind = oneOf(kinds);

@@ -3,6 +3,7 @@ package io.levee.faults.embedded;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.levee.faults.system.Damage;
+import io.levee.faults.system.Directories;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,7 +23,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -32,19 +32,21 @@ import java.util.zip.CRC32C;
  */
 final class RawFiles {
 
-  /** The files that hold or describe data. */
+  /** The files that hold or describe data, and how often damage hits each kind. */
   enum Kind {
-    SEGMENT("segment-\\d+"),
-    SPARE("levee\\.spare\\.\\d+"),
-    TABLE("\\d+\\.sst"),
-    INDEX_LOG("\\d+\\.log"),
-    MANIFEST("MANIFEST-\\d+"),
-    MARKER("CURRENT|levee\\.tail|levee\\.closed");
+    SEGMENT("segment-\\d+", 4),
+    SPARE("levee\\.spare\\.\\d+", 1),
+    TABLE("\\d+\\.sst", 4),
+    INDEX_LOG("\\d+\\.log", 3),
+    MANIFEST("MANIFEST-\\d+", 1),
+    MARKER("CURRENT|levee\\.tail|levee\\.closed", 1);
 
+    final int weight;
     private final Pattern names;
 
-    Kind(String names) {
+    Kind(String names, int weight) {
       this.names = Pattern.compile(names);
+      this.weight = weight;
     }
 
     boolean matches(String file) {
@@ -104,9 +106,7 @@ final class RawFiles {
   }
 
   static List<String> names(Path store) throws IOException {
-    try (Stream<Path> list = Files.list(store)) {
-      return list.map(path -> path.getFileName().toString()).sorted().toList();
-    }
+    return Directories.children(store).stream().map(path -> path.getFileName().toString()).toList();
   }
 
   List<Copy> copies() {

@@ -10,11 +10,11 @@ import io.levee.faults.harness.Need;
 import io.levee.faults.harness.Round;
 import io.levee.faults.harness.Run;
 import io.levee.faults.history.Finding;
+import io.levee.faults.system.Child;
 import io.levee.faults.system.Directories;
 import io.levee.faults.system.IoFault;
 import io.levee.faults.system.ScratchFileSystem;
 import io.levee.faults.system.SlowDisk;
-import io.levee.testkit.process.Signals;
 import java.io.Closeable;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -225,10 +225,8 @@ public enum StoreFault implements Fault<Embedded> {
 
   private static void cutPower(Embedded store, StoreChild child) throws Exception {
     child.process().requireAlive();
-    Signals.suspend(List.of(child.process().handle()));
-    store.disk.cutPower();
-    store.kill();
-    store.disk.restorePower();
+    store.disk.cutPower(child.process().handle(), store::kill);
+    child.process().requireEnd(Child.SIGKILL_STATUS);
     store.bound = Bound.SYNCED;
     Embedded.requireNoFailure(child);
   }
@@ -324,8 +322,7 @@ public enum StoreFault implements Fault<Embedded> {
     }
     replies.forEach(reply -> requireRefusal(store, reply));
     child.process().closeInput();
-    int status = child.process().awaitExit(Run.LIMIT); // strace has then written its file
-    Finding.CRASHED.unless(status == 0, child.process() + " has ended with status " + status);
+    child.process().requireEnd(0); // strace has then written its file
     store.kill();
     return reaction;
   }

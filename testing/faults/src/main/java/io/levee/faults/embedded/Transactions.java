@@ -12,14 +12,16 @@ import io.levee.faults.history.Finding;
 import io.levee.faults.system.Directories;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 /**
  * Ages the store before its faults and drains it afterwards. The writers themselves run in the
  * store's process, whenever a fault asks for load.
  */
-final class Transactions implements Workload {
+public final class Transactions implements Workload {
 
   private static final int MAX_AGEING_STEPS = 20;
   private static final Duration SPACE_LIMIT = Duration.ofSeconds(60);
@@ -69,7 +71,7 @@ final class Transactions implements Workload {
       store.startIn(store.take(false));
     }
     store.work(10);
-    drain();
+    drain(run, Run.LIMIT, this::drainOnce);
     if (store.combined && store.archive.isEmpty()) {
       if (store.random.nextInt(10) == 0) {
         drainSlowly();
@@ -95,30 +97,31 @@ final class Transactions implements Workload {
         : 0;
   }
 
-  /** Completes each branch, and consumes each message. A delayed one must arrive for that. */
-  private void drain() throws Exception {
-    long horizon = System.currentTimeMillis() + Run.LIMIT.toMillis();
-    run.await(
-        "the delayed messages to arrive, and for all messages to be dispatched",
+  /**
+   * Repeats {@code attempt}, which returns what it has left, until each branch is complete and each
+   * message consumed. A delayed one must arrive for that, unless it is due after {@code limit}.
+   */
+  public static void drain(Run run, Duration limit, Callable<List<Cell>> attempt) throws Exception {
+    long horizon = System.currentTimeMillis() + limit.toMillis();
+    List<Cell> left = new ArrayList<>();
+    run.reaches(
+        limit,
         () -> {
-          store.running().call("drain").require("a drain");
-          store.read().require("a read after a drain");
-          List<Long> left =
-              content().stream()
-                  .map(Cell::name)
-                  .filter(name -> Names.isPlainMessage(name) || Names.isDelayed(name))
-                  .map(Names::dueMillis)
-                  .filter(due -> due < horizon)
-                  .toList();
-          Thread.sleep(
-              Math.max(0, left.stream().reduce(0L, Math::max) - System.currentTimeMillis()));
+          long due = left.stream().mapToLong(cell -> Names.dueMillis(cell.name())).max().orElse(0);
+          Thread.sleep(Math.max(0, due - System.currentTimeMillis()));
+          left.clear();
+          left.addAll(attempt.call());
+          left.removeIf(cell -> Names.isItem(cell) || Names.dueMillis(cell.name()) >= horizon);
           return left.isEmpty() || !run.history().findings().isEmpty();
         });
-    run.history()
-        .report(
-            Finding.IN_DOUBT,
-            "after the drain",
-            content().stream().filter(Names::isBranch).toList());
+    Finding finding = left.stream().anyMatch(Names::isBranch) ? Finding.IN_DOUBT : Finding.STALLED;
+    run.history().report(finding, "left after the drain", left);
+  }
+
+  private List<Cell> drainOnce() throws IOException, InterruptedException {
+    store.running().call("drain").require("a drain");
+    store.read().require("a read after a drain");
+    return content();
   }
 
   private List<Cell> content() {

@@ -7,5 +7,5 @@ public interface Check<T> {
   default void afterRound(Run run, T topology) throws Exception {}
 
   /** Runs when the workloads have finished. The topology is still open. */
-  default void atEnd(Run run, T topology) throws Exception {}
+  void atEnd(Run run, T topology) throws Exception;
 }

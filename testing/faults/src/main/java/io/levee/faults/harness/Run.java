@@ -4,6 +4,8 @@ import io.levee.faults.history.Entry;
 import io.levee.faults.history.Finding;
 import io.levee.faults.history.History;
 import io.levee.faults.system.Build;
+import io.levee.faults.system.Child;
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,11 +15,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** What the topology, workloads, faults and checks of one series share. */
 public final class Run {
   /** The limit of a wait for something that must happen. It allows for an overloaded machine. */
-  public static final Duration LIMIT = Duration.ofMinutes(3);
+  public static final Duration LIMIT = Child.LIMIT;
 
   private static final long POLL_MILLIS = 20;
 
@@ -28,6 +33,7 @@ public final class Run {
   private final List<Fault<?>> faults;
   private final SplittableRandom random;
   private final List<Runnable> watches = new CopyOnWriteArrayList<>();
+  private final List<Child> children = new ArrayList<>();
   final List<Workload> workloads = new ArrayList<>();
   final List<Path> memoryDirectories = new ArrayList<>();
 
@@ -95,6 +101,32 @@ public final class Run {
     return runner.shared(type, factory);
   }
 
+  /** Starts a JVM that ends with the series. Its first argument is the history's file. */
+  public Child launch(
+      String log,
+      List<String> jvmOptions,
+      Predicate<String> listener,
+      Class<?> main,
+      Object... arguments)
+      throws IOException {
+    Launcher launcher = build().launcher(jvmOptions, main, history.file().toString());
+    launcher.arguments(Stream.of(arguments).map(Object::toString).toList());
+    children.removeIf(Child::hasEnded);
+    children.add(new Child(launcher, directory.resolve(log), listener));
+    return children.get(children.size() - 1);
+  }
+
+  /** A child that still runs usually belongs to a bad series, so it first logs its threads. */
+  void endChildren() throws IOException {
+    try {
+      for (Child child : children) {
+        child.logThreads();
+      }
+    } finally {
+      children.forEach(Child::close);
+    }
+  }
+
   public List<Workload> workloads() {
     return List.copyOf(workloads);
   }
@@ -153,6 +185,20 @@ public final class Run {
   public void await(String what, Callable<Boolean> condition) throws Exception {
     Finding.STALLED.unless(
         reaches(LIMIT, condition), "Waited " + LIMIT.toSeconds() + " s for " + what);
+  }
+
+  /**
+   * Returns whether {@code done} comes true before {@code count} stops rising for {@code limit}.
+   */
+  public boolean progressesTo(Duration limit, LongSupplier count, Callable<Boolean> done)
+      throws Exception {
+    while (!done.call()) {
+      long before = count.getAsLong();
+      if (!reaches(limit, () -> count.getAsLong() > before || done.call())) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns whether {@code condition} comes true in time. */

@@ -75,14 +75,10 @@ public final class Runner<T extends Topology> {
 
   /**
    * Prints the progress, each bad series and the counts, and returns whether all series were good.
+   * It tells {@code listener} of each series when it has ended.
    *
    * @throws IOException if this machine cannot run the campaign
    */
-  public boolean run() throws Exception {
-    return run(result -> {});
-  }
-
-  /** As {@link #run()}, and tells {@code listener} of each series when it has ended. */
   public boolean run(Consumer<Result> listener) throws Exception {
     long start = System.nanoTime();
     scratch = Files.createTempDirectory(work, "shared-");
@@ -111,9 +107,7 @@ public final class Runner<T extends Topology> {
       // Each series must get to end its processes and unmount its disks.
       pool.shutdownNow();
       pool.awaitTermination(1, TimeUnit.MINUTES);
-      for (AutoCloseable each : shared.values()) {
-        each.close();
-      }
+      closeShared();
       Directories.delete(memory == null ? scratch : memory);
       Directories.delete(scratch);
     }
@@ -140,9 +134,13 @@ public final class Runner<T extends Topology> {
       selectFaults();
       return runSeries(series);
     } finally {
-      for (AutoCloseable each : shared.values()) {
-        each.close();
-      }
+      closeShared();
+    }
+  }
+
+  private void closeShared() throws Exception {
+    for (AutoCloseable each : shared.values()) {
+      each.close();
     }
   }
 
@@ -242,7 +240,9 @@ public final class Runner<T extends Topology> {
       throws Exception {
     try (T topology = campaign.topology.create(run)) {
       Closeable clients = () -> close(run.workloads.iterator());
-      try (clients) {
+      Closeable children = run::endChildren;
+      try (clients;
+          children) {
         for (Campaign.WorkloadFactory<? super T> workload : campaign.workloads) {
           run.workloads.add(workload.create(run, topology));
         }
@@ -326,10 +326,9 @@ public final class Runner<T extends Topology> {
     if (error instanceof Finding.Failure failure) {
       run.history().report(failure.finding(), failure.getMessage());
     } else {
-      run.history()
-          .report(
-              error instanceof TimeoutException ? Finding.STALLED : Finding.FAILED,
-              History.describe(error));
+      boolean late =
+          error instanceof TimeoutException || error.getCause() instanceof TimeoutException;
+      run.history().report(late ? Finding.STALLED : Finding.FAILED, History.describe(error));
     }
     try (PrintWriter trace =
         new PrintWriter(Files.newBufferedWriter(run.directory().resolve("error.txt")))) {

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** Counts what the rounds really did, so that a campaign cannot pass by testing nothing. */
 public final class Tally {
@@ -45,14 +44,10 @@ public final class Tally {
   /** Returns a line for each group. */
   @Override
   public synchronized String toString() {
-    return groups.entrySet().stream()
-        .map(
-            group ->
-                "  "
-                    + group.getKey()
-                    + ": "
-                    + group.getValue().toString().replaceAll("[{},]", "")
-                    + "\n")
-        .collect(Collectors.joining());
+    StringBuilder text = new StringBuilder();
+    groups.forEach(
+        (group, counts) ->
+            text.append("  " + group + ": " + counts.toString().replaceAll("[{},]", "") + "\n"));
+    return text.toString();
   }
 }

@@ -3,6 +3,7 @@ package io.levee.faults.jobs;
 import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Need;
 import io.levee.faults.harness.Round;
+import io.levee.faults.system.Child;
 import java.util.Set;
 
 /** Ends the process of the {@link Jobs} after a random number of them. */
@@ -12,11 +13,11 @@ public enum JobFault implements Fault<JobHost> {
 
   @Override
   public Heal inject(Round<? extends JobHost> round) throws Exception {
-    round.run().workload(Jobs.class).work(round.random());
+    Child process = round.run().workload(Jobs.class).work(round.random());
     if (this == KILL) {
-      round.topology().kill();
+      process.close();
     } else {
-      round.topology().cutPower();
+      round.topology().disk.orElseThrow().cutPower(process.handle(), process::close);
     }
     return Heal.NONE;
   }

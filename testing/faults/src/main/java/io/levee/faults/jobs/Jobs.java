@@ -28,8 +28,6 @@ public final class Jobs implements Workload {
   /** A commit must return within 30 s. */
   private static final Duration SILENCE_LIMIT = Duration.ofSeconds(35);
 
-  private static final int SIGKILL_STATUS = 137;
-
   private final Run run;
   private final JobHost host;
   private final Mix mix;
@@ -54,14 +52,13 @@ public final class Jobs implements Workload {
   @Override
   public void start() {}
 
-  /** Returns when the process has done some jobs. It is restarted if a job kills it before that. */
-  void work(SplittableRandom random) throws Exception {
+  /** Returns a process that has done some jobs. It is restarted if a job kills it before that. */
+  Child work(SplittableRandom random) throws Exception {
     long goal = done() + 1 + random.nextInt(mix.maxJobsPerRound);
     launch();
     while (done() < goal) {
-      long before = done();
       Finding.STALLED.unless(
-          run.reaches(SILENCE_LIMIT, () -> done() > before || process.hasEnded()),
+          run.progressesTo(SILENCE_LIMIT, this::done, () -> done() >= goal || process.hasEnded()),
           "%s did no job for %d s".formatted(process, SILENCE_LIMIT.toSeconds()));
       if (process.hasEnded()) {
         judgeEnd(JobsMain.KILLED_BY_JOB);
@@ -69,6 +66,7 @@ public final class Jobs implements Workload {
       }
     }
     LockSupport.parkNanos(random.nextInt(20_000_000));
+    return process;
   }
 
   private long done() {
@@ -76,22 +74,14 @@ public final class Jobs implements Workload {
   }
 
   private void launch() throws IOException {
-    process =
-        host.launch(
-            run.build()
-                .launcher(
-                    List.of(),
-                    JobsMain.class,
-                    run.history().file().toString(),
-                    mix.name(),
-                    "start-" + ++starts,
-                    host.store().toString(),
-                    Integer.toString(writeBufferBytes)),
-            line -> {
-              // On a loaded machine a renewal can come too late.
-              lapsed.compareAndSet(false, line.contains("the lease expired"));
-              return false;
-            });
+    Object[] arguments = {mix, "start-" + ++starts, host.store(), writeBufferBytes};
+    process = run.launch("process.log", List.of(), this::hear, JobsMain.class, arguments);
+  }
+
+  /** On a loaded machine a renewal can come too late. */
+  private boolean hear(String line) {
+    lapsed.compareAndSet(false, line.contains("the lease expired"));
+    return false;
   }
 
   private void judgeEnd(int expectedStatus) throws InterruptedException {
@@ -110,7 +100,7 @@ public final class Jobs implements Workload {
     if (starts == 0) {
       return;
     }
-    judgeEnd(SIGKILL_STATUS);
+    judgeEnd(Child.SIGKILL_STATUS);
     Directories.copy(host.store(), scratch.resolve("copy"));
     try (JobAudit audit = audit(scratch.resolve("copy"))) {
       if (mix == Mix.BUSY) { // a browse does not show delayed jobs

@@ -16,13 +16,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 
 /**
  * Damages one file in a copy of the sample, repairs it, and compares the result and the report with
@@ -36,24 +32,6 @@ public enum Repair implements Fault<RepairSample> {
   DELETE;
 
   private static final int BLOCK_BYTES = 4096;
-
-  /** How often each {@link Damage#kind} of file is hit. */
-  private static final Map<String, Integer> WEIGHTS =
-      Map.of(
-          "N.sst",
-          5,
-          "segment-N",
-          4,
-          "N.log",
-          3,
-          "MANIFEST-N",
-          2,
-          "CURRENT",
-          1,
-          "levee.tail",
-          1,
-          "levee.closed",
-          1);
 
   @Override
   public Heal inject(Round<? extends RepairSample> round) throws IOException {
@@ -103,19 +81,22 @@ public enum Repair implements Fault<RepairSample> {
     return Heal.NONE;
   }
 
-  /** Chooses a kind of file, then a file, then a region, so that small parts are hit as well. */
+  /** Returns how often a {@link Damage#kind} of file is hit. */
+  private static int weight(String kind) {
+    return switch (kind) {
+      case "N.sst" -> 5;
+      case "segment-N" -> 4;
+      case "N.log" -> 3;
+      case "MANIFEST-N" -> 2;
+      case "CURRENT", "levee.tail", "levee.closed" -> 1;
+      default -> 0;
+    };
+  }
+
   private List<Damage> choose(Path store, SplittableRandom random) throws IOException {
-    Map<String, List<Path>> byKind = new TreeMap<>();
-    for (Path file : Directories.files(store)) {
-      if (Files.size(store.resolve(file)) > 0) {
-        byKind.computeIfAbsent(Damage.kind(file), kind -> new ArrayList<>()).add(file);
-      }
-    }
-    List<List<Path>> kinds = new ArrayList<>();
-    byKind.forEach(
-        (kind, all) -> kinds.addAll(Collections.nCopies(WEIGHTS.getOrDefault(kind, 0), all)));
-    List<Path> files = kinds.get(random.nextInt(kinds.size()));
-    Path file = files.get(random.nextInt(3) == 0 ? files.size() - 1 : random.nextInt(files.size()));
+    List<Path> files = Directories.files(store);
+    files.removeIf(file -> store.resolve(file).toFile().length() == 0);
+    Path file = Damage.pick(files, Damage::kind, Repair::weight, random);
     byte[] bytes = Files.readAllBytes(store.resolve(file));
     return at(file, bytes.length, aim(bytes, random), random.nextInt(1, 256));
   }
@@ -132,7 +113,7 @@ public enum Repair implements Fault<RepairSample> {
           List.of(
               new Damage(
                   Damage.Operation.ZERO, file, block, Math.min(BLOCK_BYTES, fileBytes - block), 0));
-      case DELETE -> List.of(new Damage(Damage.Operation.DELETE, file, 0, 0, 0));
+      case DELETE -> List.of(Damage.deletion(file));
     };
   }
 

@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import org.apache.activemq.RedeliveryPolicy;
 
 /**
  * Clients with ActiveMQ's defaults on one queue. Half of them send single messages as fast as they
@@ -33,11 +32,7 @@ public class CompetingConsumers extends QueueClients {
 
   CompetingConsumers(History history, String failoverUrl, int clients, boolean clientAudit) {
     super(history, 0);
-    url =
-        failoverUrl
-            + "&jms.redeliveryPolicy.maximumRedeliveries="
-            + RedeliveryPolicy.DEFAULT_MAXIMUM_REDELIVERIES
-            + (clientAudit ? "" : UNFILTERED);
+    url = failoverUrl + USUAL_REDELIVERIES + (clientAudit ? "" : UNFILTERED);
     pairs = clients / 2;
   }
 

@@ -54,9 +54,6 @@ public record Lab(String campaign, Class<?> main, Campaign.Host preparation)
   private static final List<String> JVM_OPTIONS =
       List.of(
           "-Xmx512m",
-          "-XX:TieredStopAtLevel=1",
-          "-XX:+UseSerialGC",
-          "-XX:-UsePerfData",
           "-Djava.io.tmpdir=" + TEMPORARY,
           "-Dorg.slf4j.simpleLogger.defaultLogLevel=error");
 
@@ -69,6 +66,7 @@ public record Lab(String campaign, Class<?> main, Campaign.Host preparation)
     preparation.run(run);
     List<String> command = new ArrayList<>(List.of("nice", "-n", "-" + PRIORITY));
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(Build.OPTIONS);
     command.addAll(JVM_OPTIONS);
     command.addAll(
         List.of("-cp", run.build().classPath(), main.getName(), campaign, "" + run.number()));
@@ -134,11 +132,8 @@ public record Lab(String campaign, Class<?> main, Campaign.Host preparation)
       for (String line; (line = lab.readLine(SILENCE_LIMIT)) != null; ) {
         console.println(line);
         if (line.contains(OUTPUT)) {
-          run.print(
-              "lab "
-                  + run.number()
-                  + ": "
-                  + line.substring(line.indexOf(OUTPUT) + OUTPUT.length()).strip());
+          String text = line.substring(line.indexOf(OUTPUT) + OUTPUT.length());
+          run.print("lab " + run.number() + ": " + text.strip());
         }
       }
       lab.endsWithin(Duration.ofSeconds(10));

@@ -1,11 +1,11 @@
 package io.levee.faults.shared;
 
 import io.levee.faults.check.Prefix;
+import io.levee.faults.embedded.Transactions;
 import io.levee.faults.embedded.child.Names;
 import io.levee.faults.embedded.child.Settings;
 import io.levee.faults.embedded.child.StoreChild;
 import io.levee.faults.embedded.child.StoreMain;
-import io.levee.faults.harness.Check;
 import io.levee.faults.harness.Option;
 import io.levee.faults.harness.Options;
 import io.levee.faults.harness.Run;
@@ -31,16 +31,6 @@ public final class SharedPair implements Topology {
           "broker",
           "embedded",
           "kahadb");
-
-  /** Only a fresh open shows what the last former owner did to the files. */
-  public static final Check<SharedPair> CHECK =
-      new Check<>() {
-        @Override
-        public void atEnd(Run run, SharedPair pair) throws Exception {
-          pair.reopen();
-          pair.checkAndDrain();
-        }
-      };
 
   /** For anything that must happen. Generous, because a lab on a busy machine is slow. */
   static final Duration LIMIT = Duration.ofMinutes(5);
@@ -172,13 +162,9 @@ public final class SharedPair implements Topology {
     prefix.accept(successor.read, Prefix.Bound.CONFIRMED);
     List<Prefix.Cell> found = prefix.content(successor.read);
     run.tally().add("taken over", "cells", found.size());
-    run.tally()
-        .add("taken over", "branches-in-doubt", found.stream().filter(Names::isBranch).count());
-    run.tally()
-        .add(
-            "taken over",
-            "delayed-messages",
-            found.stream().filter(cell -> Names.isDelayed(cell.name())).count());
+    long delayed = found.stream().map(Prefix.Cell::name).filter(Names::isDelayed).count();
+    run.tally().add("taken over", "branches", found.stream().filter(Names::isBranch).count());
+    run.tally().add("taken over", "delayed-messages", delayed);
     run.tally().add("commits", "confirmed", active == null ? 0 : active.commits());
     active = successor;
     activeHost = otherHost();
@@ -212,17 +198,17 @@ public final class SharedPair implements Topology {
   void work(Owner owner, int commits) throws Exception {
     long goal = owner.commits() + commits;
     owner.pace(BUSY_MILLIS);
-    while (owner.commits() < goal) {
-      long before = owner.commits();
-      run.reaches(
-          LIMIT, () -> owner.commits() > before || owner.hasEnded() || owner.refusal().isPresent());
-      owner.require(owner.refusal().isEmpty(), "refused work");
-      owner.require(owner.commits() > before, "confirms no more commits");
-    }
+    run.progressesTo(
+        LIMIT,
+        owner::commits,
+        () -> owner.commits() >= goal || owner.hasEnded() || owner.refusal().isPresent());
+    owner.require(owner.refusal().isEmpty(), "refused work");
+    owner.require(owner.commits() >= goal, "confirms no more commits");
   }
 
-  /** The drain shows that each branch can end, and that each delayed message still arrives. */
-  private void checkAndDrain() throws Exception {
+  /** Only a fresh open shows what the last former owner did to the files. */
+  public void checkAndDrain() throws Exception {
+    reopen();
     if (!settings.is(Settings.Setting.KAHADB)) {
       call("close");
       String faults = call("check", settings.store(home(activeHost)), settings);
@@ -230,28 +216,13 @@ public final class SharedPair implements Topology {
       call("open", home(activeHost), settings);
       read();
     }
-    long horizon = System.currentTimeMillis() + LIMIT.toMillis();
-    List<Prefix.Cell> left = new ArrayList<>();
-    run.reaches(
+    Transactions.drain(
+        run,
         LIMIT,
         () -> {
           call("drain");
-          left.clear();
-          read().stream()
-              .filter(
-                  cell ->
-                      Names.isBranch(cell)
-                          || Names.isPlainMessage(cell.name())
-                          || (Names.isDelayed(cell.name())
-                              && Names.dueMillis(cell.name()) < horizon))
-              .forEach(left::add);
-          return left.isEmpty() || !run.history().findings().isEmpty();
+          return read();
         });
-    run.history()
-        .report(
-            left.stream().anyMatch(Names::isBranch) ? Finding.IN_DOUBT : Finding.STALLED,
-            "left after the drain",
-            left);
     call("close");
   }
 

@@ -1,6 +1,5 @@
 package io.levee.faults.space;
 
-import io.levee.faults.harness.Check;
 import io.levee.faults.harness.Run;
 import io.levee.faults.harness.Topology;
 import io.levee.faults.history.Finding;
@@ -21,17 +20,6 @@ public final class AgedStore implements Topology {
   private static final long SLACK_BYTES = 64_000_000;
   private static final int DU_ATTEMPTS = 3;
 
-  /**
-   * 60 s after the consumers stop, {@code du} must show at most twice the live bytes plus 64 MB.
-   */
-  public static final Check<AgedStore> SPACE_IS_FREED =
-      new Check<>() {
-        @Override
-        public void atEnd(Run run, AgedStore store) throws Exception {
-          store.measure(run);
-        }
-      };
-
   private final Path directory;
   private final SpaceMain.Shape shape;
   private final Child process;
@@ -42,16 +30,13 @@ public final class AgedStore implements Topology {
     long seed = run.random().nextLong();
     shape = SpaceMain.Shape.of(run.number(), new SplittableRandom(seed));
     run.history().note(shape.toString());
-    String[] arguments = {
-      directory.toString(), Integer.toString(run.number()), Long.toString(seed)
-    };
+    Object[] arguments = {directory, run.number(), seed};
     process =
-        new Child(
-            run.build().launcher(List.of("-Xmx512m"), SpaceMain.class, arguments),
-            run.directory().resolve("process.log"));
+        run.launch("process.log", List.of("-Xmx512m"), line -> false, SpaceMain.class, arguments);
   }
 
-  private void measure(Run run) throws IOException, InterruptedException {
+  /** A minute after the drain, {@code du} must show at most twice the live bytes plus 64 MB. */
+  public void requireFreedSpace(Run run) throws IOException, InterruptedException {
     long liveBytes = Long.parseLong(process.expect(SpaceMain.LIVE, WORKLOAD_LIMIT));
     Thread.sleep(SETTLING.toMillis());
     process.requireAlive();
@@ -81,7 +66,6 @@ public final class AgedStore implements Topology {
   /** Keeps only the list of the files, because bad stores are large. */
   @Override
   public void close() throws IOException {
-    process.close();
     Directories.delete(directory);
   }
 }

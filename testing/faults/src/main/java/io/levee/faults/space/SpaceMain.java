@@ -76,11 +76,11 @@ final class SpaceMain {
         IntStream.range(0, shape.queues()).mapToObj(n -> Destination.queue("q" + n)).toList();
   }
 
-  /** The arguments are the directory, the round and the seed of its {@link Shape}. */
+  /** The arguments are the history, the directory, the round and the seed of its {@link Shape}. */
   public static void main(String[] args) throws IOException, InterruptedException {
     Shape shape =
-        Shape.of(Integer.parseInt(args[1]), new SplittableRandom(Long.parseLong(args[2])));
-    try (MessageStore store = LevelDbMessageStore.open(Path.of(args[0]), StoreOptions.DEFAULT)) {
+        Shape.of(Integer.parseInt(args[2]), new SplittableRandom(Long.parseLong(args[3])));
+    try (MessageStore store = LevelDbMessageStore.open(Path.of(args[1]), StoreOptions.DEFAULT)) {
       SpaceMain workload = new SpaceMain(store, shape);
       long sent = workload.fill();
       while (workload.consume(FAST, 1_000) > 0) {

@@ -24,7 +24,7 @@ public final class Build {
   private static final Pattern PRODUCT =
       Pattern.compile("levee-(?!.*(testkit|brokers|tests)).*\\.jar");
 
-  private static final List<String> OPTIONS =
+  public static final List<String> OPTIONS =
       List.of(
           "-Xmx256m",
           "-XX:TieredStopAtLevel=1",

@@ -14,6 +14,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +30,16 @@ import java.util.function.Predicate;
  * goes to a log. A broker has a {@code TestBroker} instead.
  */
 public final class Child implements AutoCloseable {
+  /** Work that may fail in any way. */
+  public interface Task {
+    void run() throws Exception;
+  }
+
+  public static final int SIGKILL_STATUS = 137;
+
+  /** The limit of a wait for something that must happen. It allows for an overloaded machine. */
+  public static final Duration LIMIT = Duration.ofMinutes(3);
+
   private final ChildProcess process;
   private final BlockingQueue<Optional<String>> unread = new LinkedBlockingQueue<>();
   private final CompletableFuture<Void> output;
@@ -58,11 +71,7 @@ public final class Child implements AutoCloseable {
    * halts the process when its parent has gone or any thread fails.
    */
   public static void serve(Consumer<String> handler) {
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, error) -> {
-          error.printStackTrace();
-          Runtime.getRuntime().halt(1);
-        });
+    Thread.setDefaultUncaughtExceptionHandler((thread, error) -> haltOn(error));
     Runnable reader =
         () -> {
           new BufferedReader(new InputStreamReader(System.in, UTF_8)).lines().forEach(handler);
@@ -71,6 +80,42 @@ public final class Child implements AutoCloseable {
     Thread thread = new Thread(reader, "commands");
     thread.setDaemon(true);
     thread.start();
+  }
+
+  /** Is called in the child. Runs {@code task} on a new thread. A failure halts the process. */
+  public static Thread start(String name, Task task) {
+    Runnable guarded =
+        () -> {
+          try {
+            task.run();
+          } catch (Exception | Error e) {
+            haltOn(e);
+          }
+        };
+    Thread thread = new Thread(guarded, name);
+    thread.start();
+    return thread;
+  }
+
+  /** Is called in the child. Runs each task on a thread of its name, and waits for all. */
+  public static void runAll(Map<String, Task> tasks) throws InterruptedException {
+    List<Thread> threads = new ArrayList<>();
+    tasks.forEach((name, task) -> threads.add(start(name, task)));
+    for (Thread thread : threads) {
+      thread.join();
+    }
+  }
+
+  private static void haltOn(Throwable error) {
+    error.printStackTrace();
+    Runtime.getRuntime().halt(1);
+  }
+
+  /** Has the JVM write the stacks of its threads to its log, unless it has ended. */
+  public void logThreads() throws IOException {
+    if (handle().isAlive()) {
+      Launcher.of("sh", "-c", "kill -QUIT " + handle().pid() + " && sleep 1 || true").run();
+    }
   }
 
   /** Moves the log, for a pooled process that serves another series. */
@@ -152,6 +197,12 @@ public final class Child implements AutoCloseable {
         process.endsWithin(limit), "%s did not end in %d s".formatted(this, limit.toSeconds()));
     output.join();
     return process.join();
+  }
+
+  /** Waits for the end, and throws unless it has the exit status. */
+  public void requireEnd(int expected) throws InterruptedException {
+    int status = awaitExit(LIMIT);
+    Finding.CRASHED.unless(status == expected, this + " ended with status " + status);
   }
 
   /** Sends SIGKILL, also to a JVM below a wrapper. What it has printed can still be read. */

@@ -8,12 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 
 /**
  * One change to one file of a store.
@@ -42,17 +44,28 @@ public record Damage(Operation operation, Path file, int offset, int length, int
   /** The CRC-32C polynomial without its last byte, which is 1. */
   private static final byte[] POLYNOMIAL = {(byte) 0xF1, 0x76, (byte) 0xEC, 0x05};
 
-  /** Chooses among file kinds, not files, so that many segments do not crowd out one marker. */
+  /**
+   * Chooses a kind by its weight, and then a file of it, so that many segments do not crowd out one
+   * marker. It prefers the last file of a kind.
+   */
+  public static <T> T pick(
+      List<T> all,
+      Function<T, String> kind,
+      ToIntFunction<String> weight,
+      SplittableRandom random) {
+    List<List<T>> kinds = new ArrayList<>();
+    all.stream()
+        .collect(Collectors.groupingBy(kind, TreeMap::new, Collectors.toList()))
+        .forEach(
+            (name, files) -> kinds.addAll(Collections.nCopies(weight.applyAsInt(name), files)));
+    List<T> files = kinds.get(random.nextInt(kinds.size()));
+    return files.get(random.nextInt(3) == 0 ? files.size() - 1 : random.nextInt(files.size()));
+  }
+
+  /** Draws damage to a file of any kind. */
   public static Damage choose(Path store, SplittableRandom random) throws IOException {
-    Map<String, List<Path>> byKind = new TreeMap<>();
-    for (Path file : Directories.list(store)) {
-      byKind.computeIfAbsent(kind(file), kind -> new ArrayList<>()).add(file);
-    }
-    List<List<Path>> kinds = List.copyOf(byKind.values());
     while (true) {
-      List<Path> files = kinds.get(random.nextInt(kinds.size()));
-      Path file =
-          files.get(random.nextInt(3) == 0 ? files.size() - 1 : random.nextInt(files.size()));
+      Path file = pick(Directories.list(store), Damage::kind, kind -> 1, random);
       Optional<Damage> damage = draw(store, file, random);
       // The native library is slow to test, because each trial needs a new JVM.
       if (damage.isPresent() && (!damage.get().hitsNativeLibrary() || random.nextInt(30) == 0)) {
@@ -70,8 +83,7 @@ public record Damage(Operation operation, Path file, int offset, int length, int
       throws IOException {
     Path path = store.resolve(file);
     if (!Files.isRegularFile(path, NOFOLLOW_LINKS) || Files.size(path) == 0) {
-      return Optional.of(new Damage(Operation.DELETE, file, 0, 0, 0))
-          .filter(any -> random.nextInt(10) == 0);
+      return Optional.of(deletion(file)).filter(any -> random.nextInt(10) == 0);
     }
     byte[] bytes = Files.readAllBytes(path);
     int offset = random.nextInt(3) > 0 ? aim(bytes, random) : random.nextInt(bytes.length);
@@ -96,9 +108,17 @@ public record Damage(Operation operation, Path file, int offset, int length, int
       case 3, 4 -> new Damage(Operation.ZERO, file, start, length, 0);
       case 5, 6 -> new Damage(Operation.RANDOM, file, start, length, bit);
       case 7, 8 -> new Damage(Operation.MIMIC, file, offset, Math.min(4, size - offset), 0);
-      case 9, 10 -> new Damage(Operation.TRUNCATE, file, cut, size - cut, 0);
-      default -> new Damage(Operation.DELETE, file, 0, 0, 0);
+      case 9, 10 -> truncation(file, cut, size);
+      default -> deletion(file);
     };
+  }
+
+  public static Damage truncation(Path file, int offset, int size) {
+    return new Damage(Operation.TRUNCATE, file, offset, size - offset, 0);
+  }
+
+  public static Damage deletion(Path file) {
+    return new Damage(Operation.DELETE, file, 0, 0, 0);
   }
 
   /** Returns the length without the zeros with which files are preallocated. */
@@ -158,13 +178,7 @@ public record Damage(Operation operation, Path file, int offset, int length, int
     return switch (operation) {
       case FLIP -> "flip bit " + bit + " of byte " + offset + " in " + file;
       case ZERO, RANDOM, MIMIC ->
-          operation.name().toLowerCase(Locale.ROOT)
-              + " "
-              + length
-              + " bytes at "
-              + offset
-              + " in "
-              + file;
+          "%s %d bytes at %d in %s".formatted(operation, length, offset, file);
       case TRUNCATE ->
           "truncate " + file + " from " + (offset + length) + " to " + offset + " bytes";
       case DELETE -> "delete " + file;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
+import io.levee.testkit.process.Signals;
 import java.io.Closeable;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -73,6 +74,21 @@ public final class ScratchFileSystem {
     Files.write(resolve("canary"), CANARY, StandardOpenOption.CREATE_NEW);
     // This works for ext4 too.
     Launcher.of("xfs_io", "-F", "-x", "-c", "shutdown", mountPoint.toString()).run();
+  }
+
+  /** Cuts the power under one process, which {@code kill} then ends, and restores it. */
+  public void cutPower(ProcessHandle writer, Runnable kill)
+      throws IOException, InterruptedException {
+    try {
+      Signals.suspend(List.of(writer));
+    } catch (IOException e) {
+      if (writer.isAlive()) { // the caller judges its end
+        throw e;
+      }
+    }
+    cutPower();
+    kill.run();
+    restorePower();
   }
 
   /** Mounts the file system again, and checks that {@link #cutPower} has lost unsynced data. */

@@ -78,8 +78,6 @@ abstract class BrokerOrders extends XaOrders {
 
   @Override
   public void close() throws IOException {
-    try (database) {
-      super.close();
-    }
+    database.close();
   }
 }

@@ -120,7 +120,7 @@ final class ConsumerOrders extends XaOrders {
       options.number(ATTEMPTS),
       hasEvents
     };
-    process = launch("consumer.log", List.of(), line -> false, ConsumerMain.class, arguments);
+    process = run.launch("consumer.log", List.of(), line -> false, ConsumerMain.class, arguments);
     running = true;
     process.expect(ConsumerMain.OPENED, Run.LIMIT);
   }
@@ -241,8 +241,7 @@ final class ConsumerOrders extends XaOrders {
     }
     running = false;
     process.send(ConsumerMain.STOP);
-    int status = process.awaitExit(Run.LIMIT);
-    Finding.CRASHED.unless(status == 0, process + " exited with status " + status);
+    process.requireEnd(0);
   }
 
   @Override

@@ -15,6 +15,7 @@ import com.arjuna.ats.jta.common.JTAEnvironmentBean;
 import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
 import io.levee.dtx.narayana.NamedResource;
 import io.levee.dtx.narayana.ResourceNames;
+import io.levee.faults.system.Child;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
@@ -81,7 +82,7 @@ final class Coordinator implements Manager {
   }
 
   @Override
-  public void transact(int timeoutSeconds, Task task) throws Exception {
+  public void transact(int timeoutSeconds, Child.Task task) throws Exception {
     transactions.setTransactionTimeout(timeoutSeconds);
     transactions.begin();
     try {

@@ -7,11 +7,11 @@ import io.levee.faults.history.Item;
 import io.levee.faults.system.Child;
 import io.levee.faults.xa.OrderTransaction.Ending;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.LongStream;
 import javax.transaction.xa.XAResource;
 
 /** A process with Levee, H2 and Narayana, which works or recovers until it is halted. */
@@ -28,7 +28,6 @@ final class CrashMain {
 
   private static final int ORDERS = 40;
   private static final int MAX_SCANS = 2;
-  private static final int TIMEOUT_SECONDS = 60;
 
   /** Beside the header, in a chunk, in two chunks, and streamed. */
   private static final int[] SIZES = {0, 0, 0, 0, 5_000, 5_000, 5_000, 300_000, 1_200_000};
@@ -67,35 +66,22 @@ final class CrashMain {
   private static void work(
       History history, Rig.Node node, String database, HaltedOrders.Plan plan, CrashPoint point)
       throws Exception {
-    List<Item> orders =
-        LongStream.rangeClosed(1, ORDERS)
-            .mapToObj(number -> new Item(XaOrders.ORDERS, "producer", number))
-            .toList();
-    String offer = history.begin("producer", Event.SEND, orders);
+    List<Item> orders = Job.orders(1, ORDERS);
+    String offer = history.begin(Job.PRODUCER, Event.SEND, orders);
     node.offer(orders);
-    history.end("producer", offer, Event.COMMITTED);
-    List<Thread> threads = new ArrayList<>();
+    history.end(Job.PRODUCER, offer, Event.COMMITTED);
+    Map<String, Child.Task> workers = new TreeMap<>();
     for (int number = 0; number < plan.threads(); number++) {
       SplittableRandom random = new SplittableRandom(plan.seed() + number);
+      Manager manager = new Coordinator(database);
       var client =
           new OrderTransaction.Client(
-              "worker-" + number,
-              history,
-              new Coordinator(database),
-              node.openSession(random),
-              OrderTransaction.Work.RECEIVE_AND_SEND,
-              XaOrders.INVOICES,
-              TIMEOUT_SECONDS,
-              moment -> {},
-              random);
-      threads.add(new Thread(() -> bookOrders(client), client.name()));
+              "worker-" + number, history, manager, node.openSession(random), moment -> {}, random);
+      workers.put(client.name(), () -> bookOrders(client));
     }
     point.atWork().ifPresent(moment -> Halt.arm(moment, plan.occurrence()));
     System.out.println(WORKING);
-    threads.forEach(Thread::start);
-    for (Thread thread : threads) {
-      thread.join();
-    }
+    Child.runAll(workers);
   }
 
   /** No fault comes before the halt, so an outcome other than the intended one ends the process. */

@@ -1,15 +1,11 @@
 package io.levee.faults.xa;
 
 import com.arjuna.ats.jta.xa.XidImple;
+import io.levee.faults.system.Directories;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.Collectors;
 import javax.transaction.xa.Xid;
 
 /**
@@ -22,28 +18,11 @@ public final class Decisions {
 
   /** The names of the files. A kill before the write leaves an empty one, which decides nothing. */
   public static Set<String> in(Path directory) throws IOException {
-    Set<String> names = new HashSet<>();
-    Files.walkFileTree(
-        directory,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-            if (attributes.size() > 0) {
-              names.add(file.getFileName().toString());
-            }
-            return FileVisitResult.CONTINUE;
-          }
-
-          /** A running coordinator deletes the file of each transaction that it completes. */
-          @Override
-          public FileVisitResult visitFileFailed(Path file, IOException e) throws IOException {
-            if (e instanceof NoSuchFileException) {
-              return FileVisitResult.CONTINUE;
-            }
-            throw e;
-          }
-        });
-    return names;
+    // A running coordinator deletes the file of each transaction that it completes.
+    return Directories.files(directory).stream()
+        .filter(file -> directory.resolve(file).toFile().length() > 0)
+        .map(file -> file.getFileName().toString())
+        .collect(Collectors.toSet());
   }
 
   /** The name of the file of a branch's transaction. */

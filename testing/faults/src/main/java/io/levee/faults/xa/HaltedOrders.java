@@ -76,7 +76,7 @@ final class HaltedOrders extends XaOrders {
 
   private Child launch(CrashPoint point, CrashMain.Task task) throws IOException {
     Object[] arguments = {log, database.url(), plan.rig(), plan.seed(), point, task};
-    return launch("output", List.of(), line -> false, CrashMain.class, arguments);
+    return run.launch("output", List.of(), line -> false, CrashMain.class, arguments);
   }
 
   private void awaitExit(Child child, int expected) throws InterruptedException {

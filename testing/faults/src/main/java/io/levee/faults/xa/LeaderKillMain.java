@@ -22,8 +22,10 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.BrokenBarrierException;
 import java.util.concurrent.CompletableFuture;
@@ -139,14 +141,9 @@ final class LeaderKillMain {
   }
 
   private void work(SplittableRandom seeds) throws InterruptedException {
-    List<Thread> threads = new ArrayList<>();
-    for (Role role : kill.roles()) {
-      threads.add(new Thread(new Application(role, seeds.split()), role.name()));
-    }
-    threads.forEach(Thread::start);
-    for (Thread thread : threads) {
-      thread.join();
-    }
+    Map<String, Child.Task> clients = new TreeMap<>();
+    kill.roles().forEach(role -> clients.put(role.name(), new Application(role, seeds.split())));
+    Child.runAll(clients);
   }
 
   /** Stops one client at a moment until the leader is dead. */
@@ -235,7 +232,7 @@ final class LeaderKillMain {
   /**
    * Commits a transaction, runs the one that loses its leader, and retries until another commits.
    */
-  private final class Application implements Runnable {
+  private final class Application implements Child.Task {
 
     private final Role role;
     private final SplittableRandom random;

@@ -36,7 +36,8 @@ final class LeaderKillOrders extends BrokerOrders {
   void startClients() throws IOException {
     Object[] arguments = {log("narayana"), database.url(), brokers.cluster().urls()};
     clients =
-        launch("clients.log", List.of("-Xmx1g"), line -> false, LeaderKillMain.class, arguments);
+        run.launch(
+            "clients.log", List.of("-Xmx1g"), line -> false, LeaderKillMain.class, arguments);
   }
 
   void run(LeaderKill kill, int round) throws Exception {
@@ -52,7 +53,7 @@ final class LeaderKillOrders extends BrokerOrders {
     JmsMessages.offer(leader.url(), orders);
     history.end(AUDIT, offer, Event.COMMITTED);
 
-    Manager.Task killLeader =
+    Child.Task killLeader =
         () -> {
           Finding.FAILED.unless(
               leader.isActive(), "Node " + leader + " lost the leadership before it was killed");
@@ -84,7 +85,7 @@ final class LeaderKillOrders extends BrokerOrders {
   }
 
   /** Serves the clients until they have carried out the command. */
-  private void command(String command, Manager.Task killLeader) throws Exception {
+  private void command(String command, Child.Task killLeader) throws Exception {
     clients.send(command);
     while (true) {
       String[] words = clients.expect(LeaderKillMain.SAYS, LeaderKillMain.LIMIT).split(" ", -1);

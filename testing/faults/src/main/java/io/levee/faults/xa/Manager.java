@@ -1,5 +1,6 @@
 package io.levee.faults.xa;
 
+import io.levee.faults.system.Child;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
@@ -9,13 +10,8 @@ import java.sql.SQLException;
 /** The API through which one thread begins and ends transactions, and reaches the database. */
 interface Manager {
 
-  /** What a transaction does. */
-  interface Task {
-    void run() throws Exception;
-  }
-
   /** Runs {@code task} in a new transaction, which commits unless the task throws. */
-  void transact(int timeoutSeconds, Task task) throws Exception;
+  void transact(int timeoutSeconds, Child.Task task) throws Exception;
 
   /** Returns whether an exception from a commit says that the transaction was rolled back. */
   default boolean meansRollback(Exception error) {

@@ -6,6 +6,7 @@ import io.levee.faults.history.Event;
 import io.levee.faults.history.Finding;
 import io.levee.faults.history.History;
 import io.levee.faults.history.Item;
+import io.levee.faults.system.Child;
 import io.levee.faults.xa.Moment.Step;
 import jakarta.jms.JMSException;
 import jakarta.transaction.HeuristicMixedException;
@@ -61,7 +62,28 @@ final class OrderTransaction {
       String invoices,
       int timeoutSeconds,
       Probe probe,
-      SplittableRandom random) {}
+      SplittableRandom random) {
+
+    /** A client that turns orders into invoices, with a timeout of a minute. */
+    Client(
+        String name,
+        History history,
+        Manager manager,
+        Messages messages,
+        Probe probe,
+        SplittableRandom random) {
+      this(
+          name,
+          history,
+          manager,
+          messages,
+          Work.RECEIVE_AND_SEND,
+          XaOrders.INVOICES,
+          60,
+          probe,
+          random);
+    }
+  }
 
   /** Makes the manager roll back. */
   private static final class Abort extends Exception {
@@ -199,7 +221,7 @@ final class OrderTransaction {
       return;
     }
     long number = order.map(Item::sequence).orElse(0L);
-    Map<Item, Manager.Task> steps = new LinkedHashMap<>();
+    Map<Item, Child.Task> steps = new LinkedHashMap<>();
     // The statement exists before a timeout, so that its execution is tried after it.
     try (PreparedStatement insert =
         database == null ? null : database.prepareStatement(Database.INSERT)) {
@@ -214,7 +236,7 @@ final class OrderTransaction {
       }
       record(client.history(), client.name(), id, order, List.copyOf(steps.keySet()));
       began = true;
-      List<Manager.Task> tasks = new ArrayList<>(steps.values());
+      List<Child.Task> tasks = new ArrayList<>(steps.values());
       Collections.rotate(tasks, client.random().nextInt(2));
       if (order.isPresent()) {
         client.probe().pass(Moment.after(Step.FIRST_OPERATION));
@@ -223,7 +245,7 @@ final class OrderTransaction {
         outlastTimeout();
         tasks.forEach(this::runDespiteFailure);
       } else {
-        for (Manager.Task task : tasks) {
+        for (Child.Task task : tasks) {
           client.probe().pass(Moment.before(Step.WORK));
           task.run();
         }
@@ -267,7 +289,7 @@ final class OrderTransaction {
   }
 
   /** After a timeout both steps are tried, because neither may take effect. */
-  private void runDespiteFailure(Manager.Task task) {
+  private void runDespiteFailure(Child.Task task) {
     try {
       task.run();
     } catch (Exception e) {

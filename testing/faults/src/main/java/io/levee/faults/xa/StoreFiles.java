@@ -14,9 +14,7 @@ import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
-import io.levee.store.StoredMessage;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,25 +43,24 @@ record StoreFiles(Path directory) {
   }
 
   /** Returns the messages of all lanes. A queue that was never used has none. */
-  List<Item> read(String queue) throws IOException {
-    List<Item> items = new ArrayList<>();
+  List<Item> read(String queue) {
     try (MessageStore store = open()) {
-      for (StoredMessage message : Stores.messages(store, Destination.queue(queue))) {
-        items.add(Body.read(queue, body(store, message)));
-      }
+      return Stores.messages(store, Destination.queue(queue)).stream()
+          .map(message -> Body.read(queue, store.readBody(message).toArray()))
+          .toList();
     }
-    return items;
   }
 
   /** Returns each dead letter of a channel, with the reason. */
-  List<Map.Entry<Item, String>> deadLetters(String channel) throws IOException {
+  List<Map.Entry<Item, String>> deadLetters(String channel) {
     List<Map.Entry<Item, String>> letters = new ArrayList<>();
     try (MessageStore store = open()) {
       long after = 0;
       for (boolean more = true; more; ) {
         var page = store.deadLetters().list(channel, after, PAGE);
         for (var letter : page.items()) {
-          letters.add(Map.entry(Body.read(body(store, letter.message())), letter.reason()));
+          letters.add(
+              Map.entry(Body.read(store.readBody(letter.message()).toArray()), letter.reason()));
           after = letter.message().position().sequence();
         }
         more = page.more();
@@ -72,14 +69,8 @@ record StoreFiles(Path directory) {
     return letters;
   }
 
-  private static byte[] body(MessageStore store, StoredMessage message) throws IOException {
-    try (InputStream in = store.openBody(message.position()).orElseThrow()) {
-      return in.readAllBytes();
-    }
-  }
-
   /** Records the orders and invoices as consumed, and runs the store's own check. */
-  void audit(History history) throws IOException {
+  void audit(History history) {
     history.consumed(XaOrders.AUDIT, read(XaOrders.ORDERS));
     history.consumed(XaOrders.AUDIT, read(XaOrders.INVOICES));
     history.report(Finding.INCONSISTENT, "faults in the store", Stores.faults(directory));

@@ -20,8 +20,10 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
@@ -56,7 +58,6 @@ final class WorkerMain {
   /** It prints this when a transaction that has timed out ends. */
   static final String TIMED_OUT = "timed-out";
 
-  private static final int TIMEOUT_SECONDS = 60;
   private static final Duration RECEIVE_WAIT = Duration.ofMillis(300);
   private static final long MAX_WORK_NANOS = 10_000_000;
 
@@ -112,32 +113,20 @@ final class WorkerMain {
             .start()) {
       Manager manager =
           api == Api.SPRING ? new Spring(narayana, database) : new Direct(narayana, database);
-      List<Thread> threads = new ArrayList<>();
+      Map<String, Child.Task> sessions = new TreeMap<>();
       for (List<String> names : api.connections()) {
         XAConnection connection = connect();
         for (String name : names) {
           SplittableRandom random = seeds.split();
           Probe probe = probe(name);
           Optional<String> orders = Optional.of(XaOrders.ORDERS);
-          var client =
-              new OrderTransaction.Client(
-                  name,
-                  history,
-                  manager,
-                  new JmsMessages(
-                      connection.createXASession(), probe, orders, RECEIVE_WAIT, random),
-                  OrderTransaction.Work.RECEIVE_AND_SEND,
-                  XaOrders.INVOICES,
-                  TIMEOUT_SECONDS,
-                  probe,
-                  random);
-          threads.add(new Thread(() -> bookOrders(client), name));
+          Messages messages =
+              new JmsMessages(connection.createXASession(), probe, orders, RECEIVE_WAIT, random);
+          var client = new OrderTransaction.Client(name, history, manager, messages, probe, random);
+          sessions.put(name, () -> bookOrders(client));
         }
       }
-      threads.forEach(Thread::start);
-      for (Thread thread : threads) {
-        thread.join();
-      }
+      Child.runAll(sessions);
     }
     for (XAConnection connection : connections) {
       connection.close();
@@ -195,7 +184,7 @@ final class WorkerMain {
     }
 
     @Override
-    public void transact(int timeoutSeconds, Task task) throws Exception {
+    public void transact(int timeoutSeconds, Child.Task task) throws Exception {
       narayana.transactionManager().setTransactionTimeout(timeoutSeconds);
       narayana.transact(task::run);
     }
@@ -227,7 +216,7 @@ final class WorkerMain {
     }
 
     @Override
-    public void transact(int timeoutSeconds, Task task) {
+    public void transact(int timeoutSeconds, Child.Task task) {
       TransactionTemplate template = new TransactionTemplate(manager);
       template.setTimeout(timeoutSeconds);
       template.executeWithoutResult(

@@ -1,6 +1,8 @@
 package io.levee.faults.xa;
 
 import io.levee.faults.cluster.Brokers;
+import io.levee.faults.cluster.load.Client;
+import io.levee.faults.cluster.load.QueueClients;
 import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Option;
 import io.levee.faults.harness.Run;
@@ -13,6 +15,7 @@ import io.levee.faults.system.Child;
 import io.levee.system.Logins;
 import io.levee.system.Setups;
 import io.levee.system.TestBroker;
+import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
@@ -33,14 +36,9 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.activemq.ActiveMQConnection;
-import org.apache.activemq.ActiveMQConnectionFactory;
-import org.apache.activemq.util.ServiceSupport;
 
 /**
  * Orders for two long-lived {@link WorkerMain}s. A producer in this process sends them. With
@@ -88,10 +86,6 @@ final class WorkerOrders extends BrokerOrders {
   private static final long RECEIVE_MILLIS = 50;
   private static final long RECOVERY_POLL_MILLIS = 300;
 
-  private interface Loop {
-    void run(ActiveMQConnection connection) throws JMSException, InterruptedException;
-  }
-
   /** A worker across its restarts. */
   final class Worker {
 
@@ -116,8 +110,7 @@ final class WorkerOrders extends BrokerOrders {
         random.nextLong(),
         openTimeouts.get()
       };
-      process =
-          WorkerOrders.this.launch(name + ".log", options, this::hear, WorkerMain.class, arguments);
+      process = run.launch(name + ".log", options, this::hear, WorkerMain.class, arguments);
     }
 
     private boolean hear(String line) {
@@ -143,11 +136,10 @@ final class WorkerOrders extends BrokerOrders {
 
   private final boolean delayed;
   private final List<Worker> workers = Stream.of(WorkerMain.Api.values()).map(Worker::new).toList();
-  private final List<ActiveMQConnection> connections = new ArrayList<>();
-  private final AtomicReference<Finding.Failure> failure = new AtomicReference<>();
-  private Thread producer;
+  private final List<Client> clients = new ArrayList<>();
   private boolean workersStopping;
   private volatile boolean producing = true;
+  private volatile boolean forwarding = true;
   private volatile boolean fullLoad;
 
   WorkerOrders(Run run, Brokers brokers, boolean delayed) throws IOException, SQLException {
@@ -184,44 +176,23 @@ final class WorkerOrders extends BrokerOrders {
     for (Worker worker : workers) {
       worker.launch();
     }
-    producer = startThread(PRODUCER, this::produce);
+    String url = url(AUDIT) + QueueClients.USUAL_REDELIVERIES;
+    clients.add(new Client(PRODUCER, url).start(this::produce));
     for (int i = 0; delayed && i < FORWARDERS; i++) {
       SplittableRandom own = random.split();
-      startThread(FORWARDER, connection -> forward(connection, own));
+      clients.add(new Client(FORWARDER + i, url).start(connection -> forward(connection, own)));
     }
     run.watch(this::requireAlive);
   }
 
   private void requireAlive() {
-    if (failure.get() != null) {
-      throw failure.get();
-    }
+    clients.forEach(Client::requireNoError);
     if (!workersStopping) {
       workers.forEach(worker -> worker.process.requireAlive());
     }
   }
 
-  private Thread startThread(String name, Loop loop) throws IOException, JMSException {
-    var connection =
-        (ActiveMQConnection) new ActiveMQConnectionFactory(url(AUDIT)).createConnection();
-    connections.add(connection);
-    Runnable task =
-        () -> {
-          try {
-            loop.run(connection);
-          } catch (Finding.Failure e) {
-            failure.compareAndSet(null, e);
-          } catch (JMSException | InterruptedException | RuntimeException e) {
-            failure.compareAndSet(null, Finding.FAILED.failure("The " + name + " failed", e));
-          }
-        };
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    thread.start();
-    return thread;
-  }
-
-  private void produce(ActiveMQConnection connection) throws JMSException, InterruptedException {
+  private void produce(Connection connection) throws JMSException, InterruptedException {
     Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
     MessageProducer orders = session.createProducer(session.createQueue(ORDERS));
     for (long number = 1; producing; number++) {
@@ -235,12 +206,11 @@ final class WorkerOrders extends BrokerOrders {
     }
   }
 
-  private void forward(ActiveMQConnection connection, SplittableRandom own) throws JMSException {
-    connection.start();
+  private void forward(Connection connection, SplittableRandom own) throws JMSException {
     Session session = connection.createSession(Session.SESSION_TRANSACTED);
     MessageConsumer from = session.createConsumer(session.createQueue(INVOICES));
     MessageProducer to = session.createProducer(session.createQueue(FORWARDED));
-    while (!connection.getTransport().isDisposed()) {
+    while (forwarding) {
       String id = UUID.randomUUID().toString();
       int batch = own.nextInt(1, MAX_BATCH + 1);
       int count = 0;
@@ -302,7 +272,7 @@ final class WorkerOrders extends BrokerOrders {
   void drain() throws Exception {
     printVersions();
     producing = false;
-    await("the producer's last send", () -> !producer.isAlive());
+    clients.get(0).join();
     // Only for what is in doubt now, because the sessions keep preparing new branches.
     Set<InDoubt> open = inDoubt();
     run.reaches(
@@ -312,28 +282,20 @@ final class WorkerOrders extends BrokerOrders {
           return Collections.disjoint(open, inDoubt());
         });
     long confirmed = history.commits(PRODUCER);
-    awaitIdle(this::booked, () -> database.rows().size() >= confirmed);
+    run.progressesTo(IDLE_LIMIT, this::booked, () -> database.rows().size() >= confirmed);
     workersStopping = true;
     workers.forEach(worker -> worker.process.send(WorkerMain.STOP));
     for (Worker worker : workers) {
-      int status = worker.process.awaitExit(PROGRESS_LIMIT);
-      Finding.CRASHED.unless(status == 0, worker.process + " exited with status " + status);
+      worker.process.requireEnd(0);
     }
     history.report(Finding.STALLED, "orders that idle sessions left", consume(ORDERS, false));
     if (delayed) {
-      awaitIdle(() -> history.commits(FORWARDER), () -> false);
+      run.progressesTo(IDLE_LIMIT, () -> history.commits(FORWARDER), () -> false);
     }
     consume(delayed ? FORWARDED : INVOICES, delayed);
     reportDeadLetters();
     run.requireAlive();
     brokers.verify();
-  }
-
-  private void awaitIdle(LongSupplier commits, Callable<Boolean> done) throws Exception {
-    for (boolean progress = true; progress && !done.call(); ) {
-      long before = commits.getAsLong();
-      progress = run.reaches(IDLE_LIMIT, () -> commits.getAsLong() > before || done.call());
-    }
   }
 
   /** {@code scripts/on-activemq} reads each broker's version from its first start line. */
@@ -346,11 +308,11 @@ final class WorkerOrders extends BrokerOrders {
     }
   }
 
-  /** Stops only the transports, because a regular close waits for a broker. */
   @Override
   public void close() throws IOException {
     producing = false;
-    connections.forEach(connection -> ServiceSupport.dispose(connection.getTransport()));
+    forwarding = false;
+    clients.forEach(Client::abort);
     super.close();
   }
 }

@@ -7,20 +7,13 @@ import io.levee.faults.history.Body;
 import io.levee.faults.history.Finding;
 import io.levee.faults.history.History;
 import io.levee.faults.history.Item;
-import io.levee.faults.system.Child;
-import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * XA transactions take an order, insert its row and send its invoice. In the history each receives
@@ -37,12 +30,7 @@ abstract class XaOrders implements Workload {
 
   /** Requires that recovery has left nothing in the store, the database or a transaction log. */
   static final Check<Object> NOTHING_IN_DOUBT =
-      new Check<>() {
-        @Override
-        public void atEnd(Run run, Object topology) throws Exception {
-          run.workload(XaOrders.class).reportInDoubt();
-        }
-      };
+      (run, topology) -> run.workload(XaOrders.class).reportInDoubt();
 
   /** A prepared branch or a logged decision. */
   record InDoubt(String place, String name) {
@@ -52,13 +40,11 @@ abstract class XaOrders implements Workload {
     }
   }
 
-  private static final Duration THREAD_DUMP = Duration.ofSeconds(1);
-
   final Run run;
   final History history;
   final Database database;
   final SplittableRandom random;
-  private final List<Child> children = new ArrayList<>();
+
   private final Set<Path> logs = new LinkedHashSet<>();
 
   XaOrders(Run run, Database database) {
@@ -119,38 +105,5 @@ abstract class XaOrders implements Workload {
 
   final void reportInDoubt() throws Exception {
     history.report(Finding.IN_DOUBT, "after recovery", inDoubt());
-  }
-
-  /** Starts a JVM with the history's file, and then {@code arguments}, as its arguments. */
-  final Child launch(
-      String log,
-      List<String> jvmOptions,
-      Predicate<String> listener,
-      Class<?> main,
-      Object... arguments)
-      throws IOException {
-    Launcher launcher =
-        run.build()
-            .launcher(jvmOptions, main, history.file().toString())
-            .arguments(Stream.of(arguments).map(Object::toString).toList());
-    Child child = new Child(launcher, run.directory().resolve(log), listener);
-    children.removeIf(Child::hasEnded);
-    children.add(child);
-    return child;
-  }
-
-  /** A child that still runs belongs to a bad series, so it first logs its threads. */
-  @Override
-  public void close() throws IOException {
-    try {
-      for (Child child : children) {
-        if (child.handle().isAlive()) {
-          Launcher.of("sh", "-c", "kill -QUIT " + child.handle().pid() + " || true").run();
-          LockSupport.parkNanos(THREAD_DUMP.toNanos());
-        }
-      }
-    } finally {
-      children.forEach(Child::close);
-    }
   }
 }

@@ -1,6 +1,7 @@
 package io.levee.faults.cluster.edit;
 
 import io.levee.faults.check.Progress;
+import io.levee.faults.cluster.BrokerInspector;
 import io.levee.faults.cluster.Brokers;
 import io.levee.faults.cluster.load.QueueClients;
 import io.levee.faults.harness.Need;
@@ -20,11 +21,7 @@ import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
-import jakarta.jms.MapMessage;
-import jakarta.jms.Message;
-import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
-import jakarta.jms.TemporaryQueue;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -160,18 +157,9 @@ public final class Edits extends QueueClients {
     try (Connection connection = new ActiveMQConnectionFactory(broker.url()).createConnection()) {
       connection.start();
       Session session = connection.createSession();
-      TemporaryQueue replies = session.createTemporaryQueue();
-      MessageConsumer consumer = session.createConsumer(replies);
       for (String queue : QUEUES) {
         session.createProducer(session.createQueue(queue)).close(); // creates the queue
-        Message request = session.createMessage();
-        request.setJMSReplyTo(replies);
-        session
-            .createProducer(session.createQueue("ActiveMQ.Statistics.Destination." + queue))
-            .send(request);
-        MapMessage reply = (MapMessage) consumer.receive(Run.LIMIT.toMillis());
-        Finding.STALLED.unless(reply != null, "The broker did not send the counters of " + queue);
-        counts.put(queue, reply.getLong("size"));
+        counts.put(queue, BrokerInspector.statistics(session, queue, false).getLong("size"));
       }
     }
     return counts;

@@ -3,7 +3,6 @@ package io.levee.faults.cluster.load;
 import io.levee.faults.harness.Run;
 import io.levee.faults.history.Event;
 import io.levee.faults.history.Finding;
-import io.levee.faults.history.History;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -19,15 +18,19 @@ import org.apache.activemq.RedeliveryPolicy;
 import org.apache.activemq.util.ServiceSupport;
 
 /** A thread with one JMS connection, which it keeps through all faults. */
-abstract class Client {
+public class Client {
+
+  /** What a client does, on its thread. */
+  public interface Work {
+    void run(Connection started) throws JMSException, InterruptedException;
+  }
+
   final String name;
-  final History history;
   private final ActiveMQConnection connection;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-  Client(String name, String url, History history) throws JMSException {
+  public Client(String name, String url) throws JMSException {
     this.name = name;
-    this.history = history;
     ActiveMQConnectionFactory factory = new ActiveMQConnectionFactory(url);
     factory.setWatchTopicAdvisories(false);
     // A message must not be dead-lettered because several faults in a row hit its transaction.
@@ -39,20 +42,19 @@ abstract class Client {
     this.connection = (ActiveMQConnection) factory.createConnection();
   }
 
-  /** Does the client's work, on its thread. */
-  abstract void run(Connection started) throws JMSException, InterruptedException;
-
-  final void start() {
-    Thread thread = new Thread(this::connectAndRun, "client-" + name);
+  /** Returns at once. The connection closes after {@code work}. */
+  public final Client start(Work work) {
+    Thread thread = new Thread(() -> connectAndRun(work), "client-" + name);
     thread.setDaemon(true);
     thread.start();
+    return this;
   }
 
-  private void connectAndRun() {
+  private void connectAndRun(Work work) {
     try {
       connection.setClientID(name);
       connection.start();
-      run(connection);
+      work.run(connection);
       connection.close();
       ended.complete(null);
     } catch (JMSException | InterruptedException | RuntimeException | OutOfMemoryError e) {
@@ -76,7 +78,7 @@ abstract class Client {
   }
 
   /** Waits for its end. Throws if it has failed. */
-  final void join() throws InterruptedException, ExecutionException {
+  public final void join() throws InterruptedException, ExecutionException {
     try {
       ended.handle((nothing, error) -> true).get(Run.LIMIT.toSeconds(), TimeUnit.SECONDS);
     } catch (TimeoutException e) {
@@ -85,7 +87,7 @@ abstract class Client {
     requireNoError();
   }
 
-  final void requireNoError() {
+  public final void requireNoError() {
     try {
       ended.getNow(null);
     } catch (CompletionException e) {
@@ -96,7 +98,7 @@ abstract class Client {
   }
 
   /** Drops the connection. A regular close would wait for a broker. */
-  final void abort() {
+  public final void abort() {
     ServiceSupport.dispose(connection.getTransport());
   }
 }

@@ -27,6 +27,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
+import org.apache.activemq.RedeliveryPolicy;
 import org.apache.activemq.command.ActiveMQDestination;
 
 /**
@@ -42,6 +43,10 @@ public abstract class QueueClients implements Workload {
 
   /** For a URL. The client's duplicate filter would hide a second copy. */
   public static final String UNFILTERED = "&jms.checkForDuplicates=false";
+
+  /** For a URL. A {@link Client} otherwise has no redelivery limit. */
+  public static final String USUAL_REDELIVERIES =
+      "&jms.redeliveryPolicy.maximumRedeliveries=" + RedeliveryPolicy.DEFAULT_MAXIMUM_REDELIVERIES;
 
   /** A receiver ends after a message from a sender whose name begins so. */
   static final String LAST = "last";
@@ -129,7 +134,7 @@ public abstract class QueueClients implements Workload {
   /** Returns when the client is connected, so that the first fault finds it at work. */
   static <C extends Looping> C launch(List<Looping> group, C client) throws InterruptedException {
     group.add(client);
-    client.start();
+    client.start(client);
     boolean connected = client.connected.await(Run.LIMIT.toSeconds(), TimeUnit.SECONDS);
     client.requireNoError();
     Finding.STALLED.unless(connected, "Client " + client.name + " cannot connect");
@@ -209,13 +214,13 @@ public abstract class QueueClients implements Workload {
     void take() throws JMSException;
   }
 
-  abstract class Looping extends Client {
+  abstract class Looping extends Client implements Client.Work {
     private final Gate gate;
     volatile boolean stopping;
     final CountDownLatch connected = new CountDownLatch(1);
 
     Looping(String name, String url, Gate gate) throws JMSException {
-      super(name, url, QueueClients.this.history);
+      super(name, url);
       this.gate = gate;
     }
 
@@ -244,7 +249,7 @@ public abstract class QueueClients implements Workload {
     }
 
     @Override
-    void run(Connection connection) throws JMSException, InterruptedException {
+    public void run(Connection connection) throws JMSException, InterruptedException {
       Session session =
           connection.createSession(
               traffic.size().getAsInt() > 0
@@ -298,7 +303,7 @@ public abstract class QueueClients implements Workload {
     }
 
     @Override
-    void run(Connection connection) throws JMSException, InterruptedException {
+    public void run(Connection connection) throws JMSException, InterruptedException {
       Session session = connection.createSession(Session.SESSION_TRANSACTED);
       MessageConsumer consumer =
           source instanceof jakarta.jms.Topic topic

@@ -18,7 +18,6 @@ import jakarta.jms.Session;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.apache.activemq.ActiveMQConnectionFactory;
 
 /**
  * A queue of numbered messages whose random bodies follow from their numbers. Each call talks to
@@ -81,7 +80,7 @@ public final class Backlog implements Workload {
 
   /** Sends {@code count} messages, and calls {@code afterCommit} after each transaction. */
   void append(TestBroker broker, long count, Runnable afterCommit) throws JMSException {
-    try (Connection connection = connect(broker)) {
+    try (Connection connection = broker.connect("")) {
       Session session = connection.createSession(Session.SESSION_TRANSACTED);
       MessageProducer producer = session.createProducer(session.createQueue(QUEUE));
       for (long sent = 1; sent <= count; sent++) {
@@ -98,7 +97,7 @@ public final class Backlog implements Workload {
 
   /** Consumes the oldest {@code count} messages, and checks their order and every byte. */
   void consume(TestBroker broker, long count) throws JMSException {
-    try (Connection connection = connect(broker)) {
+    try (Connection connection = broker.connect("")) {
       Session session = connection.createSession(Session.SESSION_TRANSACTED);
       MessageConsumer consumer = session.createConsumer(session.createQueue(QUEUE));
       for (long received = 1; received <= count; received++) {
@@ -114,11 +113,5 @@ public final class Backlog implements Workload {
         }
       }
     }
-  }
-
-  private static Connection connect(TestBroker broker) throws JMSException {
-    Connection connection = new ActiveMQConnectionFactory(broker.url()).createConnection();
-    connection.start();
-    return connection;
   }
 }

@@ -1,11 +1,11 @@
 package io.levee.faults.cluster.swarm;
 
+import io.levee.faults.system.Directories;
 import io.levee.system.ClusterBuilder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 
 /**
  * Makes the leader keep two batches in flight, and tells whether it did. It shares a directory with
@@ -45,10 +45,8 @@ final class Overlap {
   /** The batches that any broker has begun while another one was unconfirmed. */
   long overlaps() throws IOException {
     long sum = 0;
-    try (Stream<Path> files = Files.list(directory)) {
-      for (Path file : files.toList()) {
-        sum += read(file, OVERLAPS);
-      }
+    for (Path file : Directories.children(directory)) {
+      sum += read(file, OVERLAPS);
     }
     return sum;
   }

@@ -87,8 +87,8 @@ record RaftSegment(Path file, List<Integer> bounds) {
     int block = random.nextBoolean() ? 512 : 4096;
     int blockStart = offset - offset % block;
     return switch (random.nextInt(8)) {
-      case 0 -> new Damage(Damage.Operation.DELETE, name, 0, 0, 0);
-      case 1 -> new Damage(Damage.Operation.TRUNCATE, name, offset, size - offset, 0);
+      case 0 -> Damage.deletion(name);
+      case 1 -> Damage.truncation(name, offset, size);
       case 2 -> new Damage(Damage.Operation.ZERO, name, start, bounds.get(entry + 1) - start, 0);
       case 3, 4 ->
           new Damage(

@@ -67,6 +67,11 @@ public final class Names {
     return isDelayed(name) ? Long.parseLong(name.substring(name.indexOf('@') + 1)) : 0;
   }
 
+  /** Returns whether it is neither a branch nor a message of the writers. */
+  public static boolean isItem(Prefix.Cell cell) {
+    return !isBranch(cell) && !isPlainMessage(cell.name()) && !isDelayed(cell.name());
+  }
+
   public static boolean isBranch(Prefix.Cell cell) {
     return cell.value().startsWith(BRANCH);
   }
