@@ -4,10 +4,8 @@ import io.levee.faults.Command;
 import io.levee.faults.check.Delivery;
 import io.levee.faults.clients.model.Disruption;
 import io.levee.faults.clients.model.Stack;
-import io.levee.faults.clients.model.Store;
 import io.levee.faults.clients.oracle.Outcome;
 import io.levee.faults.clients.oracle.Table;
-import io.levee.faults.clients.oracle.Trials;
 import io.levee.faults.cluster.Brokers;
 import io.levee.faults.cluster.Brokers.Shape;
 import io.levee.faults.harness.Campaign;
@@ -16,8 +14,8 @@ import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Option;
 import io.levee.faults.harness.Options;
 import io.levee.faults.harness.Run;
-import io.levee.faults.history.Entry;
 import io.levee.faults.history.Finding;
+import io.levee.system.TestBroker.Store;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -31,7 +29,7 @@ import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
  * broker and a change of leader. At its end, a series repeats its rounds on KahaDB as the control.
  */
 public final class ClientMatrix {
-  private static final String NAME = "client-matrix";
+
   private static final int SERIES_ROUNDS = 5;
 
   /** A busy machine must not cause an election of its own. */
@@ -51,30 +49,16 @@ public final class ClientMatrix {
     return row(run -> brokers(run, Store.LEVEE, changesLeader(run)), ClientMatrix::compare);
   }
 
-  private interface Judge {
-    void judge(Run run, Brokers brokers, Trials trials) throws Exception;
-  }
-
-  private static Campaign<Brokers> row(Campaign.TopologyFactory<Brokers> topology, Judge judge) {
-    Campaign<Brokers> row =
-        new Campaign<>(
-                NAME,
-                2 * SERIES_ROUNDS,
-                "real client stacks through broker faults, with KahaDB as the control",
-                topology)
-            .workload((run, brokers) -> new ClientStack(run, brokers, stacks(run)))
-            .series(SERIES_ROUNDS, 2, 1)
-            .plan((round, faults, random) -> faults)
-            .options(STACKS, NO_CONTROL, Options.JOBS.withFallback(1))
-            .checks(
-                new Check<Brokers>() {
-                  @Override
-                  public void atEnd(Run run, Brokers brokers) throws Exception {
-                    judge.judge(run, brokers, run.workload(ClientStack.class).trials());
-                  }
-                });
-    Stream.of(Disruption.values()).map(Trial::new).forEach(row::faults);
-    return row;
+  private static Campaign<Brokers> row(
+      Campaign.TopologyFactory<Brokers> topology, Check<Brokers> judge) {
+    String summary = "real client stacks through broker faults, with KahaDB as the control";
+    return new Campaign<>("client-matrix", 2 * SERIES_ROUNDS, summary, topology)
+        .workload((run, brokers) -> new ClientStack(run, brokers, stacks(run)))
+        .series(SERIES_ROUNDS, 2, 1)
+        .faults(Stream.of(Disruption.values()).map(Trial::new).toArray(Trial[]::new))
+        .plan((round, faults, random) -> faults)
+        .options(STACKS, NO_CONTROL, Options.JOBS.withFallback(1))
+        .checks(judge);
   }
 
   private static Option stacksOption() {
@@ -82,12 +66,8 @@ public final class ClientMatrix {
         Stream.of(Stack.values())
             .map(stack -> Pattern.quote(stack.toString()))
             .collect(Collectors.joining("|", "(", ")"));
-    return new Option(
-        "--stacks",
-        "LIST",
-        any + "(," + any + ")*",
-        "",
-        "with commas; default all of " + List.of(Stack.values()));
+    String help = "with commas; default all of " + List.of(Stack.values());
+    return new Option("--stacks", "LIST", any + "(," + any + ")*", "", help);
   }
 
   private static List<Stack> stacks(Run run) {
@@ -111,28 +91,24 @@ public final class ClientMatrix {
     } else if (changesLeader) {
       brokers.settings().adapter("electionTimeoutMillis", ELECTION_TIMEOUT_MILLIS);
     }
-    run.print(store + ", " + Fault.label(brokers.shape()));
+    run.print(Fault.label(store) + ", " + Fault.label(brokers.shape()));
     return brokers;
   }
 
-  private static void compare(Run run, Brokers brokers, Trials trials) throws Exception {
-    Delivery.report(run.history(), trials.violations());
-    Outcome levee = judge(run, trials);
-    levee
-        .samples()
-        .forEach(sample -> run.tally().add("messages", sample.event(), sample.messages()));
+  private static void compare(Run run, Brokers brokers) throws Exception {
+    Delivery.report(run.history(), run.workload(ClientStack.class).trials().violations());
+    Outcome levee = judge(run);
+    levee.samples().forEach(each -> run.tally().add("messages", each.event(), each.messages()));
     brokers.close(); // the control needs the CPUs
     Outcome control = run.options().flag(NO_CONTROL) ? Outcome.NONE : runControl(run);
-    Table table = new Table(levee, control);
-    table.examples().forEach(run::print);
-    table.lines().forEach(run::print);
+    new Table(levee, control).lines().forEach(run::print);
     levee.worseThan(control).stream()
         .filter(problem -> !problem.kind().isSafety()) // reported above, with their traces
         .forEach(problem -> run.history().report(problem.kind().finding(), problem.toString()));
   }
 
-  private static Outcome judge(Run run, Trials trials) {
-    Outcome outcome = trials.judge();
+  private static Outcome judge(Run run) {
+    Outcome outcome = run.workload(ClientStack.class).trials().judge();
     outcome.problems().forEach(problem -> run.history().note("problem: " + problem));
     return outcome;
   }
@@ -143,12 +119,8 @@ public final class ClientMatrix {
     Campaign<Brokers> control =
         row(
             run -> brokers(run, Store.KAHADB, changesLeader(levee)),
-            (run, brokers, trials) -> outcome.set(judge(run, trials)));
-    for (Entry failure : levee.repeatAs(control, "kahadb")) {
-      levee
-          .history()
-          .report(Finding.FAILED, "The control on KahaDB broke off: " + failure.detail());
-    }
+            (run, brokers) -> outcome.set(judge(run)));
+    levee.history().report(Finding.FAILED, "KahaDB broke off", levee.repeatAs(control, "kahadb"));
     return outcome.get();
   }
 }

@@ -4,10 +4,10 @@ import io.levee.faults.clients.model.Address;
 import io.levee.faults.clients.model.Disruption;
 import io.levee.faults.clients.model.Lane;
 import io.levee.faults.clients.model.Mark;
+import io.levee.faults.clients.model.Phase;
+import io.levee.faults.clients.model.Phase.Load;
 import io.levee.faults.clients.model.Stack;
 import io.levee.faults.clients.oracle.Trials;
-import io.levee.faults.clients.worker.Phase;
-import io.levee.faults.clients.worker.Phase.Load;
 import io.levee.faults.clients.worker.Workers;
 import io.levee.faults.cluster.BrokerInspector;
 import io.levee.faults.cluster.Brokers;
@@ -86,7 +86,6 @@ final class ClientStack implements Workload {
             return completion.incomplete().isEmpty();
           };
       if (!run.reaches(Run.LIMIT, warm)) {
-        workers.logThreads();
         throw Finding.STALLED.failure(
             "These lanes do not work even without a fault: " + completion.incomplete());
       }
@@ -154,10 +153,5 @@ final class ClientStack implements Workload {
 
   private Collector connect() throws Exception {
     return new Collector(brokers.active().url(), run.history());
-  }
-
-  @Override
-  public void close() {
-    workers.kill();
   }
 }

@@ -5,13 +5,11 @@ import io.levee.faults.clients.model.Lane;
 import io.levee.faults.clients.model.Mark;
 import io.levee.faults.clients.model.Payload;
 import io.levee.faults.clients.stack.JmsMessages;
-import io.levee.faults.harness.Run;
+import io.levee.faults.cluster.BrokerInspector;
 import io.levee.faults.history.Event;
-import io.levee.faults.history.Finding;
 import io.levee.faults.history.History;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
-import jakarta.jms.MapMessage;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.QueueBrowser;
@@ -29,10 +27,6 @@ import org.apache.activemq.command.ActiveMQMessage;
  */
 final class Collector implements AutoCloseable {
 
-  /** The client's duplicate filter and redelivery limit would hide messages. */
-  private static final String UNFILTERED =
-      "?jms.checkForDuplicates=false&jms.redeliveryPolicy.maximumRedeliveries=-1";
-
   private static final String SOURCE = "collector";
   private static final String END_MARKER = "endMarker";
   private static final long MARKER_WAIT_MILLIS = 10_000;
@@ -48,7 +42,7 @@ final class Collector implements AutoCloseable {
 
   Collector(String url, History history) throws JMSException {
     this.history = history;
-    connection = new ActiveMQConnectionFactory(url + UNFILTERED).createConnection();
+    connection = new ActiveMQConnectionFactory(url + BrokerInspector.UNFILTERED).createConnection();
     connection.start();
     consuming = connection.createSession(Session.SESSION_TRANSACTED);
     queries = connection.createSession(Session.AUTO_ACKNOWLEDGE);
@@ -103,11 +97,8 @@ final class Collector implements AutoCloseable {
     String receipt = history.begin(SOURCE, Event.RECEIVE, List.of(payload.item()));
     if (queue.equals(DEAD_LETTERS)) {
       // The receipt stays open, because the broker also dead-letters copies of consumed messages.
-      Mark.DEAD_LETTERED.write(
-          history,
-          SOURCE,
-          payload,
-          message.getStringProperty(ActiveMQMessage.DLQ_DELIVERY_FAILURE_CAUSE_PROPERTY));
+      String cause = message.getStringProperty(ActiveMQMessage.DLQ_DELIVERY_FAILURE_CAUSE_PROPERTY);
+      Mark.DEAD_LETTERED.write(history, SOURCE, payload, cause);
     } else {
       history.end(SOURCE, receipt, Event.COMMITTED);
       Mark.COLLECTED.write(history, SOURCE, payload, message.getJMSMessageID());
@@ -132,19 +123,8 @@ final class Collector implements AutoCloseable {
 
   /** Returns how many of a lane's orders are dispatched and not acknowledged. */
   long dispatched(Lane lane) throws JMSException {
-    Message request = queries.createMessage();
-    request.setJMSReplyTo(queries.createTemporaryQueue());
-    String name = "ActiveMQ.Statistics.Destination." + lane.orders().name();
-    try (MessageConsumer replies = queries.createConsumer(request.getJMSReplyTo())) {
-      queries
-          .createProducer(
-              JmsMessages.destination(queries, new Address(name, lane.orders().topic())))
-          .send(request);
-      if (!(replies.receive(Run.LIMIT.toMillis()) instanceof MapMessage statistics)) {
-        throw Finding.STALLED.failure("The broker sent no statistics of " + lane.orders().name());
-      }
-      return statistics.getLong("inflightCount");
-    }
+    return BrokerInspector.statistics(queries, lane.orders().name(), lane.orders().topic())
+        .getLong("inflightCount");
   }
 
   @Override

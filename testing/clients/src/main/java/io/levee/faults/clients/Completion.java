@@ -7,6 +7,7 @@ import io.levee.faults.clients.oracle.Work;
 import io.levee.faults.clients.worker.Workers;
 import io.levee.faults.harness.Run;
 import jakarta.jms.JMSException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +64,7 @@ final class Completion {
    * Waits for all lanes, and returns those that stalled. It reopens them, so that one failure does
    * not fail their later trials too.
    */
-  List<Lane> await() throws JMSException, InterruptedException {
+  List<Lane> await() throws IOException, JMSException, InterruptedException {
     List<Watch> open = new ArrayList<>(trials.lanes().stream().map(Watch::new).toList());
     while (!open.isEmpty()) {
       collect();
@@ -95,7 +96,7 @@ final class Completion {
       work = trials.work(lane, trial);
     }
 
-    boolean isOver() throws JMSException {
+    boolean isOver() throws IOException, JMSException {
       if (isComplete()) {
         return true;
       }
@@ -131,7 +132,7 @@ final class Completion {
           || hasPassed(TOTAL_LIMIT, started);
     }
 
-    private void giveUp() throws JMSException {
+    private void giveUp() throws IOException, JMSException {
       if (reopened.isEmpty()) {
         workers.logThreads();
       }

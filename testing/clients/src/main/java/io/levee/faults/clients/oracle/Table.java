@@ -5,115 +5,93 @@ import static java.util.stream.Collectors.joining;
 import io.levee.faults.clients.model.Disruption;
 import io.levee.faults.clients.model.Lane;
 import io.levee.faults.clients.model.Stack;
-import io.levee.faults.clients.model.Store;
 import io.levee.faults.clients.oracle.Outcome.Sample;
+import io.levee.faults.harness.Fault;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Formats the matrix: a row per stack, and a column per store and event. */
+/** Formats the matrix of each store: a row per stack, and a column per event. */
 public final class Table {
-  private static final int PRINTED_WIDTH = 200;
 
-  private final Map<Store, Outcome> outcomes = new EnumMap<>(Store.class);
+  private final Outcome levee;
+  private final Outcome control;
   private final List<Problem> counting;
-  private final List<Stack> stacks;
-  private final List<Disruption> events;
 
   /** {@code control} may be {@link Outcome#NONE}. */
   public Table(Outcome levee, Outcome control) {
-    outcomes.put(Store.LEVEE, levee);
-    if (!control.samples().isEmpty()) {
-      outcomes.put(Store.KAHADB, control);
-    }
+    this.levee = levee;
+    this.control = control;
     counting = levee.worseThan(control);
-    stacks = levee.samples().stream().map(sample -> sample.lane().stack()).distinct().toList();
-    events = levee.samples().stream().map(Sample::event).distinct().toList();
   }
 
-  /** Returns the first problem of each kind in each cell. */
-  public List<String> examples() {
-    List<String> lines = new ArrayList<>();
-    Set<List<Object>> seen = new HashSet<>();
-    for (Store store : outcomes.keySet()) {
-      for (Problem problem : outcomes.get(store).problems()) {
-        if (seen.add(List.of(store, problem.client(), problem.event(), problem.kind()))) {
-          String mark = store == Store.LEVEE && counting.contains(problem) ? "! " : "  ";
-          String trials =
-              outcomes.entrySet().stream()
-                  .map(each -> each.getKey() + " " + each.getValue().badTrials(problem))
-                  .collect(joining(", "));
-          String line = "%s%s [bad trials: %s] %s".formatted(mark, store, trials, problem);
-          lines.add(line.substring(0, Math.min(line.length(), PRINTED_WIDTH)));
-        }
-      }
-    }
-    return lines;
-  }
-
-  /** Returns the table, its legend, and the totals of each store. */
+  /** Returns the table of each store, with its totals and examples, and the legend. */
   public List<String> lines() {
-    List<List<String>> columns = new ArrayList<>();
-    columns.add(Stream.concat(Stream.of("", ""), stacks.stream().map(Stack::toString)).toList());
-    outcomes.keySet().forEach(store -> events.forEach(event -> columns.add(column(store, event))));
-    List<String> lines = new ArrayList<>();
-    for (int row = 0; row < stacks.size() + 2; row++) {
-      StringBuilder line = new StringBuilder();
-      for (List<String> column : columns) {
-        int width = column.stream().mapToInt(String::length).max().orElseThrow() + 2;
-        line.append(column.get(row)).append(" ".repeat(width - column.get(row).length()));
-      }
-      lines.add(line.toString().stripTrailing());
-    }
+    List<String> lines = new ArrayList<>(table("levee", levee, counting));
+    lines.addAll(control.samples().isEmpty() ? List.of() : table("kahadb", control, List.of()));
     lines.add(
         "Rollbacks per event with a fast/slow handler, and problems. ! counts against Levee.");
     lines.add(
         Stream.of(Problem.Kind.values())
-            .map(kind -> kind.letter + " " + kind.name().toLowerCase(Locale.ROOT))
+            .map(kind -> kind.letter + " " + Fault.label(kind))
             .collect(joining(", ")));
-    outcomes.forEach((store, outcome) -> lines.add(store + ": " + totals(outcome.samples())));
     return lines;
   }
 
-  private List<String> column(Store store, Disruption event) {
-    List<String> column = new ArrayList<>();
-    column.add(event == events.get(0) ? store.toString() : "");
-    column.add(event.toString());
-    for (Stack stack : stacks) {
-      column.add(
-          cell(store, new Lane(stack, false), event)
-              + "/"
-              + cell(store, new Lane(stack, true), event));
+  private List<String> table(String store, Outcome outcome, List<Problem> marked) {
+    List<Disruption> events = outcome.samples().stream().map(Sample::event).distinct().toList();
+    List<String> lines =
+        new ArrayList<>(List.of(row(store, events.stream().map(Object::toString))));
+    for (Stack stack :
+        outcome.samples().stream().map(each -> each.lane().stack()).distinct().toList()) {
+      Function<Disruption, String> cells =
+          event ->
+              Lane.of(List.of(stack)).stream()
+                  .map(lane -> cell(outcome, marked, lane, event))
+                  .collect(joining("/"));
+      lines.add(row(stack.toString(), events.stream().map(cells)));
     }
-    return column;
+    lines.add(totals(outcome.samples()));
+    Set<List<Object>> seen = new HashSet<>();
+    for (Problem problem : outcome.problems()) {
+      if (seen.add(List.of(problem.client(), problem.event(), problem.kind()))) {
+        lines.add(
+            "%s [bad trials: levee %d, kahadb %d] %.160s"
+                .formatted(
+                    marked.contains(problem) ? "!" : " ",
+                    levee.badTrials(problem),
+                    control.badTrials(problem),
+                    problem));
+      }
+    }
+    return lines;
   }
 
-  private String cell(Store store, Lane lane, Disruption event) {
-    Outcome outcome = outcomes.get(store);
-    String rollbacks =
+  private static String row(String title, Stream<String> cells) {
+    return Stream.concat(Stream.of(title), cells)
+        .map("%-16s"::formatted)
+        .collect(joining())
+        .strip();
+  }
+
+  private static String cell(Outcome outcome, List<Problem> marked, Lane lane, Disruption event) {
+    OptionalDouble mean =
         outcome.samples().stream()
             .filter(sample -> sample.lane().equals(lane) && sample.event() == event)
             .mapToInt(Sample::rollbacks)
-            .average()
-            .stream()
-            .mapToObj(mean -> String.format(Locale.ROOT, "%.1f", mean).replace(".0", ""))
-            .findAny()
-            .orElse("-");
-    String letters =
-        in(outcome.problems(), lane, event)
-            .map(Problem::kind)
-            .distinct()
-            .sorted()
-            .map(kind -> String.valueOf(kind.letter))
-            .collect(joining());
-    boolean counts = store == Store.LEVEE && in(counting, lane, event).findAny().isPresent();
-    return rollbacks + letters + (counts ? "!" : "");
+            .average();
+    String rollbacks =
+        mean.isEmpty() ? "-" : String.format(Locale.ROOT, "%.1f", mean.getAsDouble());
+    Stream<String> letters =
+        in(outcome.problems(), lane, event).map(each -> "" + each.kind().letter);
+    String mark = in(marked, lane, event).findAny().isPresent() ? "!" : "";
+    return rollbacks.replace(".0", "") + letters.distinct().sorted().collect(joining()) + mark;
   }
 
   private static Stream<Problem> in(List<Problem> problems, Lane lane, Disruption event) {

@@ -24,10 +24,9 @@ final class Atomikos {
 
   private Atomikos() {}
 
-  static Client open(
-      Application application, BrokerUrls brokers, Path directory, XAResource secondResource)
+  static Client open(Application application, BrokerUrls brokers, Path directory)
       throws SystemException, JMSException {
-    TransactionManager started = manager(directory, secondResource);
+    TransactionManager started = manager(directory);
     AtomikosConnectionFactoryBean pool = new AtomikosConnectionFactoryBean();
     pool.setUniqueResourceName("broker-" + POOLS.incrementAndGet());
     pool.setXaConnectionFactory(new ActiveMQXAConnectionFactory(brokers.openWireWithPlainSends()));
@@ -38,8 +37,7 @@ final class Atomikos {
     return SpringClient.xa(application, pool, started, pool::close);
   }
 
-  private static synchronized TransactionManager manager(Path directory, XAResource secondResource)
-      throws SystemException {
+  private static synchronized TransactionManager manager(Path directory) throws SystemException {
     if (manager == null) {
       set("log_base_dir", directory.resolve("atomikos").toString());
       set("tm_unique_name", "atomikos");
@@ -54,7 +52,7 @@ final class Atomikos {
           new XATransactionalResource("second") {
             @Override
             protected XAResource refreshXAConnection() {
-              return secondResource;
+              return new LedgerBranch(null);
             }
           });
     }

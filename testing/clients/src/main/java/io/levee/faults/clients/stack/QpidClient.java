@@ -8,8 +8,12 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageListener;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.qpid.jms.JmsConnection;
 import org.apache.qpid.jms.JmsConnectionFactory;
+import org.apache.qpid.jms.JmsConnectionListener;
 
 /** A plain program on Qpid JMS, with its {@code failover:} URL and local transactions. */
 final class QpidClient implements Client {
@@ -17,18 +21,32 @@ final class QpidClient implements Client {
   private final Application application;
   private final Connection connection;
   private final Sender plain;
-  private final QpidInterruptions interruptions = new QpidInterruptions();
+  private final AtomicInteger interruptions = new AtomicInteger();
 
   QpidClient(Application application, BrokerUrls brokers) throws JMSException {
     this.application = application;
 
     connection = new JmsConnectionFactory(brokers.amqp()).createConnection();
-    ((JmsConnection) connection).addConnectionListener(interruptions);
+    ((JmsConnection) connection).addConnectionListener(countingFailovers());
     connection.start();
     plain = sender(connection.createSession(Session.AUTO_ACKNOWLEDGE));
     for (int i = 0; i < application.lane().stack().sessions(); i++) {
       new Listener(connection.createSession(Session.SESSION_TRANSACTED)).subscribe();
     }
+  }
+
+  /** The interface has seven more methods, and no defaults. */
+  private JmsConnectionListener countingFailovers() {
+    InvocationHandler handler =
+        (proxy, method, arguments) ->
+            method.getName().equals("onConnectionInterrupted")
+                ? (Object) interruptions.incrementAndGet()
+                : method.getDeclaringClass() == Object.class
+                    ? method.invoke(this, arguments)
+                    : null;
+    Class<?>[] types = {JmsConnectionListener.class};
+    return (JmsConnectionListener)
+        Proxy.newProxyInstance(getClass().getClassLoader(), types, handler);
   }
 
   private final class Listener implements MessageListener {
@@ -49,7 +67,7 @@ final class QpidClient implements Client {
 
     @Override
     public void onMessage(Message order) {
-      int interruptionsBefore = interruptions.count();
+      int interruptionsBefore = interruptions.get();
       try {
         try {
           application.handle(JmsMessages.text(order), results);
@@ -72,7 +90,7 @@ final class QpidClient implements Client {
       try {
         session.rollback();
       } finally {
-        if (interruptions.count() != interruptionsBefore) {
+        if (interruptions.get() != interruptionsBefore) {
           orders.close();
           subscribe();
         }

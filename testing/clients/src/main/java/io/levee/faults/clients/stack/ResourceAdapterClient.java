@@ -1,7 +1,7 @@
 package io.levee.faults.clients.stack;
 
-import io.levee.faults.clients.container.Bootstrap;
 import io.levee.faults.clients.container.ConnectionPool;
+import io.levee.faults.clients.container.Container;
 import io.levee.faults.clients.container.MessageDrivenBean;
 import io.levee.faults.clients.model.Lane;
 import io.levee.faults.clients.model.Payload;
@@ -41,7 +41,7 @@ final class ResourceAdapterClient implements Client {
     this.application = application;
     this.manager = manager;
     adapter.setServerUrl(brokers.openWire());
-    adapter.start(new Bootstrap(manager));
+    adapter.start(new Container(manager));
     pool = new ConnectionPool(manager, ResourceAdapterClient::canSend);
     pollers = new Pollers(application);
     ActiveMQManagedConnectionFactory factory = new ActiveMQManagedConnectionFactory();

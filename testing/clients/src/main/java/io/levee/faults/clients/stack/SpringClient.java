@@ -1,16 +1,24 @@
 package io.levee.faults.clients.stack;
 
+import io.levee.dtx.narayana.NamedConnectionFactory;
 import io.levee.faults.clients.model.Payload;
+import io.levee.faults.clients.model.Stack;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.MessageListener;
+import jakarta.jms.XAConnectionFactory;
 import jakarta.transaction.TransactionManager;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.ActiveMQXAConnectionFactory;
+import org.messaginghub.pooled.jms.JmsPoolConnectionFactory;
+import org.messaginghub.pooled.jms.JmsPoolXAConnectionFactory;
+import org.springframework.jms.connection.CachingConnectionFactory;
 import org.springframework.jms.core.JmsTemplate;
 import org.springframework.jms.listener.DefaultMessageListenerContainer;
 import org.springframework.transaction.jta.JtaTransactionManager;
 
-/** Spring's listener container and {@code JmsTemplate} on one connection factory. */
+/** Spring's listener container and {@code JmsTemplate} on a factory with one connection. */
 final class SpringClient implements Client {
 
   private final List<DefaultMessageListenerContainer> containers = new ArrayList<>();
@@ -31,8 +39,33 @@ final class SpringClient implements Client {
     }
   }
 
+  static Client caching(Application application, BrokerUrls brokers) {
+    var factory = new CachingConnectionFactory(new ActiveMQConnectionFactory(brokers.openWire()));
+    // As in Spring Boot. A cached consumer that the container has dropped keeps its messages.
+    factory.setCacheConsumers(false);
+    return local(application, factory, 1, factory::destroy);
+  }
+
+  static Client pooled(Application application, BrokerUrls brokers) {
+    JmsPoolConnectionFactory pool = new JmsPoolConnectionFactory();
+    pool.setConnectionFactory(new ActiveMQConnectionFactory(brokers.openWire()));
+    // A container's recovery closes the pooled sessions of its other threads. ActiveMQ's client
+    // can then lose a consumer's close, so the manual says one consumer per container.
+    return local(application, pool, application.lane().stack().sessions(), pool::stop);
+  }
+
+  static Client pooledXa(Application application, BrokerUrls brokers, TransactionManager manager) {
+    JmsPoolXAConnectionFactory pool = new JmsPoolXAConnectionFactory();
+    XAConnectionFactory factory = new ActiveMQXAConnectionFactory(brokers.openWireWithPlainSends());
+    // All other stacks are free of Levee's client code.
+    boolean named = application.lane().stack() == Stack.SPRING_XA_NAMED;
+    pool.setConnectionFactory(named ? new NamedConnectionFactory("broker", factory) : factory);
+    pool.setTransactionManager(manager);
+    return xa(application, pool, manager, pool::stop);
+  }
+
   /** Receives each order and sends its result in a local transaction. */
-  static Client local(
+  private static Client local(
       Application application, ConnectionFactory factory, int containers, Runnable closeFactory) {
     SpringClient client = new SpringClient(application, factory, containers, closeFactory);
     Sender results = templates(factory, true);

@@ -12,19 +12,13 @@ public final class Stacks {
 
   private final BrokerUrls brokers;
   private final Path directory;
-  private final XAResource secondResource;
+
   private Narayana narayana;
 
-  /**
-   * Starts nothing yet.
-   *
-   * @param directory receives the transaction logs; its name is the managers' node identifier
-   * @param secondResource stands for the resource manager of {@link Application#book}
-   */
-  public Stacks(BrokerUrls brokers, Path directory, XAResource secondResource) {
+  /** {@code directory} receives the transaction logs. Its name is the managers' node identifier. */
+  public Stacks(BrokerUrls brokers, Path directory) {
     this.brokers = brokers;
     this.directory = directory;
-    this.secondResource = secondResource;
   }
 
   /** Connects the stack of the application's lane, and starts its consumers. */
@@ -33,12 +27,12 @@ public final class Stacks {
     return switch (stack) {
       case RA_10, RA_30 -> ResourceAdapterClient.inbound(application, brokers, narayana(stack));
       case RA_OUTBOUND -> ResourceAdapterClient.outbound(application, brokers, narayana(stack));
-      case SPRING_CACHING -> SpringFactories.caching(application, brokers);
-      case SPRING_POOLED -> SpringFactories.pooled(application, brokers);
+      case SPRING_CACHING -> SpringClient.caching(application, brokers);
+      case SPRING_POOLED -> SpringClient.pooled(application, brokers);
       case SPRING_XA, SPRING_XA_NAMED ->
-          SpringFactories.pooledXa(application, brokers, narayana(stack));
+          SpringClient.pooledXa(application, brokers, narayana(stack));
       case QPID -> new QpidClient(application, brokers);
-      case ATOMIKOS -> Atomikos.open(application, brokers, directory, secondResource);
+      case ATOMIKOS -> Atomikos.open(application, brokers, directory);
       case CAMEL -> new CamelClient(application, brokers);
       case STOMP -> new StompClient(application, brokers);
       case MQTT -> new PahoClient(application, brokers);

@@ -1,2 +1,2 @@
-/** One class per client library, set up as an application would do it. */
+/** One class per client library, set up as its users would do it, and their common handler. */
 package io.levee.faults.clients.stack;

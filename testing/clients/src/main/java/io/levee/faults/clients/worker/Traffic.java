@@ -3,11 +3,15 @@ package io.levee.faults.clients.worker;
 import io.levee.faults.clients.model.Lane;
 import io.levee.faults.clients.model.Mark;
 import io.levee.faults.clients.model.Payload;
+import io.levee.faults.clients.model.Phase;
 import io.levee.faults.clients.model.Stack;
+import io.levee.faults.clients.stack.Application;
+import io.levee.faults.clients.stack.Client;
 import io.levee.faults.clients.stack.ConnectionLostException;
-import io.levee.faults.clients.stack.Sender;
+import io.levee.faults.clients.stack.Stacks;
 import io.levee.faults.history.Event;
 import io.levee.faults.history.History;
+import io.levee.faults.system.Child;
 import jakarta.transaction.RollbackException;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +20,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends the messages of one lane, at the pace of the current {@link Phase}. Used by one thread. */
+/** One lane's client, and a thread that sends its messages at the pace of the {@link Phase}. */
 final class Traffic {
 
   private static final Logger log = LoggerFactory.getLogger(Traffic.class);
@@ -29,12 +33,17 @@ final class Traffic {
   private static final int BURST_NOTICE_PAUSE_MILLIS = 250;
   private static final int PAUSE_AFTER_FAILURE_MILLIS = 100;
 
+  /** A client that the campaign has given up may never close. */
+  private static final int CLOSE_MILLIS = 5_000;
+
   /** Shared, so that a lane that is opened again repeats no number. */
   private static final AtomicInteger NUMBERS = new AtomicInteger();
 
   private final Lane lane;
-  private final Jobs jobs;
-  private final Sender client;
+  private final Application jobs;
+  private final Thread thread;
+  private volatile Client client;
+  private volatile boolean closing;
   private final Supplier<Phase> phase;
   private final long started = System.nanoTime();
   private SplittableRandom random;
@@ -44,15 +53,39 @@ final class Traffic {
   private long lastNotice;
   private int notices;
 
-  Traffic(Jobs jobs, Sender client, Supplier<Phase> phase) {
+  /** Returns at once. The client opens once {@code previous}, if any, is closed. */
+  Traffic(Application jobs, Stacks stacks, Supplier<Phase> phase, Traffic previous) {
     this.lane = jobs.lane();
     this.jobs = jobs;
-    this.client = client;
     this.phase = phase;
+    thread = Child.start(lane + "-traffic", () -> run(stacks, previous));
+  }
+
+  private void run(Stacks stacks, Traffic previous) throws Exception {
+    if (previous != null) {
+      Child.start(lane + "-close", previous::close).join(CLOSE_MILLIS);
+    }
+    client = stacks.open(jobs);
+    while (!closing) {
+      step();
+    }
+  }
+
+  void close() throws InterruptedException {
+    closing = true;
+    jobs.forgetPlans();
+    thread.join(CLOSE_MILLIS / 2);
+    try {
+      if (client != null) {
+        client.close();
+      }
+    } catch (Exception e) {
+      jobs.failed(e);
+    }
   }
 
   /** Waits briefly, and sends what is due. */
-  void step() throws InterruptedException {
+  private void step() throws InterruptedException {
     Payload report = jobs.nextReport(STEP_MILLIS);
     if (report != null) {
       send(report);
@@ -107,7 +140,8 @@ final class Traffic {
     boolean fails = transacted && random.nextInt(lane.slow() ? 5 : 25) == 0;
     int before = random.nextInt(millis + 1);
     jobs.plan(
-        order, new Jobs.Plan(before, millis - before, transacted && random.nextBoolean(), fails));
+        order,
+        new Application.Plan(before, millis - before, transacted && random.nextBoolean(), fails));
     if (!send(order)) {
       jobs.doNotAwait(order);
     }

@@ -2,6 +2,8 @@ package io.levee.faults.clients.worker;
 
 import io.levee.faults.clients.model.Lane;
 import io.levee.faults.clients.model.Payload;
+import io.levee.faults.clients.model.Phase;
+import io.levee.faults.clients.stack.Application;
 import io.levee.faults.clients.stack.BrokerUrls;
 import io.levee.faults.clients.stack.Stacks;
 import io.levee.faults.history.History;
@@ -10,7 +12,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
  * The process of all lanes with one client version. It reads a {@link Command} and its argument per
  * line from standard input.
  *
- * <p>Arguments: directory, history, broker URLs separated by commas, and the lanes.
+ * <p>Arguments: history, directory, broker URLs separated by commas, and the lanes.
  */
 final class WorkerMain {
 
@@ -28,7 +29,7 @@ final class WorkerMain {
     PHASE,
     /** Takes a lane, and replaces its client. */
     REOPEN,
-    LOG_THREADS,
+
     /** Closes the clients. Recovery continues. */
     CLOSE
   }
@@ -38,7 +39,7 @@ final class WorkerMain {
 
   private final History history;
   private final Stacks stacks;
-  private final Map<Lane, RunningLane> lanes = new HashMap<>();
+  private final Map<Lane, Traffic> lanes = new HashMap<>();
   private volatile Phase phase = new Phase(Payload.WARM_UP, 0, Phase.Load.FINISH, false);
 
   private WorkerMain(History history, Stacks stacks) {
@@ -47,12 +48,10 @@ final class WorkerMain {
   }
 
   public static void main(String[] words) throws IOException, InterruptedException {
-    List<String> arguments = List.of(words);
-    BrokerUrls brokers =
-        new BrokerUrls(Stream.of(arguments.get(2).split(",")).map(URI::create).toList());
-    Stacks stacks = new Stacks(brokers, Path.of(arguments.get(0)), LedgerBranch.withoutWork());
-    WorkerMain worker = new WorkerMain(new History(Path.of(arguments.get(1))), stacks);
-    arguments.stream().skip(3).map(Lane::parse).forEach(worker::open);
+    BrokerUrls brokers = new BrokerUrls(Stream.of(words[2].split(",")).map(URI::create).toList());
+    Stacks stacks = new Stacks(brokers, Path.of(words[1]));
+    WorkerMain worker = new WorkerMain(new History(Path.of(words[0])), stacks);
+    Stream.of(words[3].split(",")).map(Lane::parse).forEach(worker::open);
     Child.serve(line -> worker.execute(line.split(" ", 2)));
     // Some libraries let a thread die when they lose a connection, and start another one.
     Thread.setDefaultUncaughtExceptionHandler(null);
@@ -64,25 +63,19 @@ final class WorkerMain {
     switch (Command.valueOf(words[0])) {
       case PHASE -> phase = Phase.parse(argument);
       case REOPEN -> open(Lane.parse(argument));
-      case LOG_THREADS -> Threads.logStacks();
-      case CLOSE -> close();
+      case CLOSE -> Child.start("close", this::close);
     }
   }
 
   private void open(Lane lane) {
-    RunningLane running = new RunningLane(new Jobs(lane, history, () -> phase));
-    running.start(stacks, () -> phase, lanes.put(lane, running));
+    Application jobs = new Application(lane, history, () -> phase);
+    lanes.put(lane, new Traffic(jobs, stacks, () -> phase, lanes.get(lane)));
   }
 
-  private void close() {
-    List<Thread> closing = lanes.values().stream().map(RunningLane::startClosing).toList();
-    Threads.start(
-        "close",
-        () -> {
-          for (Thread thread : closing) {
-            thread.join();
-          }
-          System.out.println(CLOSED);
-        });
+  private void close() throws InterruptedException {
+    Map<String, Child.Task> closing = new HashMap<>();
+    lanes.forEach((lane, traffic) -> closing.put(lane + "-close", traffic::close));
+    Child.runAll(closing);
+    System.out.println(CLOSED);
   }
 }

@@ -1,11 +1,11 @@
 package io.levee.faults.clients.worker;
 
 import io.levee.faults.clients.model.Lane;
+import io.levee.faults.clients.model.Phase;
 import io.levee.faults.clients.model.Stack;
 import io.levee.faults.clients.worker.WorkerMain.Command;
 import io.levee.faults.harness.Run;
 import io.levee.faults.system.Child;
-import io.levee.testkit.process.Launcher;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -48,18 +49,12 @@ public final class Workers {
         options.addAll(List.of("-cp", withOldClient(run.build().classPath(), version)));
       }
       Path directory = run.directory().resolve("worker-" + version);
-      Launcher launcher =
-          run.build()
-              .launcher(
-                  options, WorkerMain.class, directory.toString(), run.history().file().toString())
-              .arguments(String.join(",", urls))
-              .arguments(byVersion.get(version).stream().map(Lane::toString).toList());
+      String names =
+          byVersion.get(version).stream().map(Lane::toString).collect(Collectors.joining(","));
+      Predicate<String> listener = line -> line.equals(WorkerMain.CLOSED) && closed.add(version);
+      Object[] arguments = {directory, String.join(",", urls), names};
       processes.put(
-          version,
-          new Child(
-              launcher,
-              Path.of(directory + ".log"),
-              line -> line.equals(WorkerMain.CLOSED) && closed.add(version)));
+          version, run.launch(directory + ".log", options, listener, WorkerMain.class, arguments));
     }
     run.watch(() -> processes.values().forEach(Child::requireAlive));
   }
@@ -89,8 +84,10 @@ public final class Workers {
   }
 
   /** Has the workers write the stacks of their threads to their logs. */
-  public void logThreads() {
-    sendToAll(Command.LOG_THREADS, "");
+  public void logThreads() throws IOException {
+    for (Child process : processes.values()) {
+      process.logThreads();
+    }
   }
 
   /** Asks the workers to close their clients. Their transaction managers keep recovering. */

@@ -1,2 +1,2 @@
-/** The process that runs client stacks, and the application that is the same on all of them. */
+/** The process that runs client stacks, and sends their messages. */
 package io.levee.faults.clients.worker;

@@ -58,7 +58,8 @@ class OutcomeTest {
             new Outcome(List.of(sample(10)), List.of(found(1, Kind.DOUBLED))));
 
     assertThat(table.lines())
-        .startsWith("       levee    kahadb", "       drop     drop", "ra-10  -/2.5I!  -/10X");
+        .containsSequence("levee           drop", "ra-10           -/2.5I!")
+        .containsSequence("kahadb          drop", "ra-10           -/10X");
   }
 
   private static Outcome.Sample sample(int rollbacks) {

@@ -1,4 +1,4 @@
-package io.levee.faults.clients.worker;
+package io.levee.faults.clients.stack;
 
 import io.levee.faults.xa.StubResource;
 import javax.transaction.xa.XAException;
@@ -13,13 +13,9 @@ final class LedgerBranch extends StubResource {
 
   private Runnable write; // null once the branch has ended
 
+  /** Without a {@code write}, it serves recovery scans, which find nothing. */
   LedgerBranch(Runnable write) {
     this.write = write;
-  }
-
-  /** Returns a resource for recovery scans, which find nothing. */
-  static XAResource withoutWork() {
-    return new LedgerBranch(null);
   }
 
   @Override

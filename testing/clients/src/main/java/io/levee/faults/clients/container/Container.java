@@ -1,26 +1,57 @@
 package io.levee.faults.clients.container;
 
+import jakarta.resource.spi.BootstrapContext;
+import jakarta.resource.spi.XATerminator;
 import jakarta.resource.spi.work.ExecutionContext;
 import jakarta.resource.spi.work.Work;
+import jakarta.resource.spi.work.WorkContext;
 import jakarta.resource.spi.work.WorkListener;
 import jakarta.resource.spi.work.WorkManager;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.TransactionManager;
+import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.util.Map;
+import java.util.Timer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Runs an adapter's work on pooled threads. ActiveMQ's adapter only schedules work. */
-final class ThreadWorkManager implements WorkManager {
+/** Runs an adapter's work on pooled threads. ActiveMQ's adapter asks its context for no more. */
+public final class Container implements BootstrapContext, WorkManager {
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final Map<Work, CompletableFuture<Void>> lastRuns = new ConcurrentHashMap<>();
   private final TransactionManager manager;
 
-  ThreadWorkManager(TransactionManager manager) {
+  /** The adapter's threads begin their transactions with {@code manager}. */
+  public Container(TransactionManager manager) {
     this.manager = manager;
+  }
+
+  @Override
+  public WorkManager getWorkManager() {
+    return this;
+  }
+
+  @Override
+  public Timer createTimer() {
+    return new Timer(true);
+  }
+
+  @Override
+  public boolean isContextSupported(Class<? extends WorkContext> type) {
+    return false;
+  }
+
+  @Override
+  public XATerminator getXATerminator() {
+    throw new UnsupportedOperationException("This container imports no transactions");
+  }
+
+  @Override
+  public TransactionSynchronizationRegistry getTransactionSynchronizationRegistry() {
+    throw new UnsupportedOperationException("This container has no registry");
   }
 
   /**

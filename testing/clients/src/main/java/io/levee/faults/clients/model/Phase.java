@@ -1,4 +1,4 @@
-package io.levee.faults.clients.worker;
+package io.levee.faults.clients.model;
 
 /**
  * What the campaign tells all workers about the current trial.
@@ -18,7 +18,7 @@ public record Phase(int trial, long seed, Load load, boolean hold) {
     FINISH
   }
 
-  static Phase parse(String text) {
+  public static Phase parse(String text) {
     String[] fields = text.split(" ", 4);
     return new Phase(
         Integer.parseInt(fields[0]),
