@@ -109,10 +109,12 @@ public final class StoreChild implements AutoCloseable {
   }
 
   private boolean listen(String line) {
-    if (line.startsWith(Output.ENTRY)) {
-      Entry entry = Entry.parse(line.substring(Output.ENTRY.length()));
+    int at = line.indexOf(Output.ENTRY); // a crashing JVM prints its report in parts of lines
+    if (at >= 0) {
+      Entry entry = Entry.parse(line.substring(at + Output.ENTRY.length()));
       history.write(entry);
       confirmations.addAndGet(entry.event() == Event.COMMITTED ? 1 : 0);
+      log.addAll(at > 0 ? List.of(line.substring(0, at)) : List.of());
       return true;
     }
     if (line.startsWith(Output.REFUSED) || line.startsWith(Output.STOPPED)) {
