@@ -1,6 +1,6 @@
 package io.levee.faults;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.levee.faults.ShortCampaign.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.faults.harness.Campaign;
@@ -11,9 +11,7 @@ import io.levee.faults.harness.Run;
 import io.levee.faults.harness.Topology;
 import io.levee.faults.history.Finding;
 import io.levee.faults.system.Directories;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class CommandTest {
-  private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+
   private final List<String> steps = new CopyOnWriteArrayList<>();
 
   @ParameterizedTest
@@ -35,20 +33,20 @@ class CommandTest {
     "leader-kill --index other, --index needs leveldb|rocksdb",
     "leader-kill --rounds 5 --from 5, --from must be below the 5 rounds",
     "leader-kill --only pause, leader-kill has no fault pause",
-    "leader-kill --archive, leader-kill has no option --archive"
+    "leader-kill --archive, leader-kill has no option --archive",
+    "exactly-once --topology=ring, --topology needs",
+    "consumer-xa-events --database=h2, postgresql|mariadb",
+    "consumer-xa-events --outside-xa, has no option"
   })
   void refusesABadCommandLine(String line, String message) {
-    assertThat(run(Campaigns.all(), line)).isEqualTo(Command.CANNOT_RUN);
-    assertThat(output.toString(UTF_8)).contains(message, "--help");
+    assertThat(run(Campaigns.all(), Command.CANNOT_RUN, line)).contains(message, "--help");
   }
 
   @Test
   void listsEachCampaignOnceAndDescribesIt() {
     assertThat(Campaigns.all()).extracting(Campaign::name).doesNotHaveDuplicates();
-    assertThat(run(Campaigns.all(), "--help")).isEqualTo(Command.GOOD);
-    assertThat(run(Campaigns.all(), "partition --help")).isEqualTo(Command.GOOD);
-    assertThat(output.toString(UTF_8))
-        .contains("  leader-kill  ", "Faults: [partition]", "iproute2", "default 30");
+    assertThat(run("--help")).contains("  leader-kill  ");
+    assertThat(run("partition --help")).contains("Faults: [partition]", "iproute2", "default 30");
   }
 
   @Test
@@ -67,7 +65,7 @@ class CommandTest {
 
   @Test
   void aRoundHealsItsFaultsInReverseOrderBeforeTheChecks() {
-    assertThat(run(List.of(campaign(-1)), "test --rounds 1")).isEqualTo(Command.GOOD);
+    run(List.of(campaign(-1)), Command.GOOD, "test --rounds 1");
 
     assertThat(steps)
         .containsExactly(
@@ -76,10 +74,8 @@ class CommandTest {
 
   @Test
   void aFindingEndsItsSeriesAndKeepsItsHistory() throws IOException {
-    assertThat(run(List.of(campaign(3).series(2, 1, 1)), "test --jobs 1 --seed 7"))
-        .isEqualTo(Command.BAD);
-
-    String printed = output.toString(UTF_8);
+    String printed =
+        run(List.of(campaign(3).series(2, 1, 1)), Command.BAD, "test --jobs 1 --seed 7");
     assertThat(printed)
         .contains(
             "LOST in round 3", "--seed=7", "--from=2 --rounds=4", "5 good rounds, 1 bad series");
@@ -95,13 +91,9 @@ class CommandTest {
   void anUnmetPreconditionIsNoFinding() {
     Campaign<Topology> campaign = campaign(-1).needs(options -> Files.size(Path.of("no-server")));
 
-    assertThat(run(List.of(campaign), "test")).isEqualTo(Command.CANNOT_RUN);
-    assertThat(output.toString(UTF_8)).contains("cannot run", "no-server");
+    assertThat(run(List.of(campaign), Command.CANNOT_RUN, "test"))
+        .contains("cannot run", "no-server");
     assertThat(steps).isEmpty();
-  }
-
-  private int run(List<Campaign<?>> table, String line) {
-    return Command.run(table, List.of(line.split(" ", -1)), new PrintStream(output, true, UTF_8));
   }
 
   private record Recorded(String name, List<String> steps, int badRound)

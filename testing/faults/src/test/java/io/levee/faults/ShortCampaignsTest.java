@@ -1,20 +1,15 @@
 package io.levee.faults;
 
+import static io.levee.faults.ShortCampaign.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/**
- * A few rounds of the store's campaigns that need no root. {@code -Dlevee.faults.seed} varies them.
- */
+/** A few rounds of the store's campaigns that need no root. */
 @Execution(ExecutionMode.CONCURRENT) // an I/O error can leave a store idle for 20 s
 @Tag("slow")
 @Tag("harnesses")
@@ -37,7 +32,7 @@ class ShortCampaignsTest {
 
   @Test
   void ioErrors() throws IOException, InterruptedException {
-    assertThat(ShortCampaign.run("io-error --rounds 4", 1)).contains("4 good rounds");
+    assertThat(ShortCampaign.runScript("io-error --rounds 4")).contains("4 good rounds");
   }
 
   @Test
@@ -52,19 +47,5 @@ class ShortCampaignsTest {
         .contains("8 good rounds", "all-signs=", " damage=", " prepare=");
     assertThat(run("swarm --rounds 1 --front-end broker")).contains("broker=1");
     assertThat(run("archive-swarm --rounds 2 --jobs 1")).contains("newest-exact=");
-  }
-
-  private static String run(String command) {
-    String line = command + " --seed " + System.getProperty("levee.faults.seed", "1");
-    ByteArrayOutputStream output = new ByteArrayOutputStream();
-    int status =
-        Command.run(
-            Campaigns.all(),
-            List.of(line.split(" ", -1)),
-            new PrintStream(output, true, StandardCharsets.UTF_8));
-    String summary = output.toString(StandardCharsets.UTF_8);
-    System.out.print(summary);
-    assertThat(status).as("%s", summary).isEqualTo(Command.GOOD);
-    return summary;
   }
 }

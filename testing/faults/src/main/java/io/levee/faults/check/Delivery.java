@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Requires that each transaction took effect as its client was told, and else wholly or not at all,
@@ -64,10 +65,15 @@ public final class Delivery {
 
   /** Reads the history so far. */
   public Delivery(History history) {
-    operations = history.operations();
-    ordered = history.queues(Rule.ORDERED);
-    mayRepeat = history.queues(Rule.AT_LEAST_ONCE);
-    mayVanish = history.queues(Rule.AT_MOST_ONCE);
+    this(history.operations(), history::queues);
+  }
+
+  /** {@code queues} returns those that have a rule. */
+  public Delivery(List<Operation> operations, Function<Rule, Set<String>> queues) {
+    this.operations = operations;
+    ordered = queues.apply(Rule.ORDERED);
+    mayRepeat = queues.apply(Rule.AT_LEAST_ONCE);
+    mayVanish = queues.apply(Rule.AT_MOST_ONCE);
     for (Operation operation : operations) {
       operation
           .receives()

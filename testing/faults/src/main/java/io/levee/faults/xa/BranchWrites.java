@@ -3,7 +3,10 @@ package io.levee.faults.xa;
 import io.levee.engine.Batch;
 import io.levee.faults.xa.Moment.Step;
 import io.levee.leveldb.key.KeyFamily;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -16,10 +19,19 @@ final class BranchWrites implements Batch.Visitor {
   private final Map<KeyFamily, Integer> puts = new EnumMap<>(KeyFamily.class);
   private final Map<KeyFamily, Integer> deletes = new EnumMap<>(KeyFamily.class);
 
-  static BranchWrites in(Batch batch) {
+  /** Returns each step as often as the batch does it. */
+  static List<Step> in(Batch batch) {
     BranchWrites writes = new BranchWrites();
     batch.forEach(writes);
-    return writes;
+    int ended = writes.deletes.getOrDefault(KeyFamily.HOLD, 0);
+    int committed = writes.deletes.getOrDefault(KeyFamily.ENTRY, 0);
+    int forgotten = writes.deletes.getOrDefault(KeyFamily.BRANCH, 0) - ended;
+    List<Step> steps = new ArrayList<>();
+    steps.addAll(Collections.nCopies(writes.puts.getOrDefault(KeyFamily.HOLD, 0), Step.PREPARE));
+    steps.addAll(Collections.nCopies(committed, Step.COMMIT));
+    steps.addAll(Collections.nCopies(Math.max(0, ended - committed), Step.ROLLBACK));
+    steps.addAll(Collections.nCopies(Math.max(0, forgotten), Step.FORGET));
+    return steps;
   }
 
   @Override
@@ -30,18 +42,5 @@ final class BranchWrites implements Batch.Visitor {
   @Override
   public void delete(byte[] key) {
     KeyFamily.of(key).ifPresent(family -> deletes.merge(family, 1, Integer::sum));
-  }
-
-  /** How often it does a step. */
-  int count(Step step) {
-    int ended = deletes.getOrDefault(KeyFamily.HOLD, 0);
-    int committed = deletes.getOrDefault(KeyFamily.ENTRY, 0);
-    return switch (step) {
-      case PREPARE -> puts.getOrDefault(KeyFamily.HOLD, 0);
-      case COMMIT -> committed;
-      case ROLLBACK -> ended - committed;
-      case FORGET -> Math.max(0, deletes.getOrDefault(KeyFamily.BRANCH, 0) - ended);
-      default -> 0;
-    };
   }
 }

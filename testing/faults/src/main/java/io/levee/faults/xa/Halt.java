@@ -9,7 +9,6 @@ import io.levee.store.Bytes;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import javax.transaction.xa.Xid;
 
 /** Ends this process at a moment, without a finally block or a shutdown hook, once it is armed. */
@@ -64,11 +63,7 @@ final class Halt {
     return new ForwardingEngine(engine) {
       @Override
       public void write(Batch batch, Durability durability) {
-        BranchWrites writes = BranchWrites.in(batch);
-        List<Step> steps =
-            Stream.of(Step.values())
-                .flatMap(step -> Stream.generate(() -> step).limit(Math.max(0, writes.count(step))))
-                .toList();
+        List<Step> steps = BranchWrites.in(batch);
         steps.forEach(step -> at(Moment.before(step)));
         super.write(batch, durability);
         steps.forEach(step -> at(Moment.after(step)));

@@ -4,16 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.faults.harness.Tally;
 import io.levee.faults.history.Event;
-import io.levee.faults.history.History;
+import io.levee.faults.history.HistoryCase;
 import io.levee.faults.history.Item;
 import io.levee.faults.history.Rule;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -22,8 +19,9 @@ import org.junit.jupiter.params.provider.CsvSource;
  * (+) or receives (-). An item is a queue, a producer and a number. The queue o is ordered, m may
  * repeat, v may vanish, and the others have no rule.
  */
-class DeliveryTest {
-  @TempDir Path directory;
+class DeliveryTest extends HistoryCase {
+  private static final Map<Character, Event> OUTCOMES =
+      Map.of('C', Event.COMMITTED, 'R', Event.ROLLED_BACK, 'U', Event.UNKNOWN);
 
   @ParameterizedTest(name = "{0}")
   @CsvSource({
@@ -54,18 +52,17 @@ class DeliveryTest {
     "a row without its invoice, C+ap1 U-ap1+bx1+rx1 C-rx1, TORN b/x#1",
     "half of an unknown acknowledgement, C+op1+op2 U-op1-op2 C-op2, TORN o/p#2"
   })
-  void findsEachBrokenPromise(String name, String transactions, String expected)
-      throws IOException {
+  void findsEachBrokenPromise(String name, String transactions, String expected) {
     assertThat(describe(replay(transactions).violations())).isEqualTo(expected);
   }
 
   @Test
-  void aMessageCountsAsLostOnlyAtTheEnd() throws IOException {
+  void aMessageCountsAsLostOnlyAtTheEnd() {
     assertThat(describe(replay("C+op1 R+op2 C-op2").violationsSoFar())).isEqualTo("PHANTOM o/p#2");
   }
 
   @Test
-  void countsWhichUnknownOutcomesTookEffect() throws IOException {
+  void countsWhichUnknownOutcomesTookEffect() {
     Tally tally = new Tally();
     replay("U+op1 U+op2 U-op1 U-op1").count(tally);
 
@@ -78,27 +75,19 @@ class DeliveryTest {
         .collect(Collectors.joining(", "));
   }
 
-  private Delivery replay(String transactions) throws IOException {
-    try (History history = new History(directory.resolve("history.txt"))) {
-      history.declare("o", Rule.ORDERED);
-      history.declare("m", Rule.AT_LEAST_ONCE);
-      history.declare("v", Rule.AT_MOST_ONCE);
-      for (String text : transactions.split(" ", -1)) {
-        String id = history.begin("client", Event.SEND, List.of());
-        for (int at = 1; at < text.length(); at += 4) {
-          Item item =
-              new Item(
-                  "" + text.charAt(at + 1), "" + text.charAt(at + 2), text.charAt(at + 3) - '0');
-          history.write(
-              "client", id, text.charAt(at) == '+' ? Event.SEND : Event.RECEIVE, List.of(item));
-        }
-        history.end(
-            "client",
-            id,
-            Map.of('C', Event.COMMITTED, 'R', Event.ROLLED_BACK, 'U', Event.UNKNOWN)
-                .get(text.charAt(0)));
+  private Delivery replay(String transactions) {
+    history.declare("o", Rule.ORDERED);
+    history.declare("m", Rule.AT_LEAST_ONCE);
+    history.declare("v", Rule.AT_MOST_ONCE);
+    for (String text : transactions.split(" ", -1)) {
+      String id = history.begin("client", Event.SEND, List.of());
+      for (int at = 1; at < text.length(); at += 4) {
+        char[] step = text.substring(at).toCharArray();
+        Item item = new Item("" + step[1], "" + step[2], step[3] - '0');
+        history.write("client", id, step[0] == '+' ? Event.SEND : Event.RECEIVE, List.of(item));
       }
-      return new Delivery(history);
+      history.end("client", id, OUTCOMES.get(text.charAt(0)));
     }
+    return new Delivery(history);
   }
 }

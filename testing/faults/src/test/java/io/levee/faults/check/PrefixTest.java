@@ -6,41 +6,31 @@ import io.levee.faults.check.Prefix.Bound;
 import io.levee.faults.check.Prefix.Cell;
 import io.levee.faults.history.Entry;
 import io.levee.faults.history.Event;
-import io.levee.faults.history.History;
-import java.io.IOException;
-import java.nio.file.Path;
+import io.levee.faults.history.HistoryCase;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A step is a writer, its answer and its transaction. Step N runs from 10 N to 10 N + 5 ms. */
-class PrefixTest {
+class PrefixTest extends HistoryCase {
 
   private static final String TWO = "w0 ok SYNC +a=1 +b=2; w0 ok SYNC -a=1 +c=3";
   private static final String BUFFERED = "w0 ok BUFFERED +a=1; w1 ok BUFFERED +b=2";
   private static final String BRANCH = "w0 ok SYNC +a=1; w0 ok PREPARE x -a=1 +b=2";
   private static final String X = "x=" + Prefix.IN_DOUBT;
 
-  private History history;
   private Prefix prefix;
   private int steps;
 
   @BeforeEach
-  void open(@TempDir Path directory) throws IOException {
-    history = new History(directory.resolve("history"));
+  void open() {
     prefix = new Prefix(history);
-  }
-
-  @AfterEach
-  void close() throws IOException {
-    history.close();
   }
 
   @ParameterizedTest
@@ -107,7 +97,7 @@ class PrefixTest {
     String read = read("");
     write("w0 ok SYNC +a=1");
     prefix.accept(read, Bound.CONFIRMED);
-    assertThat(history.findings()).extracting(Entry::subject).containsExactly("LOST");
+    assertThat(findings()).isEqualTo("LOST");
   }
 
   @Test
@@ -155,19 +145,13 @@ class PrefixTest {
       String[] words = step.split(" ", 3);
       String client = prefix.current() + "/" + words[0];
       String id = "t" + ++steps;
-      history.write(
-          new Entry(Instant.ofEpochMilli(10L * steps), client, id, Event.WRITE, words[2]));
+      Instant begin = Instant.ofEpochMilli(10L * steps);
       Event outcome =
-          words[1].equals("?")
-              ? Event.UNKNOWN
-              : words[1].equals("no") ? Event.ROLLED_BACK : Event.COMMITTED;
+          Map.of("?", Event.UNKNOWN, "no", Event.ROLLED_BACK)
+              .getOrDefault(words[1], Event.COMMITTED);
+      history.write(new Entry(begin, client, id, Event.WRITE, words[2]));
       history.write(
-          new Entry(
-              Instant.ofEpochMilli(10L * steps + 5),
-              client,
-              id,
-              outcome,
-              words[1].replace("ok", "0")));
+          new Entry(begin.plusMillis(5), client, id, outcome, words[1].replace("ok", "0")));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.levee.faults.cluster;
 
+import static io.levee.faults.ShortCampaign.runScript;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.faults.ShortCampaign;
@@ -11,17 +12,21 @@ class ShortBrokerCampaignsTest {
 
   @Test
   void confirmedWorkSurvivesAPauseAndAKill() throws Exception {
-    assertThat(ShortCampaign.run("failover --rounds 2 --only pause,kill", 1))
+    assertThat(runScript("failover --rounds 2 --only pause,kill"))
         .contains("kill=1 pause=1", "2 good rounds");
+  }
+
+  @Test
+  void eachMessageCrossesTheBridgeOnce() {
+    assertThat(ShortCampaign.run("network-audit --single-nodes --rounds=2"))
+        .contains("kill-east=1 kill-west=1", "stored-twice=0");
   }
 
   @Test
   @Tag("harnesses")
   void theClusterHealsAfterDiskFaults() throws Exception {
-    assertThat(
-            ShortCampaign.run(
-                "cluster-swarm --rounds 4 --only hung-with-log,store-running,raft-meta-conf,raft-log-middle",
-                1))
+    String faults = "hung-with-log,store-running,raft-meta-conf,raft-log-middle";
+    assertThat(runScript("cluster-swarm --rounds 4 --only " + faults))
         .contains("4 good rounds", "  heals: ")
         .containsPattern("overlapped=[1-9]");
   }
@@ -29,7 +34,7 @@ class ShortBrokerCampaignsTest {
   @Test
   @Tag("harnesses")
   void aStandbyContinuesTheArchive() throws Exception {
-    assertThat(ShortCampaign.run("standby-archive --rounds 3", 1))
+    assertThat(runScript("standby-archive --rounds 3"))
         .contains("3 good rounds", "newest-exact=4", "archive-full=1");
   }
 }

@@ -48,13 +48,8 @@ class RawFilesTest {
             .filter(copy -> copy.key().startsWith("21") && Kind.SEGMENT.matches(copy.file()))
             .findFirst()
             .orElseThrow();
-    Damage damage =
-        new Damage(
-            Damage.Operation.ZERO,
-            Path.of(chunk.file()),
-            chunk.start(),
-            chunk.end() - chunk.start(),
-            0);
+    int length = chunk.end() - chunk.start();
+    var damage = new Damage(Damage.Operation.ZERO, Path.of(chunk.file()), chunk.start(), length, 0);
     assertThat(NAMES)
         .filteredOn(name -> !census.isComplete(name, copy -> !copy.isHitBy(damage)))
         .containsExactly("w0.r.41");

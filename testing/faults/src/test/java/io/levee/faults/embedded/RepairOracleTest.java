@@ -8,12 +8,10 @@ import io.levee.faults.check.Prefix.Bound;
 import io.levee.faults.check.Prefix.Cell;
 import io.levee.faults.embedded.RepairOracle.Report;
 import io.levee.faults.embedded.child.Names;
-import io.levee.faults.history.Entry;
 import io.levee.faults.history.Event;
 import io.levee.faults.history.Finding;
-import io.levee.faults.history.History;
+import io.levee.faults.history.HistoryCase;
 import io.levee.faults.system.Damage;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -21,30 +19,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Messages 1 to 3 are at offsets 100, 200 and 300 of a segment. 3 is deleted at offset 400. */
-class RepairOracleTest {
+class RepairOracleTest extends HistoryCase {
 
   private static final String SEGMENT = "segment-0000000001";
   private static final String TABLE = "000005.sst";
   private static final Report LOSSLESS = new Report(true, 0, true, 0, new LostList(List.of()));
 
   private final List<Copy> copies = new ArrayList<>();
-  private History history;
   private Prefix prefix;
-  private int reported;
 
   @BeforeEach
-  void sendThreeAndConsumeOne(@TempDir Path directory) throws IOException {
-    history = new History(directory.resolve("history"));
+  void sendThreeAndConsumeOne() {
     prefix = new Prefix(history);
     for (int id = 1; id <= 3; id++) {
       commit("SYNC +" + cells(id).get(0), "0 " + name(id) + "=ID:" + id);
@@ -52,11 +44,6 @@ class RepairOracleTest {
     }
     commit("SYNC -" + cells(3).get(0), "0");
     copies.add(new Copy(SEGMENT, 400, 500, key(3), Copy.Type.DELETION, new byte[0]));
-  }
-
-  @AfterEach
-  void close() throws IOException {
-    history.close();
   }
 
   @Test
@@ -102,7 +89,7 @@ class RepairOracleTest {
   @Test
   void aGeneralWarningCoversAQueueThatLeftNoTrace() {
     LostList list = oneLost("'kind':'DESTINATION','destination':null,'sequence':0").list();
-    oracle(new Damage(Damage.Operation.DELETE, Path.of(SEGMENT), 0, 0, 0))
+    oracle(Damage.deletion(Path.of(SEGMENT)))
         .checkRepair(cells(), new Report(false, 0, false, 0, list));
     assertThat(findings()).isEmpty();
   }
@@ -188,16 +175,6 @@ class RepairOracleTest {
         .judge(prefix, Set.of("usual"), "");
   }
 
-  /** Returns those since the last call. */
-  private String findings() {
-    List<Entry> entries = history.entries(reported);
-    reported += entries.size();
-    return entries.stream()
-        .filter(entry -> entry.event() == Event.FINDING)
-        .map(Entry::subject)
-        .collect(Collectors.joining(" "));
-  }
-
   private void commit(String transaction, String answer) {
     history.write("/w0", "t", Event.WRITE, transaction);
     history.write("/w0", "t", Event.COMMITTED, answer);
@@ -233,10 +210,8 @@ class RepairOracleTest {
   }
 
   private static Copy record(String key, String name, String file, int offset) {
-    byte[] value =
-        ByteBuffer.allocate(60)
-            .put(24, Names.marker(name).getBytes(StandardCharsets.UTF_8))
-            .array();
+    byte[] marker = Names.marker(name).getBytes(StandardCharsets.UTF_8);
+    byte[] value = ByteBuffer.allocate(60).put(24, marker).array();
     return new Copy(file, offset, offset + 100, key, Copy.Type.VALUE, value);
   }
 }

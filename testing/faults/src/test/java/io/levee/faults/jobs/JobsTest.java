@@ -4,31 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.faults.ShortCampaign;
-import io.levee.faults.history.History;
+import io.levee.faults.history.HistoryCase;
 import io.levee.faults.jobs.Steps.Step;
-import java.io.IOException;
-import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class JobsTest {
-  private History history;
+class JobsTest extends HistoryCase {
   private Steps steps;
 
   @BeforeEach
-  void open(@TempDir Path work) throws IOException {
-    history = new History(work.resolve("history.txt"));
+  void open() {
     steps = new Steps(history, 100);
-  }
-
-  @AfterEach
-  void close() throws IOException {
-    history.close();
   }
 
   @ParameterizedTest
@@ -37,7 +26,7 @@ class JobsTest {
   @Tag("slow")
   @Tag("harnesses")
   void aFewRoundsAreGood(String command) throws Exception {
-    assertThat(ShortCampaign.run(command, 1)).contains("done=");
+    assertThat(ShortCampaign.runScript(command)).contains("done=");
   }
 
   @Test

@@ -26,6 +26,8 @@ class RepairTest {
   private static final Path FIXTURES =
       Path.of("../compatibility/src/test/resources/fixtures/format-1");
 
+  private static final StoreOptions OPTIONS = StoreOptions.DEFAULT.withDiskReserveBytes(0);
+
   @TempDir Path work;
 
   @Test
@@ -34,7 +36,7 @@ class RepairTest {
   void aFewRoundsOnSmallStoresOfEveryShape() throws Exception {
     int rounds = Integer.getInteger("levee.faults.rounds", 24);
 
-    assertThat(ShortCampaign.run("repair --messages=4000 --rounds=" + rounds, 1))
+    assertThat(ShortCampaign.runScript("repair --messages=4000 --rounds=" + rounds))
         .contains(rounds + " good rounds");
   }
 
@@ -66,8 +68,7 @@ class RepairTest {
   @Test
   void theSearchForCopiesFindsEveryMessageInTheCommitLog() throws IOException {
     Path store = work.resolve("store");
-    StoreOptions options = StoreOptions.DEFAULT.withDiskReserveBytes(0);
-    RepairSample sample = new RepairSample(store, options, RepairSample.Shape.MIXED, true);
+    RepairSample sample = new RepairSample(store, OPTIONS, RepairSample.Shape.MIXED, true);
     sample.write(200, new SplittableRandom(1));
     // Also the links in levee.retained, which hold what the index has written by now.
     for (Path name : Directories.list(store)) {
@@ -117,11 +118,7 @@ class RepairTest {
   }
 
   private RepairReport repair(Path store) throws IOException {
-    return StoreRepair.repair(
-        store,
-        Files.createTempDirectory(work, "repaired"),
-        StoreOptions.DEFAULT.withDiskReserveBytes(0),
-        NameResolver.NONE,
-        ProgressListener.NONE);
+    Path target = Files.createTempDirectory(work, "repaired");
+    return StoreRepair.repair(store, target, OPTIONS, NameResolver.NONE, ProgressListener.NONE);
   }
 }

@@ -3,30 +3,25 @@ package io.levee.faults.restart;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.faults.history.Event;
-import io.levee.faults.history.History;
+import io.levee.faults.history.HistoryCase;
 import io.levee.faults.history.Item;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-class CountsTest {
+class CountsTest extends HistoryCase {
 
   @Test
-  void aCommitInDoubtIsNeitherALossNorAFirstDelivery(@TempDir Path work) throws IOException {
-    try (History history = new History(work.resolve("history.txt"))) {
-      history.consumed("receiver", items("early", "twice", "twice"));
-      history.begin("receiver", Event.RECEIVE, items("applied", "rolled-back"));
-      List<Item> sent = items("early", "twice", "applied", "rolled-back", "lost");
-      history.end("sender", history.begin("sender", Event.SEND, sent), Event.COMMITTED);
-      history.begin("sender", Event.SEND, items("unconfirmed"));
-      history.consumed("receiver", items("rolled-back"));
+  void aCommitInDoubtIsNeitherALossNorAFirstDelivery() {
+    history.consumed("receiver", items("early", "twice", "twice"));
+    history.begin("receiver", Event.RECEIVE, items("applied", "rolled-back"));
+    List<Item> sent = items("early", "twice", "applied", "rolled-back", "lost");
+    history.end("sender", history.begin("sender", Event.SEND, sent), Event.COMMITTED);
+    history.begin("sender", Event.SEND, items("unconfirmed"));
+    history.consumed("receiver", items("rolled-back"));
 
-      assertThat(Counts.of(history))
-          .hasToString("Counts[sent=5, received=3, inDoubt=1, receivedTwice=1, lost=1]");
-    }
+    assertThat(Counts.of(history))
+        .hasToString("Counts[sent=5, received=3, inDoubt=1, receivedTwice=1, lost=1]");
   }
 
   private static List<Item> items(String... names) {

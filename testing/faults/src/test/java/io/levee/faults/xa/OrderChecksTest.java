@@ -14,6 +14,7 @@ import io.levee.faults.history.Body;
 import io.levee.faults.history.Entry;
 import io.levee.faults.history.Event;
 import io.levee.faults.history.History;
+import io.levee.faults.history.HistoryCase;
 import io.levee.faults.history.Item;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
@@ -34,23 +35,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each test describes what became of orders, and which findings that must cause. */
-class OrderChecksTest {
+class OrderChecksTest extends HistoryCase {
 
   private static final Item ORDER = Job.orders(1, 1).get(0);
-
-  @TempDir private Path directory;
-
-  private History newHistory() throws IOException {
-    return new History(Files.createTempFile(directory, "history", ".txt"));
-  }
 
   /** The states are digits: rows, orders left, invoices. */
   @ParameterizedTest
@@ -66,7 +59,7 @@ class OrderChecksTest {
     Item invoice = new Item(XaOrders.INVOICES, "t", 1);
     List<String> accepted = new ArrayList<>();
     for (int state = 0; state < 27; state++) {
-      try (History history = newHistory()) {
+      try (History history = new History(directory.resolve("state-" + state))) {
         history.end("p", history.begin("p", Event.SEND, List.of(ORDER)), Event.COMMITTED);
         List<Item> effects = hasRow ? List.of(row, invoice) : List.of(invoice);
         OrderTransaction.record(history, "c", "t", Optional.of(ORDER), effects);
@@ -86,30 +79,17 @@ class OrderChecksTest {
   @ParameterizedTest
   @CsvSource({"6, 3, ''", "6, 2, TORN", "6, 4, TORN", "5, 2, DEAD_LETTERED"})
   void onlyPoisonIsDeadLetteredAndTheSharedRowCountsItsOrders(
-      int booked, int updates, String finding) throws IOException {
-    try (History history = newHistory()) {
-      ConsumerOrders.audit(
-          history,
-          Job.orders(booked + 1, 7).stream().map(order -> Map.entry(order, "failed")).toList(),
-          Job.orders(1, booked),
-          updates);
-      assertThat(findings(history)).isEqualTo(finding);
-    }
+      int booked, int updates, String finding) {
+    var letters = Job.orders(booked + 1, 7).stream().map(order -> Map.entry(order, "failed"));
+    ConsumerOrders.audit(history, letters.toList(), Job.orders(1, booked), updates);
+    assertThat(findings()).isEqualTo(finding);
   }
 
   @ParameterizedTest
   @CsvSource({"10, 30, ''", "11, 11, STALLED", "1, 31, STALLED"})
-  void lateJobsAndLingeringBranchesFailARound(int resumed, int recovered, String finding)
-      throws IOException {
-    try (History history = newHistory()) {
-      ConsumerOrders.checkTimes(
-          history, Duration.ofSeconds(resumed), Duration.ofSeconds(recovered));
-      assertThat(findings(history)).isEqualTo(finding);
-    }
-  }
-
-  private static String findings(History history) {
-    return history.findings().stream().map(Entry::subject).collect(Collectors.joining(" "));
+  void lateJobsAndLingeringBranchesFailARound(int resumed, int recovered, String finding) {
+    ConsumerOrders.checkTimes(history, Duration.ofSeconds(resumed), Duration.ofSeconds(recovered));
+    assertThat(findings()).isEqualTo(finding);
   }
 
   @Test

@@ -23,13 +23,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class TrialsTest {
-  private History history;
+  @AutoClose private History history;
   private Lane lane = new Lane(Stack.SPRING_XA, false);
   private int trial = 1;
   private int numbers;
@@ -38,11 +38,6 @@ class TrialsTest {
   @BeforeEach
   void open(@TempDir Path directory) throws IOException {
     history = new History(directory.resolve("history.txt"));
-  }
-
-  @AfterEach
-  void close() throws IOException {
-    history.close();
   }
 
   @Test
@@ -276,13 +271,8 @@ class TrialsTest {
   }
 
   private void mark(Mark mark, Object subject, String detail) {
-    history.write(
-        new Entry(
-            Instant.now().plus(ahead),
-            lane.toString(),
-            subject.toString(),
-            Event.STEP,
-            mark + " " + detail));
+    Instant time = Instant.now().plus(ahead);
+    history.write(new Entry(time, "" + lane, "" + subject, Event.STEP, mark + " " + detail));
   }
 
   private Trials trials(Disruption... events) {

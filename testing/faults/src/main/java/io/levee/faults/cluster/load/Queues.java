@@ -219,13 +219,10 @@ public final class Queues extends QueueClients {
   public Optional<String> compare(MessageStore restored, Ledger.Moment moment)
       throws IOException, JMSException {
     List<Delivery.Violation> found =
-        new RestoreOracle(history.operations()).violations(RestoreOracle.read(restored), moment);
-    return found.stream()
-        .findFirst()
-        .map(
-            first ->
-                "%d violations, such as %s %s"
-                    .formatted(found.size(), first, history.trace(first.item())));
+        new RestoreOracle(history.operations(), history::queues)
+            .violations(RestoreOracle.read(restored), moment);
+    Delivery.report(history, found); // with their traces
+    return found.stream().findFirst().map(first -> "with " + found.size() + " violations");
   }
 
   /** Connects a client to {@code node} alone. Its message is part of the history. */

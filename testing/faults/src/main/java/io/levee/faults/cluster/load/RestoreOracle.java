@@ -4,35 +4,35 @@ import io.levee.activemq.offline.OfflineStore;
 import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.faults.archive.Ledger.Moment;
+import io.levee.faults.check.Delivery;
 import io.levee.faults.check.Delivery.Violation;
 import io.levee.faults.check.Stores;
 import io.levee.faults.history.Body;
-import io.levee.faults.history.Finding;
+import io.levee.faults.history.Event;
 import io.levee.faults.history.Item;
 import io.levee.faults.history.Operation;
+import io.levee.faults.history.Rule;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.StoredMessage;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.JMSException;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * Checks a restored store against a {@link History}. Clients learn no commit numbers, so the times
  * decide. An operation that was under way at the moment must have taken effect wholly or not at
  * all.
  */
-record RestoreOracle(List<Operation> operations) {
+record RestoreOracle(List<Operation> operations, Function<Rule, Set<String>> rules) {
 
   /** Returns the messages of {@link Queues} in their stored order, and checks their bodies. */
   static List<Item> read(MessageStore store) throws IOException, JMSException {
@@ -58,60 +58,32 @@ record RestoreOracle(List<Operation> operations) {
     return items;
   }
 
+  /** Cuts the history off at the moment, and lets a last transaction consume {@code content}. */
   List<Violation> violations(List<Item> content, Moment moment) {
-    Predicate<Operation> possible =
-        each -> !each.isRolledBack() && each.began().toEpochMilli() <= moment.committedMillis();
-    Predicate<Operation> certain =
-        each -> each.isCommitted() && each.ended().toEpochMilli() < moment.untilMillis();
-    Set<Item> stored = new HashSet<>(content);
-    Set<Item> sent = items(certain, Operation::sends);
-    Set<Item> maybeSent = items(possible, Operation::sends);
-    Set<Item> consumed = items(certain, Operation::receives);
-    Set<Item> maybeConsumed = items(possible, Operation::receives);
-    Predicate<Item> missing = item -> !stored.contains(item) && !maybeConsumed.contains(item);
-    List<Violation> found = new ArrayList<>();
-    add(found, Finding.PHANTOM, content, item -> !maybeSent.contains(item));
-    add(found, Finding.DOUBLED, content, consumed::contains);
+    List<Operation> cut = new ArrayList<>();
+    Set<Item> sent = new HashSet<>();
     for (Operation each : operations) {
-      if (certain.test(each)) {
-        add(found, Finding.LOST, each.sends(), missing);
-      } else if (each.sends().stream().anyMatch(stored::contains)) {
-        add(found, Finding.TORN, each.sends(), missing);
-      }
-      if (each.isCommitted() && each.receives().stream().anyMatch(stored::contains)) {
-        add(
-            found,
-            Finding.TORN,
-            each.receives(),
-            item -> sent.contains(item) && !stored.contains(item));
-      }
-    }
-    Map<String, Item> newest = new HashMap<>();
-    for (Item item : content) {
-      Item before = newest.put(item.queue() + "/" + item.producer(), item);
-      if (before != null && before.sequence() >= item.sequence()) {
-        found.add(
-            new Violation(
-                before.equals(item) ? Finding.DOUBLED : Finding.OUT_OF_ORDER,
-                item,
-                "after " + before));
+      if (each.isRolledBack() || each.began().toEpochMilli() > moment.committedMillis()) {
+        continue;
+      } else if (each.isCommitted() && each.ended().toEpochMilli() < moment.untilMillis()) {
+        cut.add(each);
+        sent.addAll(each.sends());
+      } else {
+        // What was dispatched before it was stored can be missing without an acknowledgement.
+        List<Item> stored = each.receives().stream().filter(sent::contains).toList();
+        cut.add(operation(each.id(), each.sends(), stored, Event.UNKNOWN));
+        each.receives().stream()
+            .filter(item -> !sent.contains(item))
+            .forEach(
+                item ->
+                    cut.add(operation("" + cut.size(), List.of(), List.of(item), Event.UNKNOWN)));
       }
     }
-    return found;
+    cut.add(operation("restored", List.of(), content, Event.COMMITTED));
+    return new Delivery(cut, rules).violations();
   }
 
-  private Set<Item> items(Predicate<Operation> test, Function<Operation, List<Item>> part) {
-    return operations.stream()
-        .filter(test)
-        .map(part)
-        .flatMap(List::stream)
-        .collect(Collectors.toSet());
-  }
-
-  private static void add(
-      List<Violation> found, Finding finding, List<Item> all, Predicate<Item> test) {
-    all.stream()
-        .filter(test)
-        .forEach(item -> found.add(new Violation(finding, item, "in the restored store")));
+  private static Operation operation(String id, List<Item> sends, List<Item> receives, Event end) {
+    return new Operation(id, id, sends, receives, end, Instant.EPOCH, Instant.EPOCH);
   }
 }

@@ -1,5 +1,6 @@
 package io.levee.faults.cluster.swarm;
 
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -28,31 +29,18 @@ final class LogOnDataDisk {
   static void install(BrokerService broker) throws IOException {
     if (!INSTALLED.getAndSet(true)) {
       Path file = file(broker.getPersistenceAdapter().getDirectory().toPath());
-      System.setErr(new PrintStream(new Tee(System.err, file), true, StandardCharsets.UTF_8));
-    }
-  }
-
-  private static final class Tee extends OutputStream {
-    private final PrintStream original;
-    private final Path file;
-
-    Tee(PrintStream original, Path file) {
-      this.original = original;
-      this.file = file;
-    }
-
-    @Override
-    public void write(int value) throws IOException {
-      write(new byte[] {(byte) value}, 0, 1);
-    }
-
-    @Override
-    public void write(byte[] bytes, int offset, int length) throws IOException {
-      original.write(bytes, offset, length);
-      if (Files.exists(file)) {
-        Files.write(
-            file, Arrays.copyOfRange(bytes, offset, offset + length), StandardOpenOption.APPEND);
-      }
+      OutputStream tee =
+          new FilterOutputStream(System.err) {
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+              out.write(bytes, offset, length);
+              if (Files.exists(file)) {
+                byte[] part = Arrays.copyOfRange(bytes, offset, offset + length);
+                Files.write(file, part, StandardOpenOption.APPEND);
+              }
+            }
+          };
+      System.setErr(new PrintStream(tee, true, StandardCharsets.UTF_8));
     }
   }
 }

@@ -6,8 +6,10 @@ import io.levee.faults.archive.Ledger.Moment;
 import io.levee.faults.history.Event;
 import io.levee.faults.history.Item;
 import io.levee.faults.history.Operation;
+import io.levee.faults.history.Rule;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,7 +21,8 @@ class RestoreOracleTest {
               operation("12", "", Event.COMMITTED, 10),
               operation("3", "", Event.ROLLED_BACK, 10),
               operation("", "12", Event.ROLLED_BACK, 20),
-              operation("", "12", Event.COMMITTED, 30)));
+              operation("", "12", Event.COMMITTED, 30)),
+          rule -> rule == Rule.ORDERED ? Set.of("q") : Set.of());
 
   @ParameterizedTest
   @CsvSource({
