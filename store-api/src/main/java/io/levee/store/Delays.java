@@ -11,8 +11,9 @@ import java.util.OptionalLong;
  * StoreTransaction#retryNow}.
  *
  * <p>A job or retry that is due may still be listed until a commit or a {@link WorkQueue} makes it
- * available. Other kinds of destination have neither. The methods that take a destination throw
- * {@code UNKNOWN_DESTINATION} if it is not declared.
+ * available. Until that commit is confirmed, a job can be missing both here and in its queue. Other
+ * kinds of destination have neither. The methods that take a destination throw {@code
+ * UNKNOWN_DESTINATION} if it is not declared.
  */
 public interface Delays {
 

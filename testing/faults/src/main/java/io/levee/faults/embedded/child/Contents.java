@@ -49,6 +49,9 @@ public final class Contents {
   private final List<Cell> others = new ArrayList<>();
   private final List<Exception> failures = new ArrayList<>();
 
+  /** Whether a message is on its way into its queue. It is in neither until that commit ends. */
+  boolean arriving;
+
   /** Reads all but the queues, which must come after the messages that wait for them. */
   Contents(MessageStore store, Settings settings) {
     this.store = store;
@@ -132,6 +135,7 @@ public final class Contents {
   private void readJobs(DestinationInfo info) throws IOException {
     Destination queue = info.destination();
     DelayedJob.Key last = new DelayedJob.Key(0, 0);
+    long expected = waiting.size() + info.delayedCount();
     for (boolean more = info.delayedCount() > 0; more; ) {
       Page<DelayedJob> page = store.delays().jobsAfter(queue, last, PAGE);
       for (DelayedJob job : page.items()) {
@@ -150,6 +154,7 @@ public final class Contents {
       }
       more = page.more();
     }
+    arriving |= waiting.size() < expected;
   }
 
   private void readScheduled() throws IOException {
@@ -160,6 +165,7 @@ public final class Contents {
     format.setVersion(CommandTypes.PROTOCOL_STORE_VERSION);
     OfflineJobs.Visitor visitor =
         (job, sent) -> {
+          arriving |= sent;
           if (!sent) {
             var message =
                 (ActiveMQBytesMessage) format.unmarshal(new ByteSequence(job.payload().toArray()));

@@ -138,8 +138,9 @@ public final class StoreMain {
     dropWriters();
     Contents contents =
         settings.is(Setting.KAHADB) ? new Contents() : new Contents(frontEnd.store(), settings);
-    if (written && settings.is(Setting.BUFFERED_PERCENT)) {
-      contents.attempt(frontEnd.store()::flush); // no power cut may undo what a read has found
+    // No power cut may undo what a read has found. A flush also waits for earlier commits.
+    if (contents.arriving || (written && settings.is(Setting.BUFFERED_PERCENT))) {
+      contents.attempt(frontEnd.store()::flush);
     }
     contents.attempt(() -> frontEnd.readQueues(contents));
     List<String> cells = contents.cells().stream().map(Prefix.Cell::toString).toList();
