@@ -41,7 +41,13 @@ public final class GuardedEngine implements Engine {
   @Override
   public Optional<byte[]> get(byte[] key) {
     requireNonNull(key, "key");
-    return pass(() -> raw.get(key));
+    gate.readLock().lock();
+    try {
+      requireUsable();
+      return raw.get(key);
+    } finally {
+      gate.readLock().unlock();
+    }
   }
 
   @Override
@@ -54,12 +60,14 @@ public final class GuardedEngine implements Engine {
   @Override
   public void write(Batch batch, Durability durability) {
     requireNonNull(durability, "durability");
-    writeAlone(
-        batch,
-        () -> {
-          raw.write(batch, durability);
-          return null;
-        });
+    lockForWrite(batch);
+    try {
+      raw.write(batch, durability);
+    } catch (RuntimeException | Error e) {
+      throw failed(batch.operations(), e);
+    } finally {
+      unlockAfterWrite();
+    }
   }
 
   @Override
@@ -67,19 +75,25 @@ public final class GuardedEngine implements Engine {
     return raw.pipeline().map(GuardedPipeline::new);
   }
 
-  private <T> T writeAlone(Batch batch, Supplier<T> write) {
+  /** Holds no lock if it throws. */
+  private void lockForWrite(Batch batch) {
     requireNonNull(batch, "batch");
     refuseWithinScan("write");
-    return pass(
-        () -> {
-          writing.lock();
-          try {
-            refuseAfterFailure();
-            return writeOrFail(batch.operations(), write);
-          } finally {
-            writing.unlock();
-          }
-        });
+    gate.readLock().lock();
+    try {
+      writing.lock();
+      requireUsable();
+    } catch (RuntimeException | Error e) {
+      unlockAfterWrite();
+      throw e;
+    }
+  }
+
+  private void unlockAfterWrite() {
+    if (writing.isHeldByCurrentThread()) { // not if waiting for it ran out of memory
+      writing.unlock();
+    }
+    gate.readLock().unlock();
   }
 
   @Override
@@ -151,40 +165,37 @@ public final class GuardedEngine implements Engine {
   private <T> T pass(Supplier<T> call) {
     gate.readLock().lock();
     try {
-      if (closed) {
-        throw new EngineException(Code.CLOSED, "The engine is closed. Open it again.");
-      }
-      refuseAfterFailure();
+      requireUsable();
       return call.get();
     } finally {
       gate.readLock().unlock();
     }
   }
 
-  private <T> T writeOrFail(long operations, Supplier<T> write) {
-    try {
-      return write.get();
-    } catch (RuntimeException | Error e) {
-      if (e instanceof EngineException refusal
-          && (refusal.code() == Code.DISK_FULL || refusal.code() == Code.READ_ONLY)) {
-        throw refusal;
-      }
-      if (failure == null) {
-        failure = e;
-      }
-      if (isTakenOver(e)) {
-        throw e;
-      }
-      throw new EngineException(
-          Code.FAILED,
-          ("A write of %d operations failed and may or may not have been applied. Close"
-                  + " and reopen the engine. Cause: %s")
-              .formatted(operations, e.getMessage()),
-          e);
+  /** Stops the engine unless {@code e} is a refusal, and returns what the caller is told. */
+  private EngineException failed(long operations, Throwable e) {
+    if (e instanceof EngineException refusal
+        && (refusal.code() == Code.DISK_FULL || refusal.code() == Code.READ_ONLY)) {
+      return refusal;
     }
+    if (failure == null) {
+      failure = e;
+    }
+    if (isTakenOver(e)) {
+      return (EngineException) e;
+    }
+    return new EngineException(
+        Code.FAILED,
+        ("A write of %d operations failed and may or may not have been applied. Close"
+                + " and reopen the engine. Cause: %s")
+            .formatted(operations, e.getMessage()),
+        e);
   }
 
-  private void refuseAfterFailure() {
+  private void requireUsable() {
+    if (closed) {
+      throw new EngineException(Code.CLOSED, "The engine is closed. Open it again.");
+    }
     Throwable earlier = failure;
     if (earlier != null) {
       if (isTakenOver(earlier)) {
@@ -220,14 +231,31 @@ public final class GuardedEngine implements Engine {
     @Override
     public PendingWrite begin(Batch batch, Durability durability) {
       requireNonNull(durability, "durability");
-      PendingWrite pending = writeAlone(batch, () -> pipeline.begin(batch, durability));
+      lockForWrite(batch);
       long operations = batch.operations();
-      Supplier<Void> confirm =
-          () -> {
-            pending.confirm();
-            return null;
-          };
-      return () -> pass(() -> writeOrFail(operations, confirm));
+      PendingWrite pending;
+      try {
+        pending = pipeline.begin(batch, durability);
+      } catch (RuntimeException | Error e) {
+        throw failed(operations, e);
+      } finally {
+        unlockAfterWrite();
+      }
+      return () -> confirm(pending, operations);
+    }
+
+    private void confirm(PendingWrite pending, long operations) {
+      gate.readLock().lock();
+      try {
+        requireUsable();
+        try {
+          pending.confirm();
+        } catch (RuntimeException | Error e) {
+          throw failed(operations, e);
+        }
+      } finally {
+        gate.readLock().unlock();
+      }
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.levee.activemq.xa.PreparedBranches;
 import io.levee.store.BranchId;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
+import io.levee.store.StoreException;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -73,9 +74,13 @@ public final class TransactionStoreAdapter implements TransactionStore {
       return;
     }
     BrokerTransaction transaction = id == null ? fresh(null) : begun(id);
-    gate.run(store -> step.accept(transaction));
-    if (id == null) {
-      gate.run(store -> transaction.commit(durability));
+    try {
+      step.accept(transaction);
+      if (id == null) {
+        transaction.commit(durability);
+      }
+    } catch (StoreException e) {
+      throw gate.translated(e);
     }
   }
 
@@ -117,27 +122,23 @@ public final class TransactionStoreAdapter implements TransactionStore {
 
   /** What ActiveMQ calls from 6.4.1 on. {@code owner} is a hash of the login, or null. */
   public void prepare(TransactionId id, String owner) throws IOException {
-    end(id, ended -> prepared.prepare(BrokerXid.branch(id), Optional.ofNullable(owner), ended));
-  }
-
-  private interface Write {
-    void write(BrokerTransaction ended) throws IOException;
-  }
-
-  /** Writes what {@code id} has collected, if anything. {@link #uses} sees it until then. */
-  private void end(TransactionId id, Write write) throws IOException {
     BrokerTransaction ended = open.get(id);
     if (ended == null) {
       return;
     }
-    ending.add(ended);
     try {
-      if (open.remove(id, ended)) {
-        write.write(ended);
+      if (beginEnding(id, ended)) {
+        prepared.prepare(BrokerXid.branch(id), Optional.ofNullable(owner), ended);
       }
     } finally {
       ending.remove(ended);
     }
+  }
+
+  /** Returns whether the caller is the one to write it. {@link #uses} sees it all the while. */
+  private boolean beginEnding(TransactionId id, BrokerTransaction ended) {
+    ending.add(ended);
+    return open.remove(id, ended);
   }
 
   /** How many messages the open transaction {@code id} has collected. */
@@ -194,7 +195,19 @@ public final class TransactionStoreAdapter implements TransactionStore {
 
   /** Commits in one phase what transaction {@code id} has collected, if anything. */
   public void commitCollected(TransactionId id, CommitDurability durability) throws IOException {
-    end(id, ended -> gate.run(store -> ended.commit(durability)));
+    BrokerTransaction ended = open.get(id);
+    if (ended == null) {
+      return;
+    }
+    try {
+      if (beginEnding(id, ended)) {
+        ended.commit(durability);
+      }
+    } catch (StoreException e) {
+      throw gate.translated(e);
+    } finally {
+      ending.remove(ended);
+    }
   }
 
   @Override

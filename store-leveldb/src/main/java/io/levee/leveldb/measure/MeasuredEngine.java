@@ -106,7 +106,7 @@ final class MeasuredEngine extends ForwardingEngine {
     writeBegins(begin);
     tracker.committing(activity);
     try {
-      super.write(batch, durability);
+      engine.write(batch, durability);
     } finally {
       writeEnded(begin, sync);
       tracker.committing(Activity.PLANNING);
