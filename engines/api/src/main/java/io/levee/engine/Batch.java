@@ -37,13 +37,18 @@ public final class Batch {
   private static final byte PUT = 'P';
   private static final byte DELETE = 'D';
 
-  /** In memory only: a put whose value is the next of {@link #shared}. */
+  /**
+   * In memory only: a put whose value is the next of {@link #shared}, and then the rest of its
+   * length from the buffer.
+   */
   private static final byte PUT_SHARED = 'S';
 
   /** Copying a smaller value costs less than keeping it apart. */
   private static final int MIN_SHARED_BYTES = 4 << 10;
 
-  private final List<byte[]> shared = new ArrayList<>();
+  private static final byte[] NO_BYTES = {};
+
+  private final List<ByteBuffer> shared = new ArrayList<>();
   private int sharedBytes;
   private byte[] bytes;
   private int length;
@@ -110,14 +115,31 @@ public final class Batch {
   public void putShared(byte[] key, byte[] value) {
     if (value.length < MIN_SHARED_BYTES) {
       put(key, value);
-      return;
+    } else {
+      putShared(key, ByteBuffer.wrap(value), NO_BYTES);
     }
-    reserve(bufferBytes(key.length, value.length));
-    bytes[length++] = PUT_SHARED;
+  }
+
+  /**
+   * Adds a put whose value is the remaining bytes of {@code start}, followed by {@code end}. It may
+   * keep {@code start} instead of copying it, so the caller must not change that afterwards.
+   */
+  public void putShared(byte[] key, ByteBuffer start, byte[] end) {
+    int valueLength = Math.addExact(start.remaining(), end.length);
+    boolean shares = valueLength >= MIN_SHARED_BYTES;
+    reserve(putBytes(key.length, valueLength) - (shares ? start.remaining() : 0));
+    bytes[length++] = shares ? PUT_SHARED : PUT;
     append(key, key.length);
-    appendLength(value.length);
-    shared.add(value);
-    sharedBytes = Math.addExact(sharedBytes, value.length);
+    appendLength(valueLength);
+    if (shares) {
+      shared.add(start);
+      sharedBytes = Math.addExact(sharedBytes, start.remaining());
+    } else {
+      start.get(start.position(), bytes, length, start.remaining());
+      length += start.remaining();
+    }
+    System.arraycopy(end, 0, bytes, length, end.length);
+    length += end.length;
     operations++;
   }
 
@@ -204,8 +226,12 @@ public final class Batch {
     for (Cursor cursor = cursor(); cursor.next(); ) {
       if (cursor.sharedValue != null) {
         int kindAt = whole.position() + cursor.start - copied;
-        whole.put(bytes, copied, cursor.at - copied).put(kindAt, PUT).put(cursor.sharedValue);
-        copied = cursor.at;
+        int restAt = cursor.at - cursor.bufferedLength;
+        whole
+            .put(bytes, copied, restAt - copied)
+            .put(kindAt, PUT)
+            .put(cursor.sharedValue.duplicate());
+        copied = restAt;
       }
     }
     bytes = whole.put(bytes, copied, length - copied).array();
@@ -262,7 +288,8 @@ public final class Batch {
     private int at = HEADER_BYTES;
     private int start;
     private int nextShared;
-    private byte[] sharedValue; // null if the value is in the buffer
+    private ByteBuffer sharedValue; // null if the whole value is in the buffer
+    private int bufferedLength;
     private boolean put;
     private int keyOffset;
     private int keyLength;
@@ -287,6 +314,11 @@ public final class Batch {
       keyOffset = at - keyLength;
       sharedValue = isShared ? shared.get(nextShared++) : null;
       valueLength = isShared ? readLength() : put ? skipPart() : 0;
+      bufferedLength = valueLength;
+      if (isShared) {
+        bufferedLength -= sharedValue.remaining();
+        at += bufferedLength;
+      }
       return true;
     }
 
@@ -308,15 +340,33 @@ public final class Batch {
     /** Returns a copy of the value. */
     public byte[] value() {
       return sharedValue != null
-          ? sharedValue.clone()
+          ? ByteBuffer.allocate(valueLength).put(sharedValue.duplicate()).put(buffered()).array()
           : Arrays.copyOfRange(bytes, at - valueLength, at);
     }
 
-    /** Returns the value without copying it. The caller must not change its bytes. */
+    /**
+     * Returns the value, and copies it only if it has several {@link #valueParts}. The caller must
+     * not change its bytes.
+     */
     public ByteBuffer valueView() {
-      return sharedValue != null
-          ? ByteBuffer.wrap(sharedValue)
-          : ByteBuffer.wrap(bytes, at - valueLength, valueLength);
+      ByteBuffer[] parts = valueParts();
+      return parts.length == 1 ? parts[0] : ByteBuffer.wrap(value());
+    }
+
+    /**
+     * Returns the value's parts in order, without copying. The caller must not change their bytes.
+     */
+    public ByteBuffer[] valueParts() {
+      if (sharedValue == null) {
+        return new ByteBuffer[] {buffered()};
+      }
+      return bufferedLength == 0
+          ? new ByteBuffer[] {sharedValue.duplicate()}
+          : new ByteBuffer[] {sharedValue.duplicate(), buffered()};
+    }
+
+    private ByteBuffer buffered() {
+      return ByteBuffer.wrap(bytes, at - bufferedLength, bufferedLength);
     }
 
     private int readLength() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -46,6 +47,23 @@ final class SharedValuesTest {
   }
 
   @Test
+  void twoKeysShareTheStartOfTheirValues() {
+    byte[] body = new byte[64 << 10];
+    Batch batch = new Batch();
+    batch.putShared(new byte[] {1}, ByteBuffer.wrap(body), new byte[] {1});
+    batch.putShared(new byte[] {2}, ByteBuffer.wrap(body), new byte[] {2});
+
+    Batch.Cursor cursor = batch.cursor();
+
+    for (byte end = 1; end <= 2; end++) {
+      assertThat(cursor.next()).isTrue();
+      assertThat(cursor.valueParts()[0].array()).isSameAs(body);
+      assertThat(cursor.valueParts()[1]).isEqualTo(ByteBuffer.wrap(new byte[] {end}));
+      assertThat(cursor.valueView().get(body.length)).isEqualTo(end);
+    }
+  }
+
+  @Test
   void theInMemoryMarkerIsNoValidInput() {
     assertThatThrownBy(() -> Batch.fromBytes(new byte[] {1, 'S', 1, 7, 0}))
         .hasMessage("Invalid batch: unknown operation 83 at byte 1");
@@ -59,7 +77,14 @@ final class SharedValuesTest {
         copying.delete(key);
       } else {
         byte[] value = bytes(random, LENGTHS[random.nextInt(LENGTHS.length)]);
-        sharing.putShared(key, value);
+        if (random.nextBoolean()) {
+          sharing.putShared(key, value);
+        } else {
+          int cut = random.nextInt(value.length + 1);
+          ByteBuffer start = ByteBuffer.allocate(3 + cut).put(3, value, 0, cut).position(3);
+          sharing.putShared(
+              key, start.asReadOnlyBuffer(), Arrays.copyOfRange(value, cut, value.length));
+        }
         copying.put(key, value);
       }
     }

@@ -5,9 +5,14 @@ import io.levee.leveldb.key.ChunkRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.UnfinishedRecord;
 import io.levee.store.Bytes;
+import java.nio.ByteBuffer;
 
 /** The changes to large bodies, which are stored in chunks. */
 public sealed interface ContentChange extends Change {
+
+  private static void putChunk(WriteSet out, byte[] key, ByteBuffer piece) {
+    out.put(key, piece, ChunkRecord.seal(key, piece));
+  }
 
   /**
    * A large body that was in memory was cut into chunks.
@@ -22,9 +27,8 @@ public sealed interface ContentChange extends Change {
     public void writeTo(WriteSet out) {
       int ordinal = 0;
       for (int from = 0; from < body.size(); from += chunkBytes) {
-        byte[] key = Keys.chunk(contentId, ordinal++);
-        out.put(
-            key, ChunkRecord.toBytes(key, body, from, Math.min(chunkBytes, body.size() - from)));
+        int length = Math.min(chunkBytes, body.size() - from);
+        putChunk(out, Keys.chunk(contentId, ordinal++), body.asBuffer().slice(from, length));
       }
     }
 
@@ -63,14 +67,13 @@ public sealed interface ContentChange extends Change {
    * @param bytes the piece; may be empty when it is the last
    * @param last whether the body ends with it
    */
-  record ChunkWritten(long contentId, int ordinal, Bytes bytes, boolean last)
+  record ChunkWritten(long contentId, int ordinal, ByteBuffer bytes, boolean last)
       implements ContentChange {
 
     @Override
     public void writeTo(WriteSet out) {
-      if (!bytes.isEmpty()) {
-        byte[] key = Keys.chunk(contentId, ordinal);
-        out.put(key, new ChunkRecord(bytes).toBytes(key));
+      if (bytes.hasRemaining()) {
+        putChunk(out, Keys.chunk(contentId, ordinal), bytes);
       }
     }
 
@@ -80,9 +83,9 @@ public sealed interface ContentChange extends Change {
       image.putUnfinished(
           contentId,
           new UnfinishedContent(
-              before.size() + bytes.size(),
+              before.size() + bytes.remaining(),
               before.chunkBytes(),
-              before.chunkCount() + (bytes.isEmpty() ? 0 : 1),
+              before.chunkCount() + (bytes.hasRemaining() ? 1 : 0),
               last));
     }
   }

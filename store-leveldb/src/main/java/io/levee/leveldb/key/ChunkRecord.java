@@ -3,6 +3,7 @@ package io.levee.leveldb.key;
 import io.levee.store.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 
 /**
  * A piece of a large body: the bytes as they are, and the seal.
@@ -13,12 +14,12 @@ public record ChunkRecord(Bytes bytes) {
 
   /** The stored form under {@code key}. */
   public byte[] toBytes(byte[] key) {
-    return toBytes(key, bytes, 0, bytes.size());
+    return new FieldWriter(bytes.size() + Seal.SEAL_BYTES).raw(bytes).sealed(key);
   }
 
-  /** The stored form of a part of {@code body}, with one copy. */
-  public static byte[] toBytes(byte[] key, Bytes body, int from, int length) {
-    return new FieldWriter(length + Seal.SEAL_BYTES).raw(body, from, length).sealed(key);
+  /** What follows {@code piece} in its stored form, for a writer that does not copy the piece. */
+  public static byte[] seal(byte[] key, ByteBuffer piece) {
+    return new FieldWriter(Seal.SEAL_BYTES).u32(Seal.checksum(key, piece.duplicate())).toArray();
   }
 
   /** Reads the stored form without a copy. */

@@ -55,13 +55,9 @@ final class FieldWriter {
   }
 
   FieldWriter raw(Bytes value) {
-    return raw(value, 0, value.size());
-  }
-
-  FieldWriter raw(Bytes value, int from, int count) {
-    reserve(count);
-    value.copyTo(from, bytes, length, count);
-    length += count;
+    reserve(value.size());
+    value.copyTo(0, bytes, length, value.size());
+    length += value.size();
     return this;
   }
 

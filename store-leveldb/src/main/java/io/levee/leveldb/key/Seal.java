@@ -66,6 +66,14 @@ public final class Seal {
         EngineException.unreadableValue(key, what, null));
   }
 
+  /** Consumes {@code value}. */
+  static int checksum(byte[] key, ByteBuffer value) {
+    CRC32C crc = new CRC32C();
+    crc.update(key);
+    crc.update(value);
+    return (int) crc.getValue();
+  }
+
   static int checksum(byte[] key, byte[] value, int length) {
     CRC32C crc = new CRC32C();
     crc.update(key);

@@ -14,6 +14,7 @@ import io.levee.store.Message;
 import io.levee.store.Receipt.Status;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -98,7 +99,8 @@ final class ContentPlanner {
               .formatted(streamed.size() + intent.bytes().size(), draft.limits().maxBodyBytes()));
     }
     draft.add(
-        new ChunkWritten(intent.contentId(), intent.ordinal(), intent.bytes(), intent.last()));
+        new ChunkWritten(
+            intent.contentId(), intent.ordinal(), intent.bytes().asBuffer(), intent.last()));
     draft.outcome(Status.APPLIED, null);
   }
 
@@ -114,12 +116,10 @@ final class ContentPlanner {
     int at = 0;
     int ordinal = 0;
     do {
-      byte[] chunk = new byte[Math.min(content.chunkBytes(), intent.bytes().size() - at)];
-      intent.bytes().copyTo(at, chunk, 0, chunk.length);
-      at += chunk.length;
-      draft.add(
-          new ChunkWritten(
-              content.contentId(), ordinal++, Bytes.wrap(chunk), at == content.size()));
+      int length = Math.min(content.chunkBytes(), intent.bytes().size() - at);
+      ByteBuffer chunk = intent.bytes().asBuffer().slice(at, length);
+      at += length;
+      draft.add(new ChunkWritten(content.contentId(), ordinal++, chunk, at == content.size()));
     } while (at < content.size());
     draft.outcome(Status.APPLIED, null);
   }

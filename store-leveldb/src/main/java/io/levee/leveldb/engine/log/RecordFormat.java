@@ -75,11 +75,16 @@ final class RecordFormat {
 
   /** Consumes {@code value}, which begins at {@code offset}. */
   int valueChecksum(long segment, long offset, byte[] key, ByteBuffer value) {
-    crc.reset();
-    crc.update(salt(segment, offset).flip());
-    crc.update(key);
+    beginValue(crc, segment, offset, key);
     crc.update(value);
     return (int) crc.getValue();
+  }
+
+  /** Starts the checksum of the value at {@code offset}. */
+  void beginValue(CRC32C value, long segment, long offset, byte[] key) {
+    value.reset();
+    value.update(salt(segment, offset).flip());
+    value.update(key);
   }
 
   private ByteBuffer salt(long segment, long offset) {

@@ -8,7 +8,8 @@ import java.util.zip.CRC32C;
 
 /**
  * Encodes batches as records through one buffer, so a large batch is never copied whole. The
- * operations go to an array first: the JIT needs seconds to inline a direct buffer's methods.
+ * operations go to an array first: the JIT needs seconds to inline a direct buffer's methods. A
+ * large value goes straight to the same place in the direct buffer.
  */
 final class RecordWriter {
 
@@ -18,6 +19,7 @@ final class RecordWriter {
   }
 
   private static final int MAX_VARINT_BYTES = 5;
+  private static final int LARGE_BYTES = 4 << 10;
 
   private final RecordFormat format;
   private final KeyRange loggedKeys;
@@ -25,10 +27,12 @@ final class RecordWriter {
   private final byte[] buffer;
   private final ByteBuffer direct;
   private final CRC32C operations = new CRC32C();
+  private final CRC32C value = new CRC32C();
   private Sink sink;
   private long bufferOffset;
   private int position;
   private int checksummedTo;
+  private int directTo;
 
   /** Values of at least {@code loggedBytes} under {@code loggedKeys} stay in the log. */
   RecordWriter(long storeId, KeyRange loggedKeys, int loggedBytes, int bufferBytes) {
@@ -72,6 +76,7 @@ final class RecordWriter {
     format.beginOperations(operations, at.segment(), at.offset());
     position = frame.position();
     checksummedTo = position;
+    directTo = 0;
     for (Batch.Cursor operation = batch.cursor(); operation.next(); ) {
       write(operation, at.segment(), visitor);
     }
@@ -103,15 +108,49 @@ final class RecordWriter {
     reserve(MAX_VARINT_BYTES);
     putVarint(length);
     long offset = bufferOffset + position;
-    ByteBuffer value = operation.valueView();
-    put(value.array(), value.arrayOffset() + value.position(), length);
+    if (logged) {
+      format.beginValue(value, segment, offset, key);
+    }
+    for (ByteBuffer part : operation.valueParts()) {
+      putValue(part, logged);
+    }
     if (logged) {
       reserve(RecordFormat.CHECKSUM_BYTES);
-      putInt(format.valueChecksum(segment, offset, key, value));
+      putInt((int) value.getValue());
       visitor.putLogged(key, new ValuePointer(segment, offset, length));
     } else {
       visitor.put(key, operation.value());
     }
+  }
+
+  private void putValue(ByteBuffer part, boolean logged) throws IOException {
+    if (part.remaining() < LARGE_BYTES && part.hasArray()) {
+      put(part.array(), part.arrayOffset() + part.position(), part.remaining());
+      if (logged) {
+        value.update(part);
+      }
+      return;
+    }
+    for (int from = part.position(); from < part.limit(); ) {
+      reserve(1);
+      updateChecksum();
+      moveToDirect();
+      int length = Math.min(buffer.length - position, part.limit() - from);
+      ByteBuffer piece = direct.slice(position, length).put(0, part, from, length);
+      operations.update(piece);
+      if (logged) {
+        value.update(piece.rewind());
+      }
+      from += length;
+      position += length;
+      checksummedTo = position;
+      directTo = position;
+    }
+  }
+
+  private void moveToDirect() {
+    direct.clear().put(directTo, buffer, directTo, position - directTo);
+    directTo = position;
   }
 
   private void putVarint(int number) {
@@ -146,10 +185,12 @@ final class RecordWriter {
   }
 
   private void flush() throws IOException {
-    sink.write(direct.clear().put(buffer, 0, position).flip(), bufferOffset);
+    moveToDirect();
+    sink.write(direct.limit(position), bufferOffset);
     bufferOffset += position;
     position = 0;
     checksummedTo = 0;
+    directTo = 0;
   }
 
   private void updateChecksum() {

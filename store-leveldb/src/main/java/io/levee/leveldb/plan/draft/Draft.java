@@ -19,6 +19,7 @@ import io.levee.store.Position;
 import io.levee.store.Receipt.Outcome;
 import io.levee.store.Receipt.Status;
 import io.levee.store.StoreException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,7 +39,7 @@ public final class Draft implements WriteSet {
   private final PendingView pending;
   private final Limits limits;
   private final long nowMillis;
-  private final Map<Bytes, Optional<byte[]>> writes = new LinkedHashMap<>();
+  private final Map<Bytes, PendingValue> writes = new LinkedHashMap<>();
   private final List<Change> changes = new ArrayList<>();
   private final List<Outcome> outcomes = new ArrayList<>();
   private final Map<Integer, Long> lastSequences = new HashMap<>();
@@ -96,8 +97,8 @@ public final class Draft implements WriteSet {
 
   /** Returns the sealed value of a key, including the writes of this and earlier transactions. */
   public Optional<byte[]> get(byte[] key) {
-    Optional<byte[]> own = writes.get(Bytes.wrap(key));
-    return own != null ? own : pending.get(key);
+    PendingValue own = writes.get(Bytes.wrap(key));
+    return own != null ? own.read() : pending.get(key);
   }
 
   public PendingView pending() {
@@ -344,13 +345,19 @@ public final class Draft implements WriteSet {
   @Override
   public void put(byte[] key, byte[] sealed) {
     plannedBytes += key.length + sealed.length;
-    writes.put(Bytes.wrap(key), Optional.of(sealed));
+    writes.put(Bytes.wrap(key), new PendingValue(null, sealed));
+  }
+
+  @Override
+  public void put(byte[] key, ByteBuffer value, byte[] seal) {
+    plannedBytes += key.length + value.remaining() + seal.length;
+    writes.put(Bytes.wrap(key), new PendingValue(value, seal));
   }
 
   @Override
   public void delete(byte[] key) {
     plannedBytes += key.length;
-    writes.put(Bytes.wrap(key), Optional.empty());
+    writes.put(Bytes.wrap(key), PendingValue.DELETED);
   }
 
   // For the committer.

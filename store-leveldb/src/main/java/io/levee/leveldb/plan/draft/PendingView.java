@@ -6,6 +6,7 @@ import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
 import io.levee.leveldb.change.WriteSet;
 import io.levee.store.Bytes;
+import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -26,7 +27,7 @@ public final class PendingView implements WriteSet {
   }
 
   private final Engine engine;
-  private Map<Bytes, Optional<byte[]>> written = new LinkedHashMap<>();
+  private Map<Bytes, PendingValue> written = new LinkedHashMap<>();
 
   /** A view of {@code engine} with nothing pending. */
   public PendingView(Engine engine) {
@@ -35,8 +36,8 @@ public final class PendingView implements WriteSet {
 
   /** The sealed value of {@code key} as the batch will leave it. */
   public Optional<byte[]> get(byte[] key) {
-    Optional<byte[]> pending = written.get(Bytes.wrap(key));
-    return pending != null ? pending : engine.get(key);
+    PendingValue pending = written.get(Bytes.wrap(key));
+    return pending != null ? pending.read() : engine.get(key);
   }
 
   /** Whether any key of {@code range} is stored. Ignores the pending batch. */
@@ -60,7 +61,7 @@ public final class PendingView implements WriteSet {
   }
 
   /** Takes over what one transaction writes. The caller must not use the map again. */
-  public void absorb(Map<Bytes, Optional<byte[]>> writes) {
+  void absorb(Map<Bytes, PendingValue> writes) {
     if (written.isEmpty()) {
       written = writes;
     } else {
@@ -70,12 +71,17 @@ public final class PendingView implements WriteSet {
 
   @Override
   public void put(byte[] key, byte[] sealed) {
-    written.put(Bytes.wrap(key), Optional.of(sealed));
+    written.put(Bytes.wrap(key), new PendingValue(null, sealed));
+  }
+
+  @Override
+  public void put(byte[] key, ByteBuffer value, byte[] seal) {
+    written.put(Bytes.wrap(key), new PendingValue(value, seal));
   }
 
   @Override
   public void delete(byte[] key) {
-    written.put(Bytes.wrap(key), Optional.empty());
+    written.put(Bytes.wrap(key), PendingValue.DELETED);
   }
 
   /** Whether there is nothing to write. */
@@ -86,23 +92,16 @@ public final class PendingView implements WriteSet {
   /** Moves everything that is pending into {@code batch}, each key once. */
   public void drainTo(Batch batch, KeyObserver observer) {
     long size = 0;
-    for (Map.Entry<Bytes, Optional<byte[]>> entry : written.entrySet()) {
-      int keyLength = entry.getKey().size();
-      Optional<byte[]> value = entry.getValue();
-      size +=
-          value.isPresent()
-              ? Batch.bufferBytes(keyLength, value.get().length)
-              : Batch.deleteBytes(keyLength);
+    for (Map.Entry<Bytes, PendingValue> entry : written.entrySet()) {
+      size += entry.getValue().bufferBytes(entry.getKey().size());
     }
     batch.reserve(Math.toIntExact(size));
-    Iterator<Map.Entry<Bytes, Optional<byte[]>>> entries = written.entrySet().iterator();
+    Iterator<Map.Entry<Bytes, PendingValue>> entries = written.entrySet().iterator();
     while (entries.hasNext()) {
-      Map.Entry<Bytes, Optional<byte[]>> entry = entries.next();
+      Map.Entry<Bytes, PendingValue> entry = entries.next();
       byte[] key = entry.getKey().toArray();
-      entry
-          .getValue()
-          .ifPresentOrElse(bytes -> batch.putShared(key, bytes), () -> batch.delete(key));
-      observer.written(key, entry.getValue().isEmpty());
+      entry.getValue().addTo(batch, key);
+      observer.written(key, entry.getValue().isDeleted());
       entries.remove(); // so a large transaction is not in memory twice
     }
     written = new LinkedHashMap<>(); // clearing a map that was once large stays slow
