@@ -46,7 +46,8 @@ final class ReportCommand implements Callable<Integer> {
   @Option(
       names = "--svg",
       paramLabel = "FILE",
-      description = "Writes one chart of the ratios in the results of headline-stock.")
+      description =
+          "Writes one chart of the ratios in the results of headline-everyday and headline-stock.")
   private Optional<Path> svg = Optional.empty();
 
   @Option(

@@ -79,6 +79,30 @@ class HeadlineChartTest {
   }
 
   @Test
+  void everydayRowsComeFirstAndALowerLatencyIsALongerBar() throws Exception {
+    write("none", "abc123", List.of("cold", "stored"), PEERS, 1100);
+    Map<String, Double> values = Map.of("levee", 8.0, "kahadb", 2.0, "kahadb-serial", 4.0);
+    HeadlineResults.run(
+            "headline-everyday",
+            "none",
+            "abc123",
+            (trial, peer) ->
+                List.of("single", "latency").contains(trial) && values.containsKey(peer)
+                    ? HeadlineResults.turns(true, values.get(peer))
+                    : List.of())
+        .write(directory.resolve("everyday.json"));
+
+    assertThat(report()).isZero();
+
+    assertThat(values()).containsExactly("2.00×", "0.25×", "1.20×");
+    assertThat(texts("text"))
+        .contains(
+            "One sender, a listener*",
+            "Median ratios of headline-everyday and headline-stock at commit abc123.")
+        .anyMatch(text -> text.startsWith("* Needs consumers that keep up"));
+  }
+
+  @Test
   void oneDiskAndABaselineAreEnough() throws Exception {
     write("none", "abc123", List.of("drain"), Map.of("baseline", 250.0), 500);
 

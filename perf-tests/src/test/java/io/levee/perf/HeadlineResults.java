@@ -60,6 +60,8 @@ final class HeadlineResults {
                     value,
                     "first_delivery_ms",
                     value,
+                    "delivery_p99_ms",
+                    value,
                     "disk_mb",
                     value,
                     Turn.WARMED_UP,

@@ -50,6 +50,7 @@ final class ActiveMqBroker implements BrokerPeer {
       broker.setDestinationPolicy(policies(mode, policy));
     }
     broker.setPlugins(plugins.toArray(BrokerPlugin[]::new));
+    broker.setSchedulerSupport(policy.delayed());
     broker.setUseShutdownHook(false);
     broker.setAdvisorySupport(mode == BrokerMode.STOCK);
     if (mode == BrokerMode.STOCK) {

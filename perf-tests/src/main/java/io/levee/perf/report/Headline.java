@@ -8,20 +8,48 @@ import io.levee.perf.result.Verdict;
 import java.util.List;
 import java.util.Optional;
 
-/** One run of {@code headline-stock}, by row, phase and rival. Any of them may be missing. */
+/** One run of the {@link #WORKLOADS}, by row, phase and rival. Any of them may be missing. */
 record Headline(Run run) {
 
-  static final String WORKLOAD = "headline-stock";
+  static final String EVERYDAY = "headline-everyday";
+  static final List<String> WORKLOADS = List.of(EVERYDAY, "headline-stock");
   static final String LEVEE = "levee";
 
   /** Follows a value whose warm-up did not end with a quiet JIT. */
   static final String NOT_WARM = "†";
 
-  /** {@code coldTrial} is empty for a row that has no first minute. */
-  record Row(String trial, String coldTrial, String label) {}
+  /**
+   * {@code coldTrial} is empty for a row that has no first minute. A {@code figure} other than the
+   * rate is a latency.
+   */
+  record Row(String trial, String coldTrial, String label, String figure) {
+
+    Row(String trial, String coldTrial, String label) {
+      this(trial, coldTrial, label, Turn.PER_SECOND);
+    }
+
+    boolean isLatency() {
+      return !figure.equals(Turn.PER_SECOND);
+    }
+  }
+
+  /** Ends the label of a row that needs {@link #KEEPS_UP_NOTE}. */
+  static final String KEEPS_UP = "*";
+
+  static final String KEEPS_UP_NOTE =
+      KEEPS_UP
+          + " Needs consumers that keep up: a message that is acknowledged before its write is not written.";
 
   static final List<Row> ROWS =
       List.of(
+          new Row("single", "", "One sender, a listener" + KEEPS_UP),
+          new Row("durable", "", "A topic with 8 durable subscribers"),
+          new Row("spread", "", "100 queues, a commit per message"),
+          new Row("scheduled", "", "Messages delayed by 100 ms"),
+          new Row("virtual", "", "A virtual topic with 8 queues"),
+          new Row("virtual64k", "", "The same with 64 KiB"),
+          new Row("large", "", "Messages of 256 KiB"),
+          new Row("latency", "", "p99 to delivery at 200 per second", "delivery_p99_ms"),
           new Row("stored", "cold", "A commit per message, 16 + 16 clients"),
           new Row("one", "cold-one", "A commit per message, 1 + 1 clients"),
           new Row("batch", "cold-batch", "Transactions of 100 messages"),
@@ -63,22 +91,29 @@ record Headline(Run run) {
     }
   }
 
-  /** {@code mark} is {@link #NOT_WARM} or empty. */
-  record Ratio(Verdict verdict, String mark) {
+  /** {@code mark} is {@link #NOT_WARM} or empty. A ratio of latencies is {@code inverted}. */
+  record Ratio(Verdict verdict, String mark, boolean inverted) {
 
+    /** Above 1, Levee is faster. */
     double median() {
-      return verdict.value().median();
+      return inverted ? 1 / verdict.value().median() : verdict.value().median();
     }
   }
 
   static List<Headline> of(List<Run> runs) {
-    return runs.stream().filter(run -> run.workload().equals(WORKLOAD)).map(Headline::new).toList();
+    return runs.stream()
+        .filter(run -> WORKLOADS.contains(run.workload()))
+        .map(Headline::new)
+        .toList();
   }
 
   /** Returns Levee's ratio to a rival. */
   Optional<Ratio> ratio(Row row, Phase phase, Rival rival) {
     String trial = phase.trial(row);
-    return result(trial).flatMap(result -> ratio(run, result, trial + rival.suffix, LEVEE));
+    String name = trial + (row.isLatency() ? "-" + row.figure() : "") + rival.suffix;
+    return result(trial)
+        .flatMap(result -> ratio(run, result, name, LEVEE))
+        .map(found -> new Ratio(found.verdict(), found.mark(), row.isLatency()));
   }
 
   /** Returns the verdict with this name, which compares {@code peer} in {@code result}. */
@@ -87,18 +122,24 @@ record Headline(Run run) {
         .filter(each -> each.name().equals(run.syncDelay().qualifyName(name)))
         .filter(each -> Double.isFinite(each.value().median()))
         .findFirst()
-        .map(each -> new Ratio(each, mark(result, peer, each.reference())));
+        .map(each -> new Ratio(each, mark(result, peer, each.reference()), false));
   }
 
-  /** Returns a peer's rate with its mark; empty if it did not run. */
-  String rate(Row row, Phase phase, String peer) {
-    return result(phase.trial(row)).map(result -> rate(result, peer)).orElse("");
+  /** Returns a peer's rate or latency with its mark; empty if it did not run. */
+  String value(Row row, Phase phase, String peer) {
+    return result(phase.trial(row))
+        .map(result -> value(result, peer, row.figure(), row.isLatency() ? " ms" : ""))
+        .orElse("");
   }
 
   static String rate(Result result, String peer) {
+    return value(result, peer, Turn.PER_SECOND, "");
+  }
+
+  private static String value(Result result, String peer, String figure, String unit) {
     return result
-        .figure(peer, Turn.PER_SECOND)
-        .map(rate -> Tables.number(rate.median()) + mark(result, peer))
+        .figure(peer, figure)
+        .map(value -> Tables.number(value.median()) + unit + mark(result, peer))
         .orElse("");
   }
 

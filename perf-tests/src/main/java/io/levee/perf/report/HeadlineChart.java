@@ -6,6 +6,7 @@ import io.levee.perf.report.Headline.Rival;
 import io.levee.perf.report.Headline.Row;
 import io.levee.perf.result.Run;
 import io.levee.perf.result.SyncDelay;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -14,18 +15,38 @@ import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Draws the ratios of {@code headline-stock} as a static SVG, from the verdicts of the report. */
+/** Draws the ratios of the headline's brokers as a static SVG, from the verdicts of the report. */
 public final class HeadlineChart {
 
   private record Series(Rival rival, Phase phase, String colour) {}
 
-  private static final String TITLE = "Levee's rate as a ratio to its peers";
+  /** The runs on one disk. */
+  private record Panel(SyncDelay delay, List<Headline> runs) {
+
+    Optional<Ratio> ratio(Row row, Series each) {
+      return runs.stream()
+          .flatMap(run -> run.ratio(row, each.phase(), each.rival()).stream())
+          .findFirst();
+    }
+
+    String commits() {
+      return runs.stream()
+          .map(run -> run.run().environment().facts().getOrDefault("levee", "unknown"))
+          .distinct()
+          .collect(Collectors.joining(" with "));
+    }
+  }
+
+  private static final String TITLE = "Levee's speed as a ratio to its peers";
   private static final List<Series> SERIES =
       List.of(
           new Series(Rival.KAHADB, Phase.FIRST_MINUTE, "#3f7fbf"),
           new Series(Rival.KAHADB, Phase.STEADY, "#073763"),
           new Series(Rival.BARE_JOURNAL, Phase.STEADY, "#666d75"),
           new Series(Rival.ARTEMIS, Phase.STEADY, "#b85c00"));
+
+  /** The everyday rows have no others, and would make the chart too tall for more. */
+  private static final List<Series> EVERYDAY = SERIES.subList(1, 3);
 
   /** For a run that has none of the others. */
   private static final List<Series> OTHER_LEVEES =
@@ -41,7 +62,7 @@ public final class HeadlineChart {
   private static final int BAR_STEP = 17;
   private static final int VALUE_WIDTH = 52;
 
-  private final List<Headline> panels;
+  private final List<Panel> panels;
   private final List<Series> series;
   private final List<Row> rows;
   private final double axisEnd;
@@ -51,13 +72,14 @@ public final class HeadlineChart {
   private final StringJoiner body = new StringJoiner("\n", "", "\n");
   private final StringBuilder description = new StringBuilder("Above 1, Levee is faster.");
 
-  private HeadlineChart(List<Headline> panels) {
+  private HeadlineChart(List<Panel> panels) {
     this.panels = panels;
-    series = measured(SERIES).isEmpty() ? measured(OTHER_LEVEES) : measured(SERIES);
+    List<Series> rivals = measured(workloads().contains(Headline.EVERYDAY) ? EVERYDAY : SERIES);
+    series = rivals.isEmpty() ? measured(OTHER_LEVEES) : rivals;
     if (series.isEmpty()) {
       throw new IllegalArgumentException(
-          "the chart needs a result of %s with Levee and a peer to compare it with; run 'levee perf run %s'"
-              .formatted(Headline.WORKLOAD, Headline.WORKLOAD));
+          "the chart needs a result of %s with Levee and a peer to compare it with; run 'levee perf run headline'"
+              .formatted(String.join(" or ", Headline.WORKLOADS)));
     }
     rows =
         Headline.ROWS.stream()
@@ -73,24 +95,35 @@ public final class HeadlineChart {
   /**
    * Returns the SVG document, with a panel for each sync delay, and the rows and peers that ran.
    *
-   * @throws IllegalArgumentException if there is no ratio, or two runs have the same sync delay
+   * @throws IllegalArgumentException if there is no ratio, or two runs of a workload have the same
+   *     sync delay
    */
   public static String of(List<Run> runs) {
-    List<Headline> panels = Headline.of(runs);
-    for (Headline panel : panels) {
-      SyncDelay delay = panel.run().syncDelay();
-      long found = panels.stream().filter(each -> each.run().syncDelay().equals(delay)).count();
-      if (found > 1) {
-        throw new IllegalArgumentException(
-            "the chart needs one result of %s with the sync delay '%s', but found %d; pass the files that one 'levee perf run %s' writes"
-                .formatted(Headline.WORKLOAD, delay, found, Headline.WORKLOAD));
+    List<Headline> all = Headline.of(runs);
+    List<Panel> panels = new ArrayList<>();
+    for (SyncDelay delay : all.stream().map(each -> each.run().syncDelay()).distinct().toList()) {
+      List<Headline> onDisk =
+          all.stream().filter(each -> each.run().syncDelay().equals(delay)).toList();
+      for (String workload : Headline.WORKLOADS) {
+        long found = onDisk.stream().filter(each -> each.run().workload().equals(workload)).count();
+        if (found > 1) {
+          throw new IllegalArgumentException(
+              "the chart needs one result of %s with the sync delay '%s', but found %d; pass the files that one 'levee perf run %s' writes"
+                  .formatted(workload, delay, found, workload));
+        }
       }
+      panels.add(new Panel(delay, onDisk));
     }
-    return new HeadlineChart(
-            panels.stream()
-                .sorted(Comparator.comparingLong(panel -> panel.run().syncDelay().micros()))
-                .toList())
-        .draw();
+    panels.sort(Comparator.comparingLong(panel -> panel.delay().micros()));
+    return new HeadlineChart(panels).draw();
+  }
+
+  private Stream<Headline> runs() {
+    return panels.stream().flatMap(panel -> panel.runs().stream());
+  }
+
+  private List<String> workloads() {
+    return runs().map(each -> each.run().workload()).distinct().sorted().toList();
   }
 
   private List<Series> measured(List<Series> candidates) {
@@ -101,9 +134,9 @@ public final class HeadlineChart {
 
   private Stream<Ratio> ratios(List<Row> ofRows, List<Series> ofSeries) {
     Stream.Builder<Ratio> found = Stream.builder();
-    for (Headline panel : panels) {
+    for (Panel panel : panels) {
       for (Row row : ofRows) {
-        ofSeries.forEach(each -> panel.ratio(row, each.phase(), each.rival()).ifPresent(found));
+        ofSeries.forEach(each -> panel.ratio(row, each).ifPresent(found));
       }
     }
     return found.build();
@@ -112,7 +145,7 @@ public final class HeadlineChart {
   private String label(Series each) {
     String rival =
         each.rival() == Rival.KAHADB
-            ? panels.stream().map(Headline::kahaDb).distinct().collect(Collectors.joining(" or "))
+            ? runs().map(Headline::kahaDb).distinct().collect(Collectors.joining(" or "))
             : each.rival().label;
     return rival + ", " + each.phase().label;
   }
@@ -131,7 +164,14 @@ public final class HeadlineChart {
     for (int i = 0; i < panels.size(); i++) {
       panel(panels.get(i), LEFT + PANEL_STEP * i);
     }
-    text(16, bottom + 42, "font-size='12'", caption());
+    List<String> notes = new ArrayList<>();
+    if (rows.stream().anyMatch(row -> row.label().endsWith(Headline.KEEPS_UP))) {
+      notes.add(Headline.KEEPS_UP_NOTE);
+    }
+    notes.add(caption());
+    for (int i = 0; i < notes.size(); i++) {
+      text(16, bottom + 42 + 16 * i, "font-size='12'", notes.get(i));
+    }
     return """
         <svg xmlns='http://www.w3.org/2000/svg' width='%1$s' height='%2$s' viewBox='0 0 %1$s %2$s' \
         role='img' aria-labelledby='title desc' font-family='sans-serif' font-size='12.5' fill='#1f2328'>
@@ -140,11 +180,16 @@ public final class HeadlineChart {
         <rect width='%1$s' height='%2$s' rx='6' fill='#fff'/>
         %5$s</svg>
         """
-        .formatted(width, bottom + 58, TITLE, escape(description + " " + caption()), body);
+        .formatted(
+            width,
+            bottom + 42 + 16 * notes.size(),
+            TITLE,
+            escape(description + " " + String.join(" ", notes)),
+            body);
   }
 
-  private void panel(Headline panel, int left) {
-    String disk = panel.run().syncDelay().disk();
+  private void panel(Panel panel, int left) {
+    String disk = panel.delay().disk();
     text(left, top - 8, "font-weight='bold'", disk);
     rect(left, top, PANEL_WIDTH, bottom - top, "#f0f2f4");
     for (int i = 0; i < rows.size(); i++) {
@@ -159,8 +204,8 @@ public final class HeadlineChart {
     }
   }
 
-  private void bar(Headline panel, Row row, Series each, int left, int y) {
-    Optional<Ratio> ratio = panel.ratio(row, each.phase(), each.rival());
+  private void bar(Panel panel, Row row, Series each, int left, int y) {
+    Optional<Ratio> ratio = panel.ratio(row, each);
     String value =
         ratio
             .map(found -> Tables.number(found.median()) + "×" + found.mark())
@@ -175,14 +220,11 @@ public final class HeadlineChart {
   }
 
   private String caption() {
-    List<String> commits =
-        panels.stream()
-            .map(panel -> panel.run().environment().facts().getOrDefault("levee", "unknown"))
-            .toList();
+    List<String> commits = panels.stream().map(Panel::commits).toList();
     boolean marked = ratios(rows, series).anyMatch(ratio -> !ratio.mark().isEmpty());
     return "Median ratios of %s at commit %s.%s"
         .formatted(
-            Headline.WORKLOAD,
+            String.join(" and ", workloads()),
             commits.stream().distinct().count() == 1
                 ? commits.get(0)
                 : String.join(" and ", commits) + ", from left to right",

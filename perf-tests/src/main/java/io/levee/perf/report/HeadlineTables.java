@@ -56,10 +56,12 @@ public final class HeadlineTables {
 
   private static String stock(Headline run) {
     List<Column<Row>> columns = new ArrayList<>();
-    columns.add(new Column<>(run.run().syncDelay().disk(), row -> "`" + row.trial() + "`"));
+    String disk = run.run().syncDelay().disk();
+    String title = run.run().workload().equals(Headline.EVERYDAY) ? disk + ", everyday" : disk;
+    columns.add(new Column<>(title, row -> "`" + row.trial() + "`"));
     for (Phase phase : Phase.values()) {
       columns.add(
-          new Column<>("Levee, " + phase.label, row -> run.rate(row, phase, Headline.LEVEE)));
+          new Column<>("Levee, " + phase.label, row -> run.value(row, phase, Headline.LEVEE)));
     }
     for (Rival rival : Rival.values()) {
       for (Phase phase : Phase.values()) {
@@ -77,7 +79,7 @@ public final class HeadlineTables {
         for (Phase phase : Phase.values()) {
           columns.add(
               new Column<>(
-                  peer.title() + ", " + phase.label, row -> run.rate(row, phase, peer.name())));
+                  peer.title() + ", " + phase.label, row -> run.value(row, phase, peer.name())));
         }
       }
     }
@@ -87,14 +89,15 @@ public final class HeadlineTables {
   /** A limit is not meant to be beaten, so a ratio to one is not {@code boldIfBehind}. */
   private static String ratio(Optional<Ratio> ratio, boolean boldIfBehind) {
     return ratio
-        .map(each -> ratio(each.verdict(), boldIfBehind && each.median() < 1, each.mark()))
+        .map(
+            each ->
+                ratio(
+                    each.median(), each.verdict(), boldIfBehind && each.median() < 1, each.mark()))
         .orElse("");
   }
 
-  private static String ratio(Verdict verdict, boolean bold, String mark) {
-    return (bold ? "**%s**" : "%s").formatted(Tables.number(verdict.value().median()))
-        + mark
-        + Tables.error(verdict);
+  private static String ratio(double value, Verdict verdict, boolean bold, String mark) {
+    return (bold ? "**%s**" : "%s").formatted(Tables.number(value)) + mark + Tables.error(verdict);
   }
 
   private static String embedded(Run run) {
@@ -146,7 +149,8 @@ public final class HeadlineTables {
                   verdicts.stream()
                       .filter(each -> each.title().equals(title))
                       .filter(each -> each.reference().equals(peer.name()))
-                      .map(each -> ratio(each, each.value().median() > 1, ""))
+                      .map(
+                          each -> ratio(each.value().median(), each, each.value().median() > 1, ""))
                       .findFirst()
                       .orElse("")));
     }

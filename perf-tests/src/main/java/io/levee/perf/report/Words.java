@@ -16,6 +16,8 @@ final class Words {
           Map.entry("p50_ms", "p50 latency (ms)"),
           Map.entry("p99_ms", "p99 latency (ms)"),
           Map.entry("p999_ms", "p99.9 latency (ms)"),
+          Map.entry("delivery_p50_ms", "p50 from send to delivery (ms)"),
+          Map.entry("delivery_p99_ms", "p99 from send to delivery (ms)"),
           Map.entry("max_ms", "Maximum latency (ms)"),
           Map.entry("processor_us", "CPU time per operation (µs)"),
           Map.entry("jit_percent", "JIT compilation time (% of the round)"),
@@ -115,6 +117,15 @@ final class Words {
     }
     if (name.equals("uncached")) {
       return value == 1 ? "the queues' caches off" : "the queues' caches on";
+    }
+    if (name.equals("dedicated")) {
+      return value == 1 ? "one consumer per queue" : "all consumers on every queue";
+    }
+    if (name.equals("delayMillis")) {
+      return "a delay of %s ms".formatted(value(name, value));
+    }
+    if (name.equals("perSecond")) {
+      return value(name, value) + " per second";
     }
     if (name.equals("allAtOnce")) {
       return value == 1 ? "all queues drained at once" : "one queue drained after the other";

@@ -24,6 +24,11 @@ final class Clients {
   interface Client {
     /** Performs one operation, and returns its number of messages. */
     int work() throws Exception;
+
+    /** The same for an operation that was due at a {@link System#nanoTime}. */
+    default int work(long due) throws Exception {
+      return work();
+    }
   }
 
   private record Part(long messages, long took, Histogram nanos) {}
@@ -66,7 +71,7 @@ final class Clients {
           !plan.isOver(now - begin, messages);
           due = plan.nextDue(due, now)) {
         waitUntil(due);
-        messages += client.work();
+        messages += client.work(due);
         now = System.nanoTime();
         nanos.recordValue(now - due);
         progress.increment();

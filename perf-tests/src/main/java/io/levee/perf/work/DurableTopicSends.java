@@ -9,7 +9,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
-/** A {@link MessageFlow} through one JMS topic to a durable subscriber that stays online. */
+/**
+ * A {@link MessageFlow} through one JMS topic to durable subscribers that stay online.
+ *
+ * <p>Further settings: {@code subscribers}, by default one.
+ */
 final class DurableTopicSends extends MessageFlow {
 
   private static final String TOPIC = "prices";
@@ -20,14 +24,17 @@ final class DurableTopicSends extends MessageFlow {
 
   @Override
   int startConsumers(LongAdder received) throws JMSException {
-    Connection connection = keep(broker().clients().createConnection());
-    connection.setClientID("subscriber");
-    Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
-    session
-        .createDurableSubscriber(session.createTopic(TOPIC), TOPIC)
-        .setMessageListener(message -> received.increment());
-    connection.start();
-    return 1;
+    int subscribers = setting().get("subscribers", 1);
+    for (int number = 0; number < subscribers; number++) {
+      Connection connection = keep(broker().clients().createConnection());
+      connection.setClientID("subscriber-" + number);
+      Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+      session
+          .createDurableSubscriber(session.createTopic(TOPIC), TOPIC)
+          .setMessageListener(message -> received.increment());
+      connection.start();
+    }
+    return subscribers;
   }
 
   @Override

@@ -42,7 +42,7 @@ final class FanOuts extends MessageFlow {
   int startConsumers(LongAdder received) throws JMSException {
     for (String queue : queues) {
       Session session = session(acknowledgeMode());
-      new Receiver(session, List.of(session.createQueue(queue)), received, together(), 0);
+      receive(session, List.of(session.createQueue(queue)), 0);
     }
     return queues.size();
   }

@@ -1,5 +1,6 @@
 package io.levee.perf.work;
 
+import io.levee.perf.peer.QueuePolicy;
 import io.levee.perf.result.Setting;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
@@ -15,12 +16,15 @@ import java.util.concurrent.atomic.LongAdder;
  *
  * <p>Settings: {@code threads} that send; {@code together}, the messages in a transaction, none
  * without; {@code messages} in a round, instead of its time; {@code leadInSeconds} of unmeasured
- * load before each round, so that the round pays for work that trails the load.
+ * load before each round, so that the round pays for work that trails the load; {@code
+ * delayMillis}, for which the broker's scheduler holds each message; {@code perSecond}, a fixed
+ * rate of operations, at which the times to delivery are measured.
  */
 abstract class MessageFlow extends BrokerWork {
 
   private final LongAdder received = new LongAdder();
   private final List<Sender> producers = new ArrayList<>();
+  private final DeliveryTimes times = new DeliveryTimes();
   private int copies;
   private long sentBefore;
 
@@ -44,8 +48,26 @@ abstract class MessageFlow extends BrokerWork {
     copies = startConsumers(received);
     for (int number = 0; number < setting().get("threads"); number++) {
       Session session = session(acknowledgeMode());
-      producers.add(new Sender(session, destinations(session), payload(), together()));
+      Sender sender = new Sender(session, destinations(session), payload(), together());
+      sender.delayBy(setting().get(QueuePolicy.DELAY, 0));
+      if (perSecond() > 0) {
+        sender.stampMessages();
+      }
+      producers.add(sender);
     }
+  }
+
+  /** Starts a receiver whose messages count for the round. */
+  final void receive(Session session, List<? extends Destination> destinations, int refuseOneIn)
+      throws JMSException {
+    Receiver receiver = new Receiver(session, destinations, received, together(), refuseOneIn);
+    if (perSecond() > 0) {
+      receiver.recordIn(times);
+    }
+  }
+
+  private int perSecond() {
+    return setting().get("perSecond", 0);
   }
 
   final int together() {
@@ -81,8 +103,9 @@ abstract class MessageFlow extends BrokerWork {
   @Override
   public final Done turn(double seconds) throws Exception {
     int messages = setting().get("messages", 0);
-    return turn(
-        messages > 0 ? Plan.messages(messages) : Plan.seconds(seconds).atMost(backlogLimit()));
+    Plan plan =
+        messages > 0 ? Plan.messages(messages) : Plan.seconds(seconds).atMost(backlogLimit());
+    return perSecond() > 0 ? times.addTo(turn(plan.atRate(perSecond()))) : turn(plan);
   }
 
   final Done turn(Plan plan) throws Exception {

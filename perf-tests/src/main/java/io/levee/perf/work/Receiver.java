@@ -22,6 +22,7 @@ final class Receiver implements MessageListener {
   private final int together;
   private final int refuseOneIn;
   private long arrived;
+  private volatile DeliveryTimes times; // null if the messages have no stamp
 
   /**
    * Starts to receive.
@@ -45,8 +46,20 @@ final class Receiver implements MessageListener {
     }
   }
 
+  /** Records when later messages arrive. */
+  void recordIn(DeliveryTimes deliveryTimes) {
+    times = deliveryTimes;
+  }
+
   @Override
   public void onMessage(Message message) {
+    try {
+      if (times != null) {
+        times.arrived(message);
+      }
+    } catch (JMSException e) {
+      throw new IllegalStateException("cannot read when a message was sent", e);
+    }
     arrived++;
     received.increment();
     if (refuseOneIn > 0 && arrived % refuseOneIn == 0) {

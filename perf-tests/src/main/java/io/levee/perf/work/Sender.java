@@ -9,6 +9,7 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.util.List;
+import org.apache.activemq.ScheduledMessage;
 
 /**
  * A producer of persistent messages that sends to some destinations in turn. In a transacted
@@ -23,6 +24,9 @@ final class Sender implements Clients.Client {
   private final int together;
   private long sequence;
   private long expiresAtMillis;
+  private long delayMillis;
+  private boolean stamps;
+  private long due;
 
   Sender(Session session, List<? extends Destination> destinations, Payload payload, int together)
       throws JMSException {
@@ -36,6 +40,22 @@ final class Sender implements Clients.Client {
   /** Sets the expiration time of later messages; 0 for never. */
   void expireAt(long millis) {
     expiresAtMillis = millis;
+  }
+
+  /** Has ActiveMQ's scheduler hold each later message; 0 for no delay. */
+  void delayBy(long millis) {
+    delayMillis = millis;
+  }
+
+  /** Prepares later messages for {@link DeliveryTimes}. */
+  void stampMessages() {
+    stamps = true;
+  }
+
+  @Override
+  public int work(long due) throws JMSException {
+    this.due = due;
+    return work();
   }
 
   /** Returns once the messages are stored. */
@@ -60,6 +80,12 @@ final class Sender implements Clients.Client {
   private Message message() throws JMSException {
     BytesMessage message = session.createBytesMessage();
     message.writeBytes(payload.body(sequence));
+    if (delayMillis > 0) {
+      message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, delayMillis);
+    }
+    if (stamps) {
+      DeliveryTimes.stamp(message, due);
+    }
     return message;
   }
 

@@ -19,10 +19,11 @@ import org.apache.activemq.command.ActiveMQQueue;
  * A {@link MessageFlow} through queues.
  *
  * <p>Further settings: {@code consumers}, without which the messages stay; {@code queues}, which
- * each producer sends to in turn; {@code refuseOneIn}, to dead-letter one message in that many;
- * {@code waiting}, the backlog of another queue, whose consumer is slow. With {@code backlogAtMost}
- * and no consumers, a round ends at the latest with that many messages, and ActiveMQ Classic starts
- * each round with empty queues.
+ * each producer sends to in turn; {@code dedicated} of 1, with which each queue has one of the
+ * consumers, not all; {@code refuseOneIn}, to dead-letter one message in that many; {@code
+ * waiting}, the backlog of another queue, whose consumer is slow. With {@code backlogAtMost} and no
+ * consumers, a round ends at the latest with that many messages, and ActiveMQ Classic starts each
+ * round with empty queues.
  */
 final class Sends extends MessageFlow {
 
@@ -39,18 +40,22 @@ final class Sends extends MessageFlow {
       addSlowQueue();
     }
     int consumers = setting().get("consumers", 1);
+    int step = setting().get("dedicated", 0) == 1 ? consumers : 1;
     for (int number = 0; number < consumers; number++) {
       Session session = session(acknowledgeMode());
-      int refuseOneIn = setting().get("refuseOneIn", 0);
-      new Receiver(session, destinations(session), received, together(), refuseOneIn);
+      receive(session, queues(session, number % step, step), setting().get("refuseOneIn", 0));
     }
     return consumers == 0 ? 0 : 1;
   }
 
   @Override
   List<Queue> destinations(Session session) throws JMSException {
+    return queues(session, 0, 1);
+  }
+
+  private List<Queue> queues(Session session, int first, int step) throws JMSException {
     List<Queue> queues = new ArrayList<>();
-    for (int number = 0; number < setting().get("queues", 1); number++) {
+    for (int number = first; number < setting().get("queues", 1); number += step) {
       queues.add(session.createQueue(queueName(number)));
     }
     return queues;

@@ -19,7 +19,8 @@ public final class Works {
   public static final String INTERLEAVED = "interleaved-drains";
 
   /** The kinds whose clients can use a broker in another process. */
-  public static final List<String> REMOTE = List.of("sends", "xa-transactions", INTERLEAVED);
+  public static final List<String> REMOTE =
+      List.of("sends", "durable-topic-sends", "fan-outs", "xa-transactions", INTERLEAVED);
 
   /** The peer that has no broker in {@code sends}, and shows the disk's limit. */
   public static final String DISK_LIMIT = "raw-log";

@@ -46,6 +46,14 @@ final class StockWorkloadTest {
     assertThat(headline.jvmOptions()).containsExactly("-Xms64M", "-Xmx1G");
   }
 
+  /** Rounds that end when the error looks small would understate it. */
+  @Test
+  void theHeadlineHasAFixedNumberOfRounds() throws IOException {
+    for (String name : Suites.all().get("headline")) {
+      assertThat(Workload.named(name).caps().rounds()).as(name).isNull();
+    }
+  }
+
   @Test
   void noWorkloadHasJitOptions() throws IOException {
     assertThat(Workload.named("headline-restart").jvmOptions())
@@ -60,7 +68,7 @@ final class StockWorkloadTest {
     "flow, >= 1.0, '', >= 0.95, >= 0.95",
     "fill, >= 1.0, '', >= 0.95, >= 0.95",
     "drain, >= 1.0, >= 1.5, >= 0.95, >= 0.95",
-    "xa, '', >= 1.2, '', >= 0.95",
+    "xa, >= 1.0, >= 1.2, >= 0.95, >= 0.95",
     "cold, '', >= 1.0, '', ''",
     "cold-one, '', >= 1.0, '', ''"
   })
@@ -130,7 +138,14 @@ final class StockWorkloadTest {
 
   @Test
   void lengthsFromTheCommandLineReplaceTheCaps() {
-    assertThat(headline.withLengths(new Lengths(3, null, 9.0)).caps()).isEqualTo(new Caps(3, 9.0));
+    assertThat(headline.withLengths(new Lengths(3, null, 9.0)).caps())
+        .isEqualTo(new Caps(null, 9.0));
+    assertThat(
+            headline
+                .withCaps(new Caps(20, null), null)
+                .withLengths(new Lengths(3, null, 9.0))
+                .caps())
+        .isEqualTo(new Caps(3, 9.0));
     assertThat(headline.withCaps(new Caps(2, 1.0), null).lengths(trial("one"), "raw-log", true))
         .isEqualTo(new Lengths(2, 1.0, 1.0));
   }

@@ -29,9 +29,13 @@ class SuitesTest {
 
   @Test
   void everyGoalIsInASuite() throws IOException {
-    List<String> inSuites = Suites.expand(List.of("goals", "goals-long", "headline-stock"));
+    List<String> inSuites =
+        Suites.expand(
+            List.of(
+                "goals", "goals-long", "headline-everyday", "headline-stock", "headline-restart"));
 
-    assertThat(Suites.all().get("headline")).contains("headline-stock");
+    assertThat(Suites.all().get("headline"))
+        .contains("headline-everyday", "headline-stock", "headline-restart");
     assertThat(Workload.names()).containsAll(inSuites);
     for (String name : Workload.names()) {
       boolean asks =

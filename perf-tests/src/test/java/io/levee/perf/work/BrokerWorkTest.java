@@ -52,13 +52,41 @@ class BrokerWorkTest {
   }
 
   @Test
-  void aDurableSubscriberReceivesFromEveryProducer() throws Exception {
-    Setting setting = new Setting(Map.of("threads", 4L, "messages", 12L));
+  void everyDurableSubscriberReceivesFromEveryProducer() throws Exception {
+    Setting setting = new Setting(Map.of("threads", 4L, "messages", 12L, "subscribers", 3L));
     try (DurableTopicSends work = new DurableTopicSends("memory", directory, setting)) {
       work.prepare();
 
       assertThat(work.turn(0).operations()).isEqualTo(12);
-      assertThat(work.received()).isEqualTo(12);
+      assertThat(work.received()).isEqualTo(36);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"levee", "kahadb"})
+  void theTimeToDeliveryIncludesTheSchedulersDelay(String peer) throws Exception {
+    Setting setting =
+        new Setting(
+            Map.of(
+                "threads",
+                1L,
+                "messages",
+                6L,
+                "queues",
+                3L,
+                "consumers",
+                2L,
+                "dedicated",
+                1L,
+                "delayMillis",
+                300L,
+                "perSecond",
+                100L));
+    try (Sends work = new Sends(peer, directory, setting)) {
+      work.prepare();
+
+      assertThat(work.turn(0).figures().get("delivery_p50_ms")).isGreaterThan(290);
+      assertThat(work.received()).isEqualTo(6);
     }
   }
 

@@ -37,7 +37,7 @@ final class InterleavedBacklogTest {
   void anUncachedBacklogIsReadFromTheStore(String peer, long allAtOnce) throws Exception {
     InterleavedBacklog backlog =
         new InterleavedBacklog(SETTING.with(Map.of("allAtOnce", allAtOnce)));
-    try (BrokerPeer broker = open(peer, new QueuePolicy(0, true))) {
+    try (BrokerPeer broker = open(peer, new QueuePolicy(0, true, false))) {
       backlog.fill(broker.clients());
 
       assertThat(broker.status().queueSizes())
@@ -59,7 +59,7 @@ final class InterleavedBacklogTest {
   void aMovedMessageIsFound(String other, String error) throws Exception {
     // One client, so that the error does not depend on which one is first.
     InterleavedBacklog backlog = new InterleavedBacklog(SETTING.with(Map.of("threads", 1L)));
-    try (BrokerPeer broker = open("memory", new QueuePolicy(0, false))) {
+    try (BrokerPeer broker = open("memory", new QueuePolicy(0, false, false))) {
       backlog.fill(broker.clients());
       moveFirst(broker, "backlog.0", other);
       moveFirst(broker, other, "backlog.0");
