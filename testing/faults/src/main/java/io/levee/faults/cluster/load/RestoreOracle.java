@@ -65,7 +65,8 @@ record RestoreOracle(List<Operation> operations, Function<Rule, Set<String>> rul
     for (Operation each : operations) {
       if (each.isRolledBack() || each.began().toEpochMilli() > moment.committedMillis()) {
         continue;
-      } else if (each.isCommitted() && each.ended().toEpochMilli() < moment.untilMillis()) {
+      }
+      if (each.isCommitted() && each.ended().toEpochMilli() < moment.untilMillis()) {
         cut.add(each);
         sent.addAll(each.sends());
       } else {
