@@ -6,17 +6,29 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every relative link in the README, the changelog and the manual has a target. */
+/** Every relative link in the manual and in the pages beside the code has a target. */
 final class ManualLinksTest {
 
   @Test
   void everyRelativeLinkResolves() throws IOException {
+    Set<MarkdownPage> pages = new LinkedHashSet<>(MarkdownPage.manual());
+    pages.addAll(MarkdownPage.besideCode());
+    assertThat(pages)
+        .extracting(MarkdownPage::name)
+        .contains(
+            "RELEASING.md",
+            "testing/README.md",
+            "testing/compatibility/README.md",
+            "engines/ratis/README.md");
+
     List<String> dead = new ArrayList<>();
-    for (MarkdownPage page : MarkdownPage.manual()) {
+    for (MarkdownPage page : pages) {
       deadLinks(page).forEach(link -> dead.add(page.name() + " -> " + link));
     }
 

@@ -54,6 +54,32 @@ record MarkdownPage(Path file, String prose, List<CodeBlock> blocks) {
     return pages;
   }
 
+  /** The pages in the root directory, and those beside the sources of each module. */
+  static List<MarkdownPage> besideCode() throws IOException {
+    List<MarkdownPage> pages = new ArrayList<>();
+    addModulePages(ROOT, pages);
+    return pages;
+  }
+
+  private static void addModulePages(Path directory, List<MarkdownPage> pages) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      for (Path file : files.sorted().toList()) {
+        if (isMarkdown(file)) {
+          pages.add(read(file));
+        } else if (holdsModules(file)) {
+          addModulePages(file, pages);
+        }
+      }
+    }
+  }
+
+  private static boolean holdsModules(Path directory) {
+    return Files.exists(directory.resolve("pom.xml"))
+        || Stream.of("engines", "integrations", "testing")
+            .map(ROOT::resolve)
+            .anyMatch(directory::equals);
+  }
+
   static boolean isMarkdown(Path file) {
     return file.toString().endsWith(".md");
   }

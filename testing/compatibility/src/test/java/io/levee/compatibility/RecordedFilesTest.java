@@ -29,7 +29,7 @@ class RecordedFilesTest {
               (name, bytes) -> actual.add(Resources.sha256(bytes) + "  " + folder + "/" + name));
     }
     assertThat(actual)
-        .as("Recorded files are never edited or regenerated; see docs/internals/compatibility.md")
+        .as("Recorded files are never edited or regenerated; see testing/compatibility/README.md")
         .containsExactlyInAnyOrderElementsOf(Files.readAllLines(Resources.path("SHA256SUMS")));
   }
 }

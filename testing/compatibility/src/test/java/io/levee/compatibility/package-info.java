@@ -1,5 +1,5 @@
 /**
  * Helpers shared by the three checks of the compatibility gate; see
- * docs/internals/compatibility.md.
+ * testing/compatibility/README.md.
  */
 package io.levee.compatibility;

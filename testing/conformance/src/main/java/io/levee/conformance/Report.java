@@ -156,7 +156,7 @@ final class Report {
         "- *cast*: the class casts the adapter to KahaDB's, mostly to configure the journal, so",
         "  Levee was wrapped in an object of that class.",
         "",
-        "Some tests [depend on timing](../../docs/internals/activemq-conformance.md#tests-that-depend-on-timing).",
+        "Some tests [depend on timing](README.md#tests-that-depend-on-timing).",
         "");
   }
 

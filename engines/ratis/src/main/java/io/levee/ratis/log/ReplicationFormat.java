@@ -12,10 +12,7 @@ public final class ReplicationFormat {
   /** The format of a node that reports none. */
   public static final int OLDEST = 1;
 
-  /**
-   * The newest format that this node understands. docs/internals/compatibility.md lists the
-   * formats.
-   */
+  /** The newest format that this node understands. engines/ratis/README.md lists the formats. */
   public static final int CURRENT = 3;
 
   private ReplicationFormat() {}
