@@ -35,9 +35,12 @@ import picocli.CommandLine.ParseResult;
 class PerformanceDocumentTest {
 
   private static final Path ROOT = Path.of("..");
+  private static final String RESULTS = "docs/performance.md";
+  private static final String HARNESS = "perf-tests/README.md";
+  private static final String TESTING = "testing/README.md";
 
   @ParameterizedTest
-  @ValueSource(strings = {"performance.md", "operate/sizing.md", "internals/testing.md"})
+  @ValueSource(strings = {RESULTS, HARNESS, TESTING})
   void everyCommandParsesAndRunsKnownWorkloads(String page) throws IOException {
     List<String> commands = matches("(?m)\\./levee perf (\\w[^`#\\n]*)", text(page));
 
@@ -75,7 +78,7 @@ class PerformanceDocumentTest {
                             trial.lengths().seconds()))
             .collect(Collectors.joining(", "));
 
-    assertThat(text("performance.md").replaceAll("\\s+", " "))
+    assertThat(text(RESULTS).replaceAll("\\s+", " "))
         .contains(
             coldTrials,
             "%d to %d rounds of %.0f s"
@@ -99,7 +102,7 @@ class PerformanceDocumentTest {
 
     for (String printed : HeadlineTables.of(runs).split("\n\n", -1)) {
       List<List<String>> expected = cells(printed.lines());
-      List<List<String>> found = cells(table(expected.get(0).get(0)));
+      List<List<String>> found = cells(table(RESULTS, expected.get(0).get(0)));
       assertThat(found)
           .map(row -> row.get(0))
           .containsAll(expected.stream().map(row -> row.get(0)).toList());
@@ -111,8 +114,8 @@ class PerformanceDocumentTest {
     return lines.map(line -> matches("\\|\\s*([^|]*?)\\s*(?=\\|)", line)).toList();
   }
 
-  private static Stream<String> table(String heading) throws IOException {
-    return text("performance.md")
+  private static Stream<String> table(String page, String heading) throws IOException {
+    return text(page)
         .lines()
         .dropWhile(line -> !line.startsWith("| " + heading + " |"))
         .takeWhile(line -> line.startsWith("|"));
@@ -121,14 +124,14 @@ class PerformanceDocumentTest {
   @Test
   void theTestingPageNamesExactlyTheScripts() throws IOException {
     try (Stream<Path> scripts = Files.list(ROOT.resolve("scripts"))) {
-      assertThat(matches("scripts/([a-z0-9-]+)", text("internals/testing.md")))
+      assertThat(matches("scripts/([a-z0-9-]+)", text(TESTING)))
           .hasSameElementsAs(scripts.map(script -> script.getFileName().toString()).toList());
     }
   }
 
   /** The first word of each code span in the first column of the table with this heading. */
   private static List<String> namesInTable(String heading) throws IOException {
-    return table(heading)
+    return table(HARNESS, heading)
         .skip(2)
         .flatMap(line -> matches("`([\\w-]+)[^`]*`", line.split("\\|", -1)[1]).stream())
         .toList();
@@ -145,6 +148,6 @@ class PerformanceDocumentTest {
   }
 
   private static String text(String page) throws IOException {
-    return Files.readString(ROOT.resolve("docs").resolve(page));
+    return Files.readString(ROOT.resolve(page));
   }
 }
