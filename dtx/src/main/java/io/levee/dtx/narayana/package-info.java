@@ -8,6 +8,11 @@
  *   <li>enlist each resource as a {@link io.levee.dtx.narayana.NamedResource}.
  * </ol>
  *
+ * <p>Run one recovery scan before any new work. Unregister a store before closing it; a reopened
+ * store needs a new {@code XaResourceManager} and a new {@code NarayanaRecovery}. Register each
+ * resource for recovery under the name that it is enlisted with. Without a name, Narayana cannot
+ * tell a resource that has committed from one that is unreachable, and warns on every scan.
+ *
  * <p>This example shows steps 2 and 3 for an open {@code store}. {@code io.levee.narayana.Narayana}
  * stands in for the framework, and does step 1.
  *

@@ -27,15 +27,24 @@ class OrderService {
 
   @QueueListener(value = "orders", concurrency = 4) // commits the rows and removes the job
   public void book(long id) {
+    PurchaseOrder order = findOrder(id);
+    entities.persist(new Booking(id));
+    lockStock(order.product()).take(order.quantity());
+  }
+
+  private PurchaseOrder findOrder(long id) {
     PurchaseOrder order = entities.find(PurchaseOrder.class, id);
     if (order == null) {
       throw new EntityNotFoundException("There is no order " + id);
     }
-    entities.persist(new Booking(id));
-    Stock stock = entities.find(Stock.class, order.product(), LockModeType.PESSIMISTIC_WRITE);
+    return order;
+  }
+
+  private Stock lockStock(long product) {
+    Stock stock = entities.find(Stock.class, product, LockModeType.PESSIMISTIC_WRITE);
     if (stock == null) {
-      throw new EntityNotFoundException("There is no product " + order.product());
+      throw new EntityNotFoundException("There is no product " + product);
     }
-    stock.take(order.quantity());
+    return stock;
   }
 }
