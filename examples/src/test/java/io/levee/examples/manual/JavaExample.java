@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A {@code java} block of the manual. It is either a complete program, or statements that a reader
@@ -44,9 +45,14 @@ record JavaExample(MarkdownPage page, int index) {
     return examples;
   }
 
-  /** Whether this is a Spring bean, which only the tests of a Spring application can run. */
+  /** The first example of {@code page} that runs without Spring. */
+  static JavaExample firstProgramOf(MarkdownPage page) {
+    return in(List.of(page)).stream().filter(each -> !each.isBean()).findFirst().orElseThrow();
+  }
+
+  /** Whether this is a Spring bean or its methods, which only a Spring application can run. */
   boolean isBean() {
-    return block().text().startsWith("@Bean") || block().text().startsWith("@Service");
+    return Stream.of("@Bean", "@Service", "@Transactional").anyMatch(block().text()::startsWith);
   }
 
   CodeBlock block() {

@@ -97,7 +97,7 @@ final class ManualExamplesTest {
   @Tag("slow")
   void theReadmeExampleTurnsAnOrderIntoAnInvoice() throws IOException {
     MarkdownPage readme = MarkdownPage.read(MarkdownPage.ROOT.resolve("README.md"));
-    Program program = JavaExample.in(List.of(readme)).get(0).program();
+    Program program = JavaExample.firstProgramOf(readme).program();
     Path classes = compile(program);
 
     run(classes, program.className());
@@ -128,6 +128,9 @@ final class ManualExamplesTest {
         .extracting(example -> example.page().name())
         .contains(
             "README.md", "docs/embed/embed.md", "docs/embed/log-topics.md", "docs/embed/xa.md");
+    assertThat(beans())
+        .extracting(bean -> bean.page().name())
+        .contains("README.md", "docs/embed/spring-service.md");
   }
 
   @ParameterizedTest

@@ -112,7 +112,7 @@ final class StatedDependenciesTest {
   }
 
   private void runReadmeExample(String dependencies, List<String> jvmOptions) throws IOException {
-    JavaExample example = JavaExample.in(List.of(readme)).get(0);
+    JavaExample example = JavaExample.firstProgramOf(readme);
     Files.writeString(directory.resolve("Example.java"), example.program().source());
 
     String output =
