@@ -33,16 +33,12 @@
         <include>bin/levee.bat</include>
       </includes>
     </fileSet>
-    <!-- The operator pages. They link only to each other; ManualTest checks that. -->
+    <!-- The operator's manual, the changelog and the security policy, as pom.xml has gathered them. -->
     <fileSet>
-      <directory>${maven.multiModuleProjectDirectory}/docs/operate</directory>
-      <outputDirectory>docs</outputDirectory>
+      <directory>${project.build.directory}/manual</directory>
+      <outputDirectory />
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
-      <excludes>
-        <!-- It cites the benchmarks, which are not in the zip. -->
-        <exclude>sizing.md</exclude>
-      </excludes>
     </fileSet>
   </fileSets>
   <files>

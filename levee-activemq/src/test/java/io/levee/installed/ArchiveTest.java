@@ -55,17 +55,17 @@ final class ArchiveTest {
   @Test
   void theBrokerGetsOurJarsAndTheEngineAndNothingOfTheCommand() throws IOException {
     assertThat(names(Zip.BROKER))
-        .filteredOn(name -> !name.matches("levee/(docs|lib|licences)/[^/]+"))
+        .filteredOn(name -> !name.matches("levee/(docs|docs/reference|lib|licences)/[^/]+"))
         .containsExactly(
             "bin/levee",
             "bin/levee.bat",
             "conf/activemq-from-kahadb.xml",
             "conf/activemq-levee.xml",
-            "levee/INSTALL.md",
+            "levee/CHANGELOG.md",
             "levee/LICENSE",
             "levee/NOTICE",
             "levee/NOTICE-monitor",
-            "levee/OPERATIONS.md",
+            "levee/SECURITY.md",
             "levee/completion.bash",
             "levee/deploy/Containerfile",
             "levee/deploy/activemq.service",

@@ -14,6 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The manual in the zip is usable without the source tree. */
 final class ManualTest {
@@ -47,9 +49,35 @@ final class ManualTest {
 
   @Test
   void theIndexListsEveryPage() {
-    assertThat(links("levee/OPERATIONS.md").map(URI::getPath))
+    String index = "levee/docs/README.md";
+    String pointer = "levee/docs/operate.md";
+
+    assertThat(Stream.concat(Stream.of(index, pointer), links(index).map(URI::getPath)).distinct())
         .containsExactlyInAnyOrderElementsOf(
             files(".md").filter(name -> name.startsWith("levee/docs/")).toList());
+  }
+
+  /** Messages, markers and configurations of 1.0.0 and 1.1.0 name these, and outlive an upgrade. */
+  @ParameterizedTest
+  @CsvSource({
+    "archive.md, Archive",
+    "broker-log-topics.md, Replay topics",
+    "configure.md, Store quotas",
+    "deploy.md, Restrict Jolokia",
+    "deploy.md, Kubernetes",
+    "install.md, Migrate from KahaDB",
+    "install.md, Move queues into a store that is in use",
+    "install.md, Retire the old store",
+    "install.md, Roll back to KahaDB",
+    "install.md, Undo the retirement",
+    "monitor.md, Prometheus",
+    "operate.md, XA clients",
+    "platforms.md, RocksDB",
+    "repair.md, Repair at broker start",
+    "replication.md, Set up a cluster"
+  })
+  void whatEarlierReleasesNameStillLeadsSomewhere(String page, String subject) {
+    assertThat(zip.text("levee/docs/" + page)).contains(subject);
   }
 
   @Test
@@ -68,7 +96,10 @@ final class ManualTest {
             .filter(name -> name.startsWith("set"))
             .map(name -> Character.toLowerCase(name.charAt(3)) + name.substring(4));
 
-    assertThat(matches(PROPERTY_ROW, "levee/docs/broker-log-topics.md"))
+    String page = zip.text("levee/docs/reference/properties.md");
+    String section = page.substring(page.indexOf("## Topic logs"));
+
+    assertThat(PROPERTY_ROW.matcher(section).results().map(row -> row.group(1)))
         .containsExactlyInAnyOrderElementsOf(declared.toList());
   }
 
