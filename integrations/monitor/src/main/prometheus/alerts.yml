@@ -1,4 +1,4 @@
-# Alert rules for Levee's /metrics. levee/docs/monitor.md explains the metrics.
+# Alert rules for Levee's /metrics. levee/docs/reference/metrics.md explains the metrics.
 # Scrape all nodes of a cluster, or a broker and its standby, in one job. Several clusters can share a job.
 # The labels namespace and cluster are optional; they tell Kubernetes namespaces and clusters apart.
 groups:

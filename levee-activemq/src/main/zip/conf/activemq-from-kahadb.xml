@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
   A temporary second broker. It opens a KahaDB directory and forwards every queue to a Levee broker that is already
-  in use. See "Move queues into a store that is in use" in levee/docs/install.md.
+  in use. See "Move queues into a store that is in use" in levee/docs/migration-cases.md.
 -->
 <beans xmlns="http://www.springframework.org/schema/beans"
        xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"

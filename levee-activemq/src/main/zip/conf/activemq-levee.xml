@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  A complete broker configuration that stores messages in Levee. levee/docs/install.md explains how to switch to it,
-  and levee/docs/configure.md describes the settings. Apart from the store, it sets what the activemq.xml of
+  A complete broker configuration that stores messages in Levee. levee/docs/start.md explains how to switch to it,
+  and levee/docs/reference/properties.md lists the settings. Apart from the store, it sets what the activemq.xml of
   ActiveMQ 6.3 and 5.19.9 sets.
 
   Commented-out adapter properties show their defaults. Uncomment one to change it.
@@ -48,8 +48,9 @@
         <!-- Makes brokers refuse the previous store once it is copied. Set it to true when this broker works. -->
         <!-- <property name="retireCopyFrom" value="false"/> -->
 
-        <!-- The index of a new store. Unless you set it, it is leveldb where that library loads and rocksdb
-             elsewhere. RocksDB is in the -rocksdb, -replication and -activemq5 zips: see levee/docs/platforms.md. -->
+        <!-- The index of a new store. Unless you set it, it is leveldb on a local Linux disk, and rocksdb on a network
+             mount, macOS and Windows. If that library does not load, it is the other one.
+             RocksDB is in the -rocksdb, -replication and -activemq5 zips: see levee/docs/platforms.md. -->
         <!-- <property name="index" value="leveldb"/> -->
 
         <!-- Free disk space below which sends are refused; consuming continues. Below half of it, all writes
@@ -126,7 +127,7 @@
         <!-- <property name="inDoubtAtStart" value="keep"/> -->
 
         <!-- Refuse a plain send that may have escaped from any slow XA branch of its connection. This also
-             refuses some valid sends: see levee/docs/operate.md. -->
+             refuses some valid sends: see levee/docs/xa.md. -->
         <!-- <property name="strictXaSends" value="false"/> -->
 
         <!-- Lock the directory. A second broker waits for the lock, and takes over when the first one stops. -->

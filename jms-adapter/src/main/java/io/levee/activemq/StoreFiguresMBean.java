@@ -8,7 +8,7 @@ import org.apache.activemq.broker.jmx.PersistenceAdapterViewMBean;
 /**
  * The metrics of a running broker's store. Each name includes its unit. Counters only increase
  * until the broker stops, so rates can be derived from them; {@code resetStatistics} resets only
- * {@code Statistics}. {@code docs/operate/monitor.md} explains how to act on each metric.
+ * {@code Statistics}. {@code integrations/monitor/metrics.md} explains how to act on each metric.
  */
 public interface StoreFiguresMBean extends PersistenceAdapterViewMBean {
 

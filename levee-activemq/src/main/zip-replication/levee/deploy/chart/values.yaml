@@ -1,11 +1,11 @@
-# See levee/docs/deploy.md.
+# See levee/docs/kubernetes.md.
 
 # Required: the image that you built from levee/deploy/Containerfile and the zip with replication.
 image: ""
 imagePullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# 3 pods tolerate one failure, and 5 tolerate two. To change it later, follow deploy.md: it does not change the members.
+# 3 pods tolerate one failure, and 5 tolerate two. To change it later, follow kubernetes.md: it does not change the members.
 replicas: 3
 
 tls:

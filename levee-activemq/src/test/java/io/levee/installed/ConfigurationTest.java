@@ -133,7 +133,7 @@ final class ConfigurationTest {
 
   @Test
   void theManualListsEveryKahaDbAttribute() throws Exception {
-    assertThat(Archive.released().text("levee/docs/configure.md"))
+    assertThat(Archive.released().text("levee/docs/reference/properties.md"))
         .contains(kahaDbAttributes().stream().map(name -> "`" + name + "`").toList());
   }
 
@@ -151,7 +151,7 @@ final class ConfigurationTest {
     return Stream.concat(declared, Stream.of("archiveDataLogs", "directoryArchive")).toList();
   }
 
-  /** What is commented out shows the default, and so does the table in configure.md. */
+  /** What is commented out shows the default, and so does the table in properties.md. */
   @Test
   void theManualListsTheSameSettingsWithTheSameDefaults() throws Exception {
     Map<String, String> listed = tableAfter("# ");
@@ -179,7 +179,7 @@ final class ConfigurationTest {
 
   /** The properties and their defaults in the first table after {@code heading} in the manual. */
   private static Map<String, String> tableAfter(String heading) throws IOException {
-    String manual = Archive.released().text("levee/docs/configure.md");
+    String manual = Archive.released().text("levee/docs/reference/properties.md");
     assertThat(manual).contains(heading);
     String table = manual.substring(manual.indexOf("| Property |", manual.indexOf(heading)));
     return TABLE_ROW

@@ -74,7 +74,7 @@ final class InstalledCommandTest {
     assertThat(result.err()).contains("Cannot decode " + what);
   }
 
-  /** The rollback of install.md. Where the tests run as root, the broker is another user. */
+  /** The steps of rollback.md. Where the tests run as root, the broker is another user. */
   @Test
   void theBrokerZipTakesABacklogBackToKahaDb() throws Exception {
     Installation installation = Installation.make(directory);

@@ -13,7 +13,7 @@ record Manifest(Object value) {
 
   /** Renders the chart in {@code home} with the manual's command, and further options. */
   static Manifest render(Path home, String options) throws Exception {
-    String install = ManualPage.in(home, "deploy.md").example("helm install");
+    String install = ManualPage.in(home, "kubernetes.md").example("helm install");
     String template = install.lines().findFirst().orElseThrow().replace("install", "template");
     Terminal.Result result = new Terminal(home, home).run(template + " " + options);
     assertThat(result.status()).as(result.err()).isZero();

@@ -78,7 +78,7 @@ final class RollingRestart {
   }
 
   private void createSecret() throws Exception {
-    ManualPage deploy = ManualPage.in(home, "deploy.md");
+    ManualPage deploy = ManualPage.in(home, "kubernetes.md");
     String keytool = ManualPage.in(home, "replication.md").example("hosts=");
     new Terminal(directory, directory)
         .output(
@@ -94,7 +94,7 @@ final class RollingRestart {
 
   private void run() throws Exception {
     install();
-    String url = ManualPage.in(home, "deploy.md").example("failover:");
+    String url = ManualPage.in(home, "kubernetes.md").example("failover:");
     SteadySender sender =
         new SteadySender(
             url.replace(")", ",tcp://mq-3.messaging:61616,tcp://mq-4.messaging:61616)"));
@@ -131,7 +131,8 @@ final class RollingRestart {
   }
 
   private void backUp() throws Exception {
-    String example = ManualPage.in(home, "deploy.md").example("kubectl -n messaging exec mq-0 --");
+    String example =
+        ManualPage.in(home, "kubernetes.md").example("kubectl -n messaging exec mq-0 --");
     exec(words(example.lines().findFirst().orElseThrow()));
     System.out.print(exec("levee", "backup", "--verify", "data/backup"));
   }
@@ -141,7 +142,7 @@ final class RollingRestart {
     create(3);
     create(4);
     String example =
-        ManualPage.in(home, "deploy.md")
+        ManualPage.in(home, "kubernetes.md")
             .example(
                 "helm upgrade mq levee/deploy/chart -n messaging --reuse-values --set replicas=5");
     for (int ordinal : List.of(3, 4)) {

@@ -16,7 +16,7 @@ import picocli.CommandLine;
 /** What every command offers: a valid example, {@code --json}, exit statuses, an index entry. */
 final class CommandHelpTest {
 
-  private static final Path INDEX = Path.of("..", "docs", "operate/commands.md");
+  private static final Path INDEX = Path.of("..", "docs", "operate/reference/commands.md");
   private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|'([^']*)'|(\\S+)");
   private static final List<String> SHELL_OPERATORS = List.of("|", "<", ">", "#", "&&");
 

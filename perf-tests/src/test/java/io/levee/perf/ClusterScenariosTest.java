@@ -82,7 +82,7 @@ class ClusterScenariosTest {
   @CsvSource({
     "docs/operate/replication.md, tcp://mq#.example.com:61616, 1",
     "docs/operate/replication.md, ssl://mq#.example.com:61617, 1",
-    "docs/operate/deploy.md, tcp://mq-#.messaging:61616, 0",
+    "docs/operate/kubernetes.md, tcp://mq-#.messaging:61616, 0",
     "levee-activemq/src/main/zip-replication/conf/activemq-replicated.xml, tcp://mq#.example.com:61616, 1"
   })
   void theScenariosUseThePrintedUrls(String file, String address, int first) throws IOException {

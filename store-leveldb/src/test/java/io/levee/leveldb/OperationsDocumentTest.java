@@ -9,11 +9,12 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every Levee message that {@code docs/operate/troubleshoot.md} quotes is in the product's sources.
+ * Every Levee message that {@code docs/operate/reference/messages.md} quotes is in the product's
+ * sources.
  */
 class OperationsDocumentTest {
 
-  private static final String DOCUMENT = Documents.text("operate/troubleshoot.md");
+  private static final String DOCUMENT = Documents.text("operate/reference/messages.md");
 
   /** The joint between two string literals of a message that spans several lines of code. */
   private static final Pattern JOINED = Pattern.compile("\"\\s*\\+\\s*\"");

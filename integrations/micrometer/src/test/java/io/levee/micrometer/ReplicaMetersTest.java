@@ -118,7 +118,7 @@ final class ReplicaMetersTest {
   @Test
   void theManualListsEveryMeter() throws IOException {
     new ReplicaMeters(() -> status(ReplicaRole.FOLLOWER, "b", Map.of())).bindTo(registry);
-    String manual = Files.readString(Path.of("../../docs/operate/monitor.md"));
+    String manual = Files.readString(Path.of("../monitor/metrics.md"));
 
     assertThat(registry.getMeters())
         .isNotEmpty()

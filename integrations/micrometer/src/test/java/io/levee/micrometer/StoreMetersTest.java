@@ -158,7 +158,7 @@ class StoreMetersTest {
     while (!Files.isDirectory(root.resolve("docs"))) {
       root = root.getParent();
     }
-    String document = Files.readString(root.resolve("docs/operate/monitor.md"));
+    String document = Files.readString(root.resolve("integrations/monitor/metrics.md"));
     return document
         .substring(document.indexOf("\n## Metrics\n"))
         .lines()

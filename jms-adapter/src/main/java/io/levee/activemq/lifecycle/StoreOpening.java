@@ -121,7 +121,7 @@ public final class StoreOpening {
         throw new IOException(
             ("%s holds KahaDB's files, such as %s, and Levee would start there without their"
                     + " messages. Nothing was changed. Set directory to a new directory, and copyFrom"
-                    + " to the KahaDB or mKahaDB adapter. See 'Migrate from KahaDB' in install.md, or"
+                    + " to the KahaDB or mKahaDB adapter. See 'Migrate from KahaDB' in start.md, or"
                     + " for Spring Boot in spring-boot.md.")
                 .formatted(directory, directory.relativize(candidate.resolve(found[0]))));
       }

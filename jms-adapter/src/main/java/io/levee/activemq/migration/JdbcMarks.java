@@ -25,7 +25,7 @@ record JdbcMarks(JdbcTables tables) {
   private static final int MAX_TEXT = 200; // the columns hold 250, in some databases bytes
   private static final String REASON =
       "RETIRED: the messages of this database were moved to Levee. Put back the activemq.xml with"
-          + " Levee, or see levee/docs/install.md, section Retire the old store.";
+          + " Levee, or see levee/docs/start.md, section Retire the old store.";
 
   record Mark(String checksum, String text) {}
 

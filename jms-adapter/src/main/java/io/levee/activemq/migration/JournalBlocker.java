@@ -55,7 +55,7 @@ final class JournalBlocker {
       Most likely conf/activemq.xml was replaced, for example by an upgrade of ActiveMQ.
       Put back the configuration with Levee's persistenceAdapter.
 
-      To use KahaDB again, see "Roll back to KahaDB" and "Undo the retirement" in levee/docs/install.md.
+      To use KahaDB again, see "Roll back to KahaDB" and "Undo the retirement" in levee/docs/rollback.md.
       """;
 
   private JournalBlocker() {}

@@ -272,7 +272,7 @@ public final class StoreCopy implements AutoCloseable {
   private void reportLeftBehind(boolean retiring) throws IOException {
     Optional<String> problem = leftBehind();
     if (problem.isPresent()) {
-      String text = problem.get() + " See 'Complete a partial migration' in install.md.";
+      String text = problem.get() + " See 'Complete a partial migration' in migration-cases.md.";
       if (retiring) {
         throw cannotRetire(text, null);
       }
@@ -388,7 +388,7 @@ public final class StoreCopy implements AutoCloseable {
               + " {}. Otherwise set createIfMissing=false.",
           copied,
           source,
-          nothing ? "correct copyFrom" : "follow 'Give up a failed migration' in install.md");
+          nothing ? "correct copyFrom" : "follow 'Give up a failed migration' in rollback.md");
     } else {
       LOG.info(
           "Copied {} from {}. Retire that store once the broker works, and set"
@@ -474,7 +474,7 @@ public final class StoreCopy implements AutoCloseable {
   private void requireUnused() throws IOException {
     if (stores.gate().call(StoreCopy::isUsed)) {
       throw new IOException(
-          "Cannot copy %s: the Levee store has already held messages, subscriptions or scheduled messages. The old messages are not in it. Remove copyFrom and follow 'Move queues into a store that is in use' in install.md, or delete the Levee store if nothing in it is needed."
+          "Cannot copy %s: the Levee store has already held messages, subscriptions or scheduled messages. The old messages are not in it. Remove copyFrom and follow 'Move queues into a store that is in use' in migration-cases.md, or delete the Levee store if nothing in it is needed."
               .formatted(source));
     }
   }

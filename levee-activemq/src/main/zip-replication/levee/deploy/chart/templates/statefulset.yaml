@@ -1,5 +1,5 @@
 {{- $name := include "levee.name" . -}}
-{{- $secret := required "Set tls.secretName to the secret with the key stores. See levee/docs/deploy.md." .Values.tls.secretName -}}
+{{- $secret := required "Set tls.secretName to the secret with the key stores. See levee/docs/kubernetes.md." .Values.tls.secretName -}}
 {{- $archive := .Values.archive | default dict -}}
 apiVersion: apps/v1
 kind: StatefulSet

@@ -326,7 +326,7 @@ final class ClusterCommandTest {
   }
 
   private static void assertDocumented(JsonNode report) throws IOException {
-    String page = Files.readString(Path.of("..", "docs", "operate/commands.md"));
+    String page = Files.readString(Path.of("json-output.md")).split("\n## cluster\n", -1)[1];
     for (JsonNode object : List.of(report, report.get("nodes").get(0))) {
       object.fieldNames().forEachRemaining(field -> assertThat(page).contains("`" + field + "`"));
     }

@@ -37,7 +37,7 @@ final class ConvertCommandTest {
         .startsWith("Converted the index of " + store + " from RocksDB to Level");
 
     JsonNode back = json(Levee.run("convert", directory, "--to", "rocksdb", "--json").text());
-    String page = Files.readString(Path.of("../docs/operate/platforms.md"));
+    String page = Files.readString(Path.of("json-output.md"));
     JsonNode documented = json(page.split("```json", -1)[1].split("```", -1)[0]);
     assertThat(back.fieldNames()).toIterable().containsExactlyElementsOf(documented::fieldNames);
     for (String field : new String[] {"from", "to", "converted"}) {

@@ -95,7 +95,7 @@ final class RepairCommandTest {
     assertThat(json.get("saved").asInt() + json.get("lost").asInt()).isEqualTo(200);
     assertThat(json.at("/entries/0/name").asText()).contains("orders");
     assertThat(repaired.resolve("CURRENT")).exists();
-    String manual = Files.readString(MANUAL);
+    String manual = Files.readString(Path.of("json-output.md")).split("\n## repair\n", -1)[1];
     for (JsonNode object : List.of(json, json.at("/entries/0"))) {
       object.fieldNames().forEachRemaining(name -> assertThat(manual).contains("`" + name + "`"));
     }

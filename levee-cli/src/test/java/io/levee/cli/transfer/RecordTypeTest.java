@@ -13,7 +13,7 @@ final class RecordTypeTest {
 
   @Test
   void everyRecordTypeIsDocumented() throws IOException {
-    String page = Files.readString(Path.of("../docs/operate/export-format.md"));
+    String page = Files.readString(Path.of("export-format.md"));
     for (RecordType type : RecordType.values()) {
       assertThat(page)
           .contains("\n| `" + type.name().toLowerCase(Locale.ROOT).replace('_', '-') + "` ");

@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.Checkout;
@@ -169,7 +170,7 @@ class MonitoringTest {
 
   /** The names in the first column of the table under "Metrics". */
   private static Set<String> documentedAttributes() throws IOException {
-    String document = Checkout.page("operate/monitor.md");
+    String document = Files.readString(Checkout.file("integrations/monitor/metrics.md"));
     String section = document.substring(document.indexOf("\n## Metrics\n"));
     return section
         .lines()

@@ -13,8 +13,10 @@ import jakarta.jms.Message;
 import jakarta.jms.Session;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import javax.transaction.xa.XAResource;
@@ -27,11 +29,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of {@code docs/operate/inspect.md} in their order, on a broker's store. */
+/** Runs the manual's inspections and edits in their order, on a broker's store. */
 @Tag("slow")
 final class InspectDocumentTest {
 
-  private static final Path PAGE = Checkout.file("docs/operate/inspect.md");
+  private static final String FIELDS = "levee-cli/json-output.md";
+  private static final List<String> PAGES =
+      List.of("docs/operate/inspect.md", FIELDS, "docs/operate/edit.md", "docs/operate/xa.md");
+  private static final Pattern BLOCK = Pattern.compile("(?s)```sh\\R(.*?)```");
   private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|(\\S+)");
 
   @TempDir private Path data;
@@ -39,10 +44,12 @@ final class InspectDocumentTest {
   @Test
   void everyExampleSucceedsAndItsJsonFieldsAreDocumented() throws Exception {
     fill();
-    String page = Files.readString(PAGE);
-    List<String> examples = page.lines().filter(line -> line.startsWith("levee ")).toList();
+    String page = Files.readString(Checkout.file(FIELDS));
+    List<String> examples = new ArrayList<>();
+    for (String name : PAGES) {
+      assertThat(examples.addAll(examples(name))).as("%s has examples", name).isTrue();
+    }
 
-    assertThat(examples).isNotEmpty();
     for (String example : examples) {
       Levee.Result result = Levee.run(arguments(example));
       assertThat(result.status()).as("%s: %s", example, result).isEqualTo(Exit.DONE);
@@ -55,6 +62,15 @@ final class InspectDocumentTest {
       }
     }
     assertThat(data.resolve("order.txt")).hasContent("order asia");
+  }
+
+  private static List<String> examples(String page) throws IOException {
+    return BLOCK
+        .matcher(Files.readString(Checkout.file(page)))
+        .results()
+        .flatMap(block -> block.group(1).strip().lines())
+        .map(String::strip)
+        .toList();
   }
 
   private Object[] arguments(String line) {

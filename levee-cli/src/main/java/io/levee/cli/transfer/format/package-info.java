@@ -1,4 +1,4 @@
-/** Reads and writes the JSON Lines format that docs/operate/export-format.md specifies. */
+/** Reads and writes the JSON Lines format that levee-cli/export-format.md specifies. */
 @Internal
 package io.levee.cli.transfer.format;
 

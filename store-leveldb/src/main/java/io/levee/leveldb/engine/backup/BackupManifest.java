@@ -17,8 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The text file that makes a set of pieces a backup. {@code docs/operate/backup.md} shows its
- * format.
+ * The text file that makes a set of pieces a backup. {@code backup-format.md} shows its format.
  *
  * @param storeId the store that was backed up
  * @param commitNumber its last commit in the backup

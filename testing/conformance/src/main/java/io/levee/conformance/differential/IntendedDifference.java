@@ -7,8 +7,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Where Levee differs on purpose; see {@code docs/operate/kahadb-differences.md}. Each needs a
- * condition that the test itself established on KahaDB. The rest of such a scenario cannot be
+ * Where Levee differs on purpose; see {@code testing/conformance/kahadb-differences.md}. Each needs
+ * a condition that the test itself established on KahaDB. The rest of such a scenario cannot be
  * compared.
  */
 enum IntendedDifference {

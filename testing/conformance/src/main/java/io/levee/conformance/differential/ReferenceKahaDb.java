@@ -29,8 +29,8 @@ import org.apache.activemq.store.kahadb.data.KahaTraceCommand;
 import org.apache.activemq.store.kahadb.disk.journal.Location;
 
 /**
- * KahaDB with the faults corrected that {@code docs/operate/kahadb-differences.md} lists, so that
- * scenarios which hit them can still be compared to the end.
+ * KahaDB with the faults corrected that {@code testing/conformance/kahadb-differences.md} lists, so
+ * that scenarios which hit them can still be compared to the end.
  */
 class ReferenceKahaDb extends KahaDBPersistenceAdapter {
 

@@ -82,9 +82,9 @@ abstract class MigrationCase extends FaultCase {
     adapter.setRetireCopyFrom(true);
   }
 
-  /** The first block in {@code language} after {@code heading} of install.md. */
+  /** The first block in {@code language} after {@code heading} of rollback.md. */
   static String documented(String heading, String language) throws IOException {
-    String page = Checkout.page("operate/install.md");
+    String page = Checkout.page("operate/rollback.md");
     Matcher block = Pattern.compile("(?s)```" + language + "\n(.*?)```").matcher(page);
     assertThat(block.find(page.indexOf("# " + heading + "\n"))).isTrue();
     return block.group(1);

@@ -31,6 +31,7 @@ import jakarta.jms.TransactionRolledBackException;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -420,7 +421,7 @@ final class ClusterFailoverTest {
                         cluster.peers().stream().map(Object::toString).toList());
               });
     }
-    String manual = Checkout.page("operate/monitor.md");
+    String manual = Files.readString(Checkout.file("integrations/monitor/metrics.md"));
     assertThat(JMX.getMBeanInfo(mbean(leader, "Replication")).getAttributes())
         .allSatisfy(each -> assertThat(manual).contains("`" + each.getName() + "`"));
   }

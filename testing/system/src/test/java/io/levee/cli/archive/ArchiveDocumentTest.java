@@ -47,7 +47,7 @@ final class ArchiveDocumentTest {
 
   @Test
   void thePageRecoversFromEachAccident() throws Exception {
-    String page = Files.readString(PAGE);
+    String page = Files.readString(PAGE) + Checkout.page("embed/operate.md");
     assertThat(page).contains("name=\"archiveDirectory\" value=\"/mnt/archive\"");
     try (TestBroker broker =
         archivingTo(root.resolve("mnt/archive"), root.resolve("data/levee")).start()) {

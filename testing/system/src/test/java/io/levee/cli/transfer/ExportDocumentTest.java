@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ExportDocumentTest {
 
   private static final Path PAGE = Checkout.file("docs/operate/export.md");
+  private static final Path FORMAT = Checkout.file("levee-cli/export-format.md");
 
   @TempDir Path root;
 
@@ -36,9 +37,9 @@ final class ExportDocumentTest {
     Launcher.of("sh", "-c", command).directory(directory).run();
   }
 
-  private static List<String> blocks(String language) throws IOException {
+  private static List<String> blocks(Path page, String language) throws IOException {
     return Pattern.compile("```" + language + "\\R(.*?)```", Pattern.DOTALL)
-        .matcher(Files.readString(PAGE))
+        .matcher(Files.readString(page))
         .results()
         .map(block -> block.group(1))
         .toList();
@@ -48,10 +49,10 @@ final class ExportDocumentTest {
   private void run(Predicate<String> chosen) throws Exception {
     succeed(
         "import",
-        Files.writeString(root.resolve("hand.jsonl"), blocks("json").get(0)),
+        Files.writeString(root.resolve("hand.jsonl"), blocks(FORMAT, "json").get(0)),
         root.resolve("data/levee"));
     for (String line :
-        blocks("sh").stream()
+        blocks(PAGE, "sh").stream()
             .filter(chosen)
             .flatMap(block -> block.strip().lines())
             .map(String::strip)

@@ -22,18 +22,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the two procedures under "Roll back" in docs/operate/install.md. */
+/** Runs the two procedures of docs/operate/rollback.md. */
 @Tag("slow")
 final class RollBackDocumentTest {
 
-  private static final Path PAGE = Checkout.file("docs/operate/install.md");
+  private static final Path PAGE = Checkout.file("docs/operate/rollback.md");
+  private static final Path TUTORIAL = Checkout.file("docs/operate/start.md");
 
   @TempDir Path root;
 
   /** The numbered steps under {@code heading}. */
   private static String steps(String heading) throws IOException {
     Matcher steps =
-        Pattern.compile("(?s)### " + heading + "\n.*?\n(1\\. .*?)\n\n[^ \\d]")
+        Pattern.compile("(?s)## " + heading + "\n.*?\n(1\\. .*?)\n\n[^ \\d]")
             .matcher(Files.readString(PAGE));
     assertThat(steps.find()).isTrue();
     return steps.group(1);
@@ -61,10 +62,10 @@ final class RollBackDocumentTest {
   }
 
   /** The first shell block under {@code heading}. */
-  private static String firstBlock(String heading) throws IOException {
+  private static String firstBlock(Path page, String heading) throws IOException {
     Matcher block =
         Pattern.compile("(?s)# " + heading + "\n.*?(```sh\n.*?```)")
-            .matcher(Files.readString(PAGE));
+            .matcher(Files.readString(page));
     assertThat(block.find()).isTrue();
     return block.group(1);
   }
@@ -135,9 +136,9 @@ final class RollBackDocumentTest {
         send(broker, store, 0);
       }
       Files.writeString(conf, "with " + store);
-      run(firstBlock("Migrate from KahaDB"));
+      run(firstBlock(TUTORIAL, "Migrate from KahaDB"));
       Files.writeString(conf, LeveePersistenceAdapter.class.getName());
-      run(firstBlock("Migrate from KahaDB")); // a second attempt
+      run(firstBlock(TUTORIAL, "Migrate from KahaDB")); // a second attempt
       LeveePersistenceAdapter migration = migration(store);
       migration.start();
       migration.stop();
@@ -147,7 +148,7 @@ final class RollBackDocumentTest {
     }
 
     run(
-        (steps("Give up a failed migration") + firstBlock("Undo the retirement"))
+        (steps("Give up a failed migration") + firstBlock(PAGE, "Undo the retirement"))
             .replace("OLD=data/kahadb", "OLD=data/kahadb-new"));
 
     assertThat(conf).hasContent("with kahadb-new");
