@@ -180,31 +180,31 @@
             <configuration>
               <skip>${assembly.skipAssembly}</skip>
               <target>
-                <property name="root" location="${maven.multiModuleProjectDirectory}" />
-                <property name="manual" location="${project.build.directory}/manual" />
-                <property name="modules" value="(levee-cli|store-leveldb|integrations/monitor|testing/conformance)" />
-                <delete dir="${manual}" />
-                <copy todir="${manual}/docs" encoding="UTF-8">
-                  <fileset dir="${root}/docs/operate" />
+                <property name="manual.root" location="${maven.multiModuleProjectDirectory}" />
+                <property name="manual.dir" location="${project.build.directory}/manual" />
+                <property name="manual.modules" value="(levee-cli|store-leveldb|integrations/monitor|testing/conformance)" />
+                <delete dir="${manual.dir}" />
+                <copy todir="${manual.dir}/docs" encoding="UTF-8">
+                  <fileset dir="${manual.root}/docs/operate" />
                   <filterchain>
-                    <replaceregex pattern="\.\./\.\./${modules}/" replace="reference/" flags="g" />
+                    <replaceregex pattern="\.\./\.\./${manual.modules}/" replace="reference/" flags="g" />
                     <replaceregex pattern="\[([^]]*)]\(\.\./(embed/|guarantees)[^)]*\)" replace="\1 (in the source tree)" flags="g" />
                   </filterchain>
                 </copy>
                 <!-- The specifications that are kept beside their code. -->
-                <copy todir="${manual}/docs/reference" encoding="UTF-8" flatten="true">
-                  <filelist dir="${root}/levee-cli" files="export-format.md json-output.md" />
-                  <filelist dir="${root}/store-leveldb" files="backup-format.md older-formats.md repair-rules.md" />
-                  <filelist dir="${root}/integrations/monitor" files="metrics.md" />
-                  <filelist dir="${root}/testing/conformance" files="kahadb-differences.md tested-versions.md" />
+                <copy todir="${manual.dir}/docs/reference" encoding="UTF-8" flatten="true">
+                  <filelist dir="${manual.root}/levee-cli" files="export-format.md json-output.md" />
+                  <filelist dir="${manual.root}/store-leveldb" files="backup-format.md older-formats.md repair-rules.md" />
+                  <filelist dir="${manual.root}/integrations/monitor" files="metrics.md" />
+                  <filelist dir="${manual.root}/testing/conformance" files="kahadb-differences.md tested-versions.md" />
                   <filterchain>
-                    <replaceregex pattern="(\.\./)+${modules}/" replace="" flags="g" />
+                    <replaceregex pattern="(\.\./)+${manual.modules}/" replace="" flags="g" />
                     <replaceregex pattern="(\.\./)+docs/operate/" replace="../" flags="g" />
                   </filterchain>
                 </copy>
                 <!-- A link to a page that is not in the zip becomes plain text. -->
-                <copy todir="${manual}" encoding="UTF-8">
-                  <filelist dir="${root}" files="CHANGELOG.md SECURITY.md" />
+                <copy todir="${manual.dir}" encoding="UTF-8">
+                  <filelist dir="${manual.root}" files="CHANGELOG.md SECURITY.md" />
                   <filterchain>
                     <tokenfilter>
                       <filetokenizer />
