@@ -188,7 +188,8 @@
                   <fileset dir="${manual.root}/docs/operate" />
                   <filterchain>
                     <replaceregex pattern="\.\./\.\./${manual.modules}/" replace="reference/" flags="g" />
-                    <replaceregex pattern="\[([^]]*)]\(\.\./(embed/|guarantees)[^)]*\)" replace="\1 (in the source tree)" flags="g" />
+                    <replacestring from="../embed/operate.md" to="reference/embedded.md" />
+                    <replaceregex pattern="\[([^]]*)]\(\.\./guarantees[^)]*\)" replace="\1 (in the source tree)" flags="g" />
                   </filterchain>
                 </copy>
                 <!-- The specifications that are kept beside their code. -->
@@ -200,6 +201,12 @@
                   <filterchain>
                     <replaceregex pattern="(\.\./)+${manual.modules}/" replace="" flags="g" />
                     <replaceregex pattern="(\.\./)+docs/operate/" replace="../" flags="g" />
+                  </filterchain>
+                </copy>
+                <copy file="${manual.root}/docs/embed/operate.md" tofile="${manual.dir}/docs/reference/embedded.md" encoding="UTF-8">
+                  <filterchain>
+                    <replaceregex pattern="(\.\./)+${manual.modules}/" replace="" flags="g" />
+                    <replacestring from="../operate/" to="../" />
                   </filterchain>
                 </copy>
                 <!-- A link to a page that is not in the zip becomes plain text. -->
