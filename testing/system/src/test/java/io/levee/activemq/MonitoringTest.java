@@ -1,6 +1,5 @@
 package io.levee.activemq;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.Checkout;
