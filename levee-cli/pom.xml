@@ -171,6 +171,59 @@
             </configuration>
           </execution>
           <execution>
+            <!-- Gathers the operator's pages, and adjusts their links to the zip's layout. ManualTest checks the links. -->
+            <id>manual</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${assembly.skipAssembly}</skip>
+              <target>
+                <property name="manual.root" location="${maven.multiModuleProjectDirectory}" />
+                <property name="manual.dir" location="${project.build.directory}/manual" />
+                <property name="manual.modules" value="(levee-cli|store-leveldb|integrations/monitor|testing/conformance)" />
+                <delete dir="${manual.dir}" />
+                <copy todir="${manual.dir}/docs" encoding="UTF-8">
+                  <fileset dir="${manual.root}/docs/operate" />
+                  <filterchain>
+                    <replaceregex pattern="\.\./\.\./${manual.modules}/" replace="reference/" flags="g" />
+                    <replacestring from="../embed/operate.md" to="reference/embedded.md" />
+                    <replaceregex pattern="\[([^]]*)]\(\.\./guarantees[^)]*\)" replace="\1 (in the source tree)" flags="g" />
+                  </filterchain>
+                </copy>
+                <!-- The specifications that are kept beside their code. -->
+                <copy todir="${manual.dir}/docs/reference" encoding="UTF-8" flatten="true">
+                  <filelist dir="${manual.root}/levee-cli" files="export-format.md json-output.md" />
+                  <filelist dir="${manual.root}/store-leveldb" files="backup-format.md older-formats.md repair-rules.md" />
+                  <filelist dir="${manual.root}/integrations/monitor" files="metrics.md" />
+                  <filelist dir="${manual.root}/testing/conformance" files="kahadb-differences.md tested-versions.md" />
+                  <filterchain>
+                    <replaceregex pattern="(\.\./)+${manual.modules}/" replace="" flags="g" />
+                    <replaceregex pattern="(\.\./)+docs/operate/" replace="../" flags="g" />
+                  </filterchain>
+                </copy>
+                <copy file="${manual.root}/docs/embed/operate.md" tofile="${manual.dir}/docs/reference/embedded.md" encoding="UTF-8">
+                  <filterchain>
+                    <replaceregex pattern="(\.\./)+${manual.modules}/" replace="" flags="g" />
+                    <replacestring from="../operate/" to="../" />
+                  </filterchain>
+                </copy>
+                <!-- A link to a page that is not in the zip becomes plain text. -->
+                <copy todir="${manual.dir}" encoding="UTF-8">
+                  <filelist dir="${manual.root}" files="CHANGELOG.md SECURITY.md" />
+                  <filterchain>
+                    <tokenfilter>
+                      <filetokenizer />
+                      <replaceregex pattern="\[([^]]*)]\((?!docs/operate/|#)[^)]*\)" replace="\1" flags="g" />
+                      <replacestring from="](docs/operate/" to="](docs/" />
+                    </tokenfilter>
+                  </filterchain>
+                </copy>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <id>sbom-and-checksums</id>
             <phase>package</phase>
             <goals>
