@@ -35,11 +35,14 @@ final class PendingValue {
                 .array());
   }
 
-  /** About how much of a batch's buffer it needs. */
+  /** How much of a batch's buffer it needs at most. Too little would double that buffer. */
   int bufferBytes(int keyLength) {
-    return isDeleted()
-        ? Batch.deleteBytes(keyLength)
-        : Batch.bufferBytes(keyLength, own.length + (shared == null ? 0 : shared.remaining()));
+    if (isDeleted()) {
+      return Batch.deleteBytes(keyLength);
+    }
+    return shared == null
+        ? Batch.bufferBytes(keyLength, own.length)
+        : Batch.bufferBytes(keyLength, shared.remaining() + own.length) + own.length;
   }
 
   void addTo(Batch batch, byte[] key) {
