@@ -1,18 +1,13 @@
 package io.levee.leveldb.change;
 
 import io.levee.leveldb.change.Image.UnfinishedContent;
-import io.levee.leveldb.key.ChunkRecord;
 import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.PendingValue;
 import io.levee.leveldb.key.UnfinishedRecord;
 import io.levee.store.Bytes;
-import java.nio.ByteBuffer;
 
 /** The changes to large bodies, which are stored in chunks. */
 public sealed interface ContentChange extends Change {
-
-  private static void putChunk(WriteSet out, byte[] key, ByteBuffer piece) {
-    out.put(key, piece, ChunkRecord.seal(key, piece));
-  }
 
   /**
    * A large body that was in memory was cut into chunks.
@@ -28,7 +23,8 @@ public sealed interface ContentChange extends Change {
       int ordinal = 0;
       for (int from = 0; from < body.size(); from += chunkBytes) {
         int length = Math.min(chunkBytes, body.size() - from);
-        putChunk(out, Keys.chunk(contentId, ordinal++), body.asBuffer().slice(from, length));
+        byte[] key = Keys.chunk(contentId, ordinal++);
+        out.put(key, PendingValue.chunk(key, body, from, length));
       }
     }
 
@@ -64,16 +60,19 @@ public sealed interface ContentChange extends Change {
    *
    * @param contentId the id of the body
    * @param ordinal the number of the piece, from 0
-   * @param bytes the piece; may be empty when it is the last
+   * @param bytes contains the piece
+   * @param from where the piece begins in them
+   * @param length of the piece; may be 0 when it is the last
    * @param last whether the body ends with it
    */
-  record ChunkWritten(long contentId, int ordinal, ByteBuffer bytes, boolean last)
+  record ChunkWritten(long contentId, int ordinal, Bytes bytes, int from, int length, boolean last)
       implements ContentChange {
 
     @Override
     public void writeTo(WriteSet out) {
-      if (bytes.hasRemaining()) {
-        putChunk(out, Keys.chunk(contentId, ordinal), bytes);
+      if (length > 0) {
+        byte[] key = Keys.chunk(contentId, ordinal);
+        out.put(key, PendingValue.chunk(key, bytes, from, length));
       }
     }
 
@@ -83,9 +82,9 @@ public sealed interface ContentChange extends Change {
       image.putUnfinished(
           contentId,
           new UnfinishedContent(
-              before.size() + bytes.remaining(),
+              before.size() + length,
               before.chunkBytes(),
-              before.chunkCount() + (bytes.hasRemaining() ? 1 : 0),
+              before.chunkCount() + (length > 0 ? 1 : 0),
               last));
     }
   }

@@ -1,15 +1,17 @@
 package io.levee.leveldb.change;
 
-import java.nio.ByteBuffer;
+import io.levee.leveldb.key.PendingValue;
 
 /** Takes the keys that a change writes; they are applied together or not at all. */
 public interface WriteSet {
 
   /** Puts a sealed value. */
-  void put(byte[] key, byte[] sealed);
+  default void put(byte[] key, byte[] sealed) {
+    put(key, PendingValue.of(sealed));
+  }
 
-  /** Puts a value that is kept apart from its seal, and is not copied. */
-  void put(byte[] key, ByteBuffer value, byte[] seal);
+  /** Puts a value that may share its bytes. */
+  void put(byte[] key, PendingValue value);
 
   /** Deletes a key. An absent key is not an error. */
   void delete(byte[] key);

@@ -3,7 +3,6 @@ package io.levee.leveldb.key;
 import io.levee.store.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 
 /**
  * A piece of a large body: the bytes as they are, and the seal.
@@ -15,11 +14,6 @@ public record ChunkRecord(Bytes bytes) {
   /** The stored form under {@code key}. */
   public byte[] toBytes(byte[] key) {
     return new FieldWriter(bytes.size() + Seal.SEAL_BYTES).raw(bytes).sealed(key);
-  }
-
-  /** What follows {@code piece} in its stored form, for a writer that does not copy the piece. */
-  public static byte[] seal(byte[] key, ByteBuffer piece) {
-    return new FieldWriter(Seal.SEAL_BYTES).u32(Seal.checksum(key, piece.duplicate())).toArray();
   }
 
   /** Reads the stored form without a copy. */

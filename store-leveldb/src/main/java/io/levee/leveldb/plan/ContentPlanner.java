@@ -14,7 +14,6 @@ import io.levee.store.Message;
 import io.levee.store.Receipt.Status;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -100,7 +99,12 @@ final class ContentPlanner {
     }
     draft.add(
         new ChunkWritten(
-            intent.contentId(), intent.ordinal(), intent.bytes().asBuffer(), intent.last()));
+            intent.contentId(),
+            intent.ordinal(),
+            intent.bytes(),
+            0,
+            intent.bytes().size(),
+            intent.last()));
     draft.outcome(Status.APPLIED, null);
   }
 
@@ -117,9 +121,9 @@ final class ContentPlanner {
     int ordinal = 0;
     do {
       int length = Math.min(content.chunkBytes(), intent.bytes().size() - at);
-      ByteBuffer chunk = intent.bytes().asBuffer().slice(at, length);
+      boolean last = at + length == content.size();
+      draft.add(new ChunkWritten(content.contentId(), ordinal++, intent.bytes(), at, length, last));
       at += length;
-      draft.add(new ChunkWritten(content.contentId(), ordinal++, chunk, at == content.size()));
     } while (at < content.size());
     draft.outcome(Status.APPLIED, null);
   }

@@ -11,6 +11,7 @@ import io.levee.leveldb.change.UnknownNames;
 import io.levee.leveldb.change.WriteSet;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.PendingValue;
 import io.levee.leveldb.key.QueueSchedule;
 import io.levee.leveldb.key.RedeliveryRecord;
 import io.levee.store.Bytes;
@@ -19,7 +20,6 @@ import io.levee.store.Position;
 import io.levee.store.Receipt.Outcome;
 import io.levee.store.Receipt.Status;
 import io.levee.store.StoreException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -343,15 +343,9 @@ public final class Draft implements WriteSet {
   }
 
   @Override
-  public void put(byte[] key, byte[] sealed) {
-    plannedBytes += key.length + sealed.length;
-    writes.put(Bytes.wrap(key), new PendingValue(null, sealed));
-  }
-
-  @Override
-  public void put(byte[] key, ByteBuffer value, byte[] seal) {
-    plannedBytes += key.length + value.remaining() + seal.length;
-    writes.put(Bytes.wrap(key), new PendingValue(value, seal));
+  public void put(byte[] key, PendingValue value) {
+    plannedBytes += key.length + value.size();
+    writes.put(Bytes.wrap(key), value);
   }
 
   @Override

@@ -5,8 +5,8 @@ import io.levee.engine.Engine;
 import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
 import io.levee.leveldb.change.WriteSet;
+import io.levee.leveldb.key.PendingValue;
 import io.levee.store.Bytes;
-import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -70,13 +70,8 @@ public final class PendingView implements WriteSet {
   }
 
   @Override
-  public void put(byte[] key, byte[] sealed) {
-    written.put(Bytes.wrap(key), new PendingValue(null, sealed));
-  }
-
-  @Override
-  public void put(byte[] key, ByteBuffer value, byte[] seal) {
-    written.put(Bytes.wrap(key), new PendingValue(value, seal));
+  public void put(byte[] key, PendingValue value) {
+    written.put(Bytes.wrap(key), value);
   }
 
   @Override

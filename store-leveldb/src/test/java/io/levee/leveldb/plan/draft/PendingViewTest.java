@@ -3,6 +3,9 @@ package io.levee.leveldb.plan.draft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.engine.Batch;
+import io.levee.leveldb.key.ChunkRecord;
+import io.levee.leveldb.key.PendingValue;
+import io.levee.store.Bytes;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -13,15 +16,18 @@ class PendingViewTest {
 
   @Test
   void aSharedValueIsReadWithItsSeal() {
-    view.put(new byte[] {1}, ByteBuffer.wrap(new byte[] {1, 2, 3}, 1, 2), new byte[] {9});
+    byte[] key = {1};
+    view.put(key, PendingValue.chunk(key, Bytes.utf8("abcd"), 1, 2));
 
-    assertThat(view.get(new byte[] {1})).contains(new byte[] {2, 3, 9});
-    assertThat(view.get(new byte[] {1})).contains(new byte[] {2, 3, 9});
+    byte[] stored = new ChunkRecord(Bytes.utf8("bc")).toBytes(key);
+    assertThat(view.get(key)).contains(stored);
+    assertThat(view.get(key)).contains(stored);
   }
 
   @Test
   void aLargeBatchWithASharedValueIsAllocatedOnce() {
-    view.put(new byte[] {1}, ByteBuffer.allocate(64 << 10), new byte[4]);
+    byte[] first = {1};
+    view.put(first, PendingValue.chunk(first, Bytes.wrap(new byte[8_000]), 0, 8_000));
     for (int key = 0; key < 1_000; key++) {
       view.put(ByteBuffer.allocate(4).putInt(key).array(), new byte[1_000]);
     }
