@@ -94,7 +94,7 @@ class HeadlineChartTest {
 
     assertThat(report()).isZero();
 
-    assertThat(values()).containsExactly("2.00×", "0.25×", "1.20×");
+    assertThat(values()).containsExactly("2.00×", "0.25×", "1.10×", "1.20×", "0.60×");
     assertThat(texts("text"))
         .contains(
             "One sender, a listener*",

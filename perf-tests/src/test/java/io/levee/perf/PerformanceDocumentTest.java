@@ -81,8 +81,8 @@ class PerformanceDocumentTest {
     assertThat(text(RESULTS).replaceAll("\\s+", " "))
         .contains(
             coldTrials,
-            "%d to %d rounds of %.0f s"
-                .formatted(workload.rounds(), workload.caps().rounds(), workload.seconds()),
+            "%d rounds of %.0f s".formatted(workload.rounds(), workload.seconds()),
+            "%d rounds".formatted(Workload.named("headline-everyday").rounds()),
             "at most %.0f s".formatted(workload.caps().warmUpSeconds()));
   }
 

@@ -45,9 +45,6 @@ public final class HeadlineChart {
           new Series(Rival.BARE_JOURNAL, Phase.STEADY, "#666d75"),
           new Series(Rival.ARTEMIS, Phase.STEADY, "#b85c00"));
 
-  /** The everyday rows have no others, and would make the chart too tall for more. */
-  private static final List<Series> EVERYDAY = SERIES.subList(1, 3);
-
   /** For a run that has none of the others. */
   private static final List<Series> OTHER_LEVEES =
       List.of(
@@ -67,15 +64,14 @@ public final class HeadlineChart {
   private final List<Row> rows;
   private final double axisEnd;
   private final int top;
-  private final int rowHeight;
+
   private final int bottom;
   private final StringJoiner body = new StringJoiner("\n", "", "\n");
   private final StringBuilder description = new StringBuilder("Above 1, Levee is faster.");
 
   private HeadlineChart(List<Panel> panels) {
     this.panels = panels;
-    List<Series> rivals = measured(workloads().contains(Headline.EVERYDAY) ? EVERYDAY : SERIES);
-    series = rivals.isEmpty() ? measured(OTHER_LEVEES) : rivals;
+    series = measured(SERIES).isEmpty() ? measured(OTHER_LEVEES) : measured(SERIES);
     if (series.isEmpty()) {
       throw new IllegalArgumentException(
           "the chart needs a result of %s with Levee and a peer to compare it with; run 'levee perf run headline'"
@@ -88,8 +84,19 @@ public final class HeadlineChart {
     // All panels have one scale, so that their bars can be compared.
     axisEnd = Math.ceil(ratios(rows, series).map(Ratio::median).reduce(2.0, Math::max));
     top = 70 + 18 * ((series.size() + 1) / 2);
-    rowHeight = 10 + BAR_STEP * series.size();
-    bottom = top + rowHeight * rows.size();
+    bottom = rowTop(rows.size());
+  }
+
+  /** A row has a bar for each series that ran on any disk. */
+  private List<Series> seriesOf(Row row) {
+    return series.stream()
+        .filter(each -> ratios(List.of(row), List.of(each)).findAny().isPresent())
+        .toList();
+  }
+
+  private int rowTop(int index) {
+    return top
+        + rows.stream().limit(index).mapToInt(row -> 10 + BAR_STEP * seriesOf(row).size()).sum();
   }
 
   /**
@@ -159,7 +166,11 @@ public final class HeadlineChart {
       text(34 + 400 * (i % 2), 50 + 18 * (i / 2), "", "Against " + label(series.get(i)));
     }
     for (int i = 0; i < rows.size(); i++) {
-      text(LEFT - 12, top + rowHeight * (i + 0.5) + 4, "text-anchor='end'", rows.get(i).label());
+      text(
+          LEFT - 12,
+          (rowTop(i) + rowTop(i + 1)) / 2.0 + 4,
+          "text-anchor='end'",
+          rows.get(i).label());
     }
     for (int i = 0; i < panels.size(); i++) {
       panel(panels.get(i), LEFT + PANEL_STEP * i);
@@ -194,8 +205,9 @@ public final class HeadlineChart {
     rect(left, top, PANEL_WIDTH, bottom - top, "#f0f2f4");
     for (int i = 0; i < rows.size(); i++) {
       description.append(" %s; %s:".formatted(disk, rows.get(i).label()));
-      for (int j = 0; j < series.size(); j++) {
-        bar(panel, rows.get(i), series.get(j), left, top + rowHeight * i + 5 + BAR_STEP * j);
+      List<Series> bars = seriesOf(rows.get(i));
+      for (int j = 0; j < bars.size(); j++) {
+        bar(panel, rows.get(i), bars.get(j), left, rowTop(i) + 5 + BAR_STEP * j);
       }
     }
     rect(left + width(1) - 0.75, top - 3, 1.5, bottom - top + 6, "#1f2328");
