@@ -36,7 +36,8 @@ class PendingViewTest {
     view.drainTo(batch, (key, deleted) -> {});
 
     Batch.Cursor cursor = batch.cursor();
-    assertThat(cursor.next() && cursor.next()).isTrue();
+    assertThat(cursor.next()).isTrue(); // the shared value
+    assertThat(cursor.next()).isTrue();
     assertThat(cursor.valueView().array().length).isLessThan(batch.sizeBytes());
   }
 }
