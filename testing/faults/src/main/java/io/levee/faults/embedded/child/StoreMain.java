@@ -124,7 +124,8 @@ public final class StoreMain {
   }
 
   private void open(Path home, Settings chosen, String archive) throws Exception {
-    settings = chosen;
+    // A store may age before it gets its archive, and has none to wake until then.
+    settings = archive.isEmpty() ? chosen.with(Setting.ARCHIVE_WAKE_COMMITS, 0) : chosen;
     Optional<Path> directory = Optional.of(archive).filter(name -> !name.isEmpty()).map(Path::of);
     frontEnd =
         settings.is(Setting.BROKER)
