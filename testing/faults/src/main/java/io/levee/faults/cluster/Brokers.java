@@ -64,6 +64,7 @@ public class Brokers implements Topology {
     settings =
         TestCluster.in(directory)
             .classPath(run.build().classPath())
+            .jvmOptions(run.classOptions().toArray(String[]::new))
             .with(Setups.DUPLICATES_TO_DEAD_LETTERS);
     run.options()
         .optional(Options.INDEX)

@@ -5,6 +5,7 @@ import io.levee.faults.history.Finding;
 import io.levee.faults.history.History;
 import io.levee.faults.system.Build;
 import io.levee.faults.system.Child;
+import io.levee.faults.system.ClassArchive;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -101,6 +102,11 @@ public final class Run {
     return runner.shared(type, factory);
   }
 
+  /** Returns the options that shorten the start of a JVM on {@link #build}. */
+  public List<String> classOptions() {
+    return runner.classes.map(ClassArchive::jvmOption).stream().toList();
+  }
+
   /** Starts a JVM that ends with the series. Its first argument is the history's file. */
   public Child launch(
       String log,
@@ -109,7 +115,8 @@ public final class Run {
       Class<?> main,
       Object... arguments)
       throws IOException {
-    Launcher launcher = build().launcher(jvmOptions, main, history.file().toString());
+    Launcher launcher =
+        build().with(classOptions()).launcher(jvmOptions, main, history.file().toString());
     launcher.arguments(Stream.of(arguments).map(Object::toString).toList());
     children.removeIf(Child::hasEnded);
     children.add(new Child(launcher, directory.resolve(log), listener));

@@ -5,6 +5,7 @@ import io.levee.faults.history.Event;
 import io.levee.faults.history.Finding;
 import io.levee.faults.history.History;
 import io.levee.faults.system.Build;
+import io.levee.faults.system.ClassArchive;
 import io.levee.faults.system.Directories;
 import java.io.Closeable;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -51,10 +53,14 @@ public final class Runner<T extends Topology> {
 
   private static final int SHOWN_FINDINGS = 10;
 
+  /** A shorter run starts too few JVMs to gain from a {@link ClassArchive}. */
+  private static final int ROUNDS_TO_SHARE_CLASSES = 10;
+
   final Campaign<T> campaign;
   final Options options;
   final PrintStream out;
   final Tally tally = new Tally();
+  Optional<ClassArchive> classes = Optional.empty();
   private final Path work;
   private final List<Fault<? super T>> faults = new ArrayList<>();
   private final Map<Class<?>, AutoCloseable> shared = new HashMap<>();
@@ -93,6 +99,9 @@ public final class Runner<T extends Topology> {
               options.optional(Options.CHECKOUT).map(Path::of),
               options.optional(Options.INDEX),
               scratch);
+      if (options.rounds() >= ROUNDS_TO_SHARE_CLASSES) {
+        classes = Optional.of(new ClassArchive(build, scratch));
+      }
       List<Callable<Boolean>> all = new ArrayList<>();
       for (int number = options.number(Options.FROM) / length;
           (long) number * length < options.rounds();
@@ -288,6 +297,9 @@ public final class Runner<T extends Topology> {
     tally.add("rounds", good ? "good" : "bad", 1);
     if (length >= options.rounds()) { // the lines of parallel series would only mix
       out.printf(Locale.ROOT, "  %s, %.1f s%n", title, (System.nanoTime() - start) / 1e9);
+    }
+    if (good && classes.isPresent()) {
+      classes.get().update();
     }
     return good;
   }

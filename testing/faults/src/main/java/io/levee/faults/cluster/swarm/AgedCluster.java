@@ -65,14 +65,11 @@ public final class AgedCluster extends Brokers {
     "-Xmn96m",
     "-XX:C1MaxInlineSize=10",
     "-XX:+UnlockDiagnosticVMOptions",
-    "-XX:-BytecodeVerificationRemote",
-    "-Xlog:cds*=off"
+    "-XX:-BytecodeVerificationRemote"
   };
 
   final Overlap overlap;
   private final Run run;
-  private final Path classOptions;
-  private final Path recording;
   private final Map<String, Integer> exits = new HashMap<>();
   private boolean aged;
   private long roundStartMillis = System.currentTimeMillis();
@@ -83,16 +80,10 @@ public final class AgedCluster extends Brokers {
   public AgedCluster(Run run) throws IOException {
     super(run, Shape.CLUSTER, run.directory());
     this.run = run;
-    recording = run.directory().resolve("recording.jsa");
-    classOptions =
-        Files.writeString(
-            run.directory().resolve("jvm.options"),
-            "\"-XX:ArchiveClassesAtExit=" + recording + "\"");
     settings()
         .with(broker -> OverlapAgent.watch(broker.getPersistenceAdapter()))
         .with(LogOnDataDisk::install)
         .jvmOptions(SHORT_LIVED_JVM)
-        .jvmOptions("@" + classOptions)
         .adapter("electionTimeoutMillis", ELECTION_TIMEOUT_MILLIS)
         .adapter("clientInactivityTimeoutMillis", 2_000)
         .adapter("stallTimeoutMillis", STALL_TIMEOUT_MILLIS)
@@ -117,16 +108,9 @@ public final class AgedCluster extends Brokers {
       run.setPace(Pace.FULL);
       run.await("a backlog", () -> Progress.commits(run) >= AGEING_COMMITS);
       run.setPace(Pace.IDLE);
-      active()
-          .terminate(); // its JVM writes a class archive as it exits, which all later starts use
-      Path archive = Files.move(recording, recording.resolveSibling("classes.jsa"));
-      Files.writeString(classOptions, "\"-XX:SharedArchiveFile=" + archive + "\"");
-      startStopped();
-      recovery().await();
-      cluster().onExit(this::restartAfterExit);
-    } else {
-      recovery().await();
     }
+    recovery().await();
+    cluster().onExit(this::restartAfterExit); // an exit before the first fault fails the run
   }
 
   /** Starts a node again, as systemd would. */
