@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Shares the classes of a campaign's JVMs, because loading them is most of the CPU time of a round.
+ * Shares the classes of a campaign's JVMs, because loading them is much of the CPU time of a round.
  * Each JVM lists what it loads, and later ones start from an archive of those lists.
  */
 public final class ClassArchive {
