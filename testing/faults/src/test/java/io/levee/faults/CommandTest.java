@@ -9,6 +9,7 @@ import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Round;
 import io.levee.faults.harness.Run;
 import io.levee.faults.harness.Topology;
+import io.levee.faults.harness.Workload;
 import io.levee.faults.history.Finding;
 import io.levee.faults.system.Directories;
 import java.io.IOException;
@@ -80,11 +81,53 @@ class CommandTest {
         .contains(
             "LOST in round 3", "--seed=7", "--from=2 --rounds=4", "5 good rounds, 1 bad series");
     assertThat(steps).filteredOn("end"::equals).hasSize(2);
-    Path kept = Path.of(printed.replaceAll("(?s).*kept:  (\\S+).*", "$1"));
+    Path kept = kept(printed);
     assertThat(kept.resolve("history.txt"))
         .content()
         .contains("FAULT round 3: a b", "LOST FINDING");
     Directories.delete(kept.getParent());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 0", "true, 1"})
+  void aWorkloadCanAskForTheLastChecksOfABadSeries(boolean asks, int ends) throws IOException {
+    Campaign<Topology> campaign = campaign(0).workload((run, unused) -> new Losing(run, asks));
+    String printed = run(List.of(campaign), Command.BAD, "test --rounds 1");
+
+    assertThat(printed.contains("LOST at the end")).isEqualTo(asks);
+    assertThat(printed).contains("rounds: bad=1");
+    assertThat(steps).filteredOn("end"::equals).hasSize(ends);
+    Directories.delete(kept(printed).getParent());
+  }
+
+  @Test
+  void aFindingAtTheEndCountsAgainstTheLastRound() throws IOException {
+    Campaign<Topology> campaign = campaign(-1).workload((run, unused) -> new Losing(run, false));
+    String printed = run(List.of(campaign), Command.BAD, "test --rounds 3");
+
+    assertThat(printed).contains("2 good rounds, 1 bad series");
+    Directories.delete(kept(printed).getParent());
+  }
+
+  @Test
+  void aRunThatInjectsNothingIsNoSuccess() {
+    Campaign<Topology> campaign = campaign(-1).plan((round, faults, random) -> List.of());
+
+    assertThat(run(List.of(campaign), Command.CANNOT_RUN, "test")).contains("No round had a fault");
+  }
+
+  private static Path kept(String printed) {
+    return Path.of(printed.replaceAll("(?s).*kept:  (\\S+).*", "$1"));
+  }
+
+  private record Losing(Run run, boolean finishesAfterFailure) implements Workload {
+    @Override
+    public void start() {}
+
+    @Override
+    public void finish() {
+      run.history().report(Finding.LOST, "at the end");
+    }
   }
 
   @Test

@@ -16,6 +16,11 @@ public record Progress(Duration limit) implements Check<Object> {
   /** The first of these can belong to transactions that began before the fault. */
   private static final int COMMITS = 5;
 
+  /** Returns the one among the campaign's checks, or else {@link #EVENTUALLY}. */
+  public static Progress of(Run run) {
+    return run.check(Progress.class).orElse(EVENTUALLY);
+  }
+
   @Override
   public void afterRound(Run run, Object topology) throws Exception {
     await(run);

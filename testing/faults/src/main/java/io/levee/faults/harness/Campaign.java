@@ -2,9 +2,11 @@ package io.levee.faults.harness;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 
@@ -79,7 +81,14 @@ public final class Campaign<T extends Topology> {
   /** Lets the seed choose the order of the faults. A fault that is listed twice comes twice. */
   public Campaign<T> shuffled() {
     shuffled = true;
-    return this;
+    return plan((round, all, random) -> List.of(deal(all, round)));
+  }
+
+  /** Returns the fault of a turn. Each pass has every fault once, in an order of its own. */
+  public static <F> F deal(List<F> faults, int turn) {
+    List<F> pass = new ArrayList<>(faults);
+    Collections.shuffle(pass, new Random(turn / pass.size()));
+    return pass.get(turn % pass.size());
   }
 
   public Campaign<T> plan(Plan<T> chosen) {

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -146,6 +147,11 @@ public final class Run {
         .findFirst()
         .orElseThrow(
             () -> new IllegalStateException("Add the workload " + type + " to the campaign"));
+  }
+
+  /** Returns the campaign's check of a type. */
+  public <C> Optional<C> check(Class<C> type) {
+    return runner.campaign.checks.stream().filter(type::isInstance).map(type::cast).findFirst();
   }
 
   public void setPace(Workload.Pace pace) {

@@ -1,12 +1,17 @@
 package io.levee.faults.harness;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
 import io.levee.faults.history.Entry;
 import io.levee.faults.history.Event;
 import io.levee.faults.history.Finding;
 import io.levee.faults.history.History;
 import io.levee.faults.system.Build;
+import io.levee.faults.system.Child;
 import io.levee.faults.system.ClassArchive;
 import io.levee.faults.system.Directories;
+import io.levee.faults.system.ScratchFileSystem;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -115,12 +120,18 @@ public final class Runner<T extends Topology> {
     } finally {
       // Each series must get to end its processes and unmount its disks.
       pool.shutdownNow();
-      pool.awaitTermination(1, TimeUnit.MINUTES);
-      closeShared();
-      Directories.delete(memory == null ? scratch : memory);
-      Directories.delete(scratch);
+      pool.awaitTermination(Run.LIMIT.toSeconds(), TimeUnit.SECONDS);
+      out.print(tally);
+      try {
+        closeShared();
+      } finally {
+        ScratchFileSystem.unmountAndDelete(memory == null ? scratch : memory);
+        ScratchFileSystem.unmountAndDelete(scratch);
+      }
     }
-    out.print(tally);
+    if (bad == 0 && !faults.isEmpty() && !tally.has("faults")) {
+      throw new IllegalArgumentException("No round had a fault that applies");
+    }
     out.printf(
         "%s: %d good rounds, %d bad series, %d s%n",
         campaign.name(),
@@ -204,7 +215,6 @@ public final class Runner<T extends Topology> {
       plans.add(campaign.plan.draw(round, faults, random(round).split()));
     }
     Path directory = Files.createDirectory(work.resolve("series-" + series));
-    List<Entry> findings;
     try (History history = new History(directory.resolve("history.txt"))) {
       Run run =
           new Run(
@@ -213,26 +223,23 @@ public final class Runner<T extends Topology> {
               directory,
               history,
               plans.stream().<Fault<?>>flatMap(List::stream).toList());
-      try {
-        if (campaign.host.isPresent() && !nested) {
-          campaign.host.get().run(run);
-        } else {
-          runRounds(run, first, plans);
-        }
-      } catch (InterruptedException e) {
-        throw e;
-      } catch (Exception | AssertionError | LinkageError e) {
-        report(run, e);
+      if (campaign.host.isPresent() && !nested) {
+        attempt(run, () -> campaign.host.get().run(run));
+      } else {
+        attempt(run, () -> runRounds(run, first, plans));
       }
-      findings = history.findings();
-      for (Path inMemory : run.memoryDirectories) {
-        if (!findings.isEmpty() || options.flag(Options.KEEP)) {
-          Directories.copy(inMemory, directory.resolve(inMemory.getFileName()));
-        }
-        Directories.delete(inMemory);
-      }
+      attempt(run, () -> leaveMemory(run));
+      return new Result(series, history.findings(), directory);
     }
-    return new Result(series, findings, directory);
+  }
+
+  private void leaveMemory(Run run) throws IOException {
+    for (Path inMemory : run.memoryDirectories) {
+      if (!run.history().findings().isEmpty() || options.flag(Options.KEEP)) {
+        Directories.copy(inMemory, run.directory().resolve(inMemory.getFileName()));
+      }
+      Directories.delete(inMemory);
+    }
   }
 
   private boolean conclude(Result result, Consumer<Result> listener) throws IOException {
@@ -259,19 +266,25 @@ public final class Runner<T extends Topology> {
         for (Workload workload : run.workloads) {
           workload.start();
         }
-        boolean good = settle(run, topology);
+        boolean good = attempt(run, () -> settle(run, topology));
         for (int i = 0; i < plans.size() && good; i++) {
           good = runRound(run, topology, first + i, plans.get(i));
         }
-        if (good) {
-          for (Workload workload : run.workloads) {
-            workload.finish();
-          }
-          for (Check<? super T> check : campaign.checks) {
-            check.atEnd(run, topology);
-          }
+        boolean finishes = good || run.workloads.stream().anyMatch(Workload::finishesAfterFailure);
+        if (finishes && !attempt(run, () -> finish(run, topology)) && good) {
+          tally.add("rounds", "good", -1); // the last round gets the blame
+          tally.add("rounds", "bad", 1);
         }
       }
+    }
+  }
+
+  private void finish(Run run, T topology) throws Exception {
+    for (Workload workload : run.workloads) {
+      workload.finish();
+    }
+    for (Check<? super T> check : campaign.checks) {
+      check.atEnd(run, topology);
     }
   }
 
@@ -292,14 +305,24 @@ public final class Runner<T extends Topology> {
     run.history().write(History.CAMPAIGN, Entry.NONE, Event.FAULT, title);
     SplittableRandom random = random(number);
     random.split(); // the plan has used this one
-    inject(new Round<>(run, topology, number, plan, random.split()), plan.iterator());
-    boolean good = settle(run, topology);
+    Round<T> round = new Round<>(run, topology, number, plan, random.split());
+    boolean good =
+        attempt(
+            run,
+            () -> {
+              inject(round, plan.iterator());
+              settle(run, topology);
+            });
     tally.add("rounds", good ? "good" : "bad", 1);
     if (length >= options.rounds()) { // the lines of parallel series would only mix
       out.printf(Locale.ROOT, "  %s, %.1f s%n", title, (System.nanoTime() - start) / 1e9);
     }
-    if (good && classes.isPresent()) {
-      classes.get().update();
+    try {
+      if (good && classes.isPresent()) {
+        classes.get().update();
+      }
+    } catch (IOException e) {
+      run.print("the JVMs start more slowly, without a new class archive: " + e.getMessage());
     }
     return good;
   }
@@ -322,7 +345,7 @@ public final class Runner<T extends Topology> {
     }
   }
 
-  private boolean settle(Run run, T topology) throws Exception {
+  private void settle(Run run, T topology) throws Exception {
     topology.recover();
     for (Workload workload : run.workloads) {
       workload.resume();
@@ -331,6 +354,21 @@ public final class Runner<T extends Topology> {
       check.afterRound(run, topology);
     }
     run.requireAlive();
+  }
+
+  /** Reports a failure of {@code step}, and returns whether the series is still good. */
+  private static boolean attempt(Run run, Child.Task step)
+      throws IOException, InterruptedException {
+    try {
+      step.run();
+    } catch (InterruptedException e) {
+      throw e;
+    } catch (Exception | AssertionError | LinkageError e) {
+      if (Thread.interrupted()) { // the end of the run has caused it
+        throw new InterruptedException(History.describe(e));
+      }
+      report(run, e);
+    }
     return run.history().findings().isEmpty();
   }
 
@@ -342,8 +380,8 @@ public final class Runner<T extends Topology> {
           error instanceof TimeoutException || error.getCause() instanceof TimeoutException;
       run.history().report(late ? Finding.STALLED : Finding.FAILED, History.describe(error));
     }
-    try (PrintWriter trace =
-        new PrintWriter(Files.newBufferedWriter(run.directory().resolve("error.txt")))) {
+    Path file = run.directory().resolve("error.txt");
+    try (PrintWriter trace = new PrintWriter(Files.newBufferedWriter(file, CREATE, APPEND))) {
       error.printStackTrace(trace);
     }
   }

@@ -25,6 +25,10 @@ public final class Tally {
     return groups.getOrDefault(group, Map.of()).getOrDefault(what.toString(), 0L);
   }
 
+  synchronized boolean has(String group) {
+    return groups.containsKey(group);
+  }
+
   /** Writes the counts for {@link #addAll} in another process. */
   public synchronized void write(Path file) throws IOException {
     List<String> lines = new ArrayList<>();

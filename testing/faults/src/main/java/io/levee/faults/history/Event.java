@@ -18,8 +18,6 @@ public enum Event {
   WRITE,
   /** The subject is a read of a whole store, and the detail a part of what it has found. */
   FOUND,
-  /** The store has confirmed the first phase of the transaction. */
-  PREPARED,
   /** The client was told that the transaction committed. */
   COMMITTED,
   /** The client was told that the transaction rolled back. */

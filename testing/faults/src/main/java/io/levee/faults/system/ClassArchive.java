@@ -8,6 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Shares the classes of a campaign's JVMs, because loading them is much of the CPU time of a round.
@@ -17,6 +18,8 @@ public final class ClassArchive {
 
   /** Fewer are not worth the seconds that a new archive takes. */
   private static final int MIN_NEW_ENTRIES = 1_000;
+
+  private static final Pattern NUMBER = Pattern.compile(" id: .*");
 
   private final Build build;
   private final Path directory;
@@ -46,7 +49,7 @@ public final class ClassArchive {
       // The last line may be torn. Newer JDKs number the classes, differently in each list.
       lines.stream()
           .limit(Math.max(0, lines.size() - 1))
-          .forEach(line -> entries.add(line.replaceFirst(" id: .*", "")));
+          .forEach(line -> entries.add(NUMBER.matcher(line).replaceFirst("")));
       Files.delete(list);
     }
     if (entries.size() - archived >= MIN_NEW_ENTRIES) {

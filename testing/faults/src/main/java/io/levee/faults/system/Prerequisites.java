@@ -23,8 +23,7 @@ public final class Prerequisites {
     }
   }
 
-  /** Returns whether {@code program} is on the path. */
-  public static boolean exists(String program) {
+  private static boolean exists(String program) {
     return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
         .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
   }

@@ -1,5 +1,6 @@
 package io.levee.faults.system;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.levee.testkit.process.ChildProcess;
@@ -14,12 +15,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /** A tmpfs, or a file system on a loop device, mounted below a working directory. */
 public final class ScratchFileSystem {
 
+  private static final Path MOUNTS = Path.of("/proc/self/mounts");
   private static final int UNMOUNT_ATTEMPTS = 50;
   private static final long FILL_MARGIN_BYTES = 24 << 20;
   private static final String FREEZE_UNTIL_END_OF_INPUT =
@@ -177,6 +180,21 @@ public final class ScratchFileSystem {
     if (!mounted) {
       throw new IllegalStateException(mountPoint + " is not mounted");
     }
+  }
+
+  /** Deletes a directory, although an interrupted series may have left mounts below it. */
+  public static void unmountAndDelete(Path directory) throws IOException {
+    if (Files.exists(MOUNTS)) {
+      List<String> mounts = Files.readAllLines(MOUNTS, ISO_8859_1);
+      Collections.reverse(mounts);
+      for (String mount : mounts) {
+        String point = mount.split(" ", -1)[1];
+        if (point.startsWith(directory + "/")) {
+          Launcher.of("umount", "--lazy", point).run();
+        }
+      }
+    }
+    Directories.delete(directory);
   }
 
   /** Does nothing if the file system is not mounted. */
