@@ -50,7 +50,7 @@ public class Brokers implements Topology {
   /** The images are sparse. */
   private static final long DISK_BYTES = 4L << 30;
 
-  private final Run run;
+  protected final Run run;
   private final Shape shape;
   private final ClusterBuilder settings;
   private final Network network = new Network();

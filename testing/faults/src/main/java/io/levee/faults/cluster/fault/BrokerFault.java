@@ -7,6 +7,7 @@ import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Need;
 import io.levee.faults.harness.Round;
 import io.levee.faults.harness.Run;
+import io.levee.faults.harness.Workload;
 import io.levee.faults.harness.Workload.Pace;
 import io.levee.faults.history.Finding;
 import io.levee.faults.system.Network;
@@ -15,6 +16,7 @@ import io.levee.system.TestBroker;
 import io.levee.system.TestCluster;
 import java.io.IOException;
 import java.util.Set;
+import java.util.SplittableRandom;
 
 /**
  * The faults that hit brokers under load. {@link Brokers#recover} starts the nodes that a fault
@@ -62,36 +64,41 @@ public enum BrokerFault implements Fault<Brokers> {
       return isolateLeader(round);
     }
     Brokers brokers = round.topology();
+    TestCluster cluster = brokers.cluster();
     burst(round);
     TestBroker active = brokers.active();
     switch (this) {
       case KILL -> active.kill();
       case RESTART -> active.terminate();
-      case ALL_KILL -> brokers.cluster().kill();
-      case POWER_CUT -> brokers.cutPower(brokers.cluster().nodes());
+      case ALL_KILL -> cluster.kill();
+      case POWER_CUT -> {
+        cluster.pause(); // one by one, the others could finish their syncs
+        brokers.cutPower(cluster.nodes());
+      }
       default -> active.dropConnections();
     }
     round.run().setPace(Pace.LIGHT);
     // Without the former leader, its disk cannot make up for a commit that the others have lost.
     boolean othersFirst =
-        !active.isStarted() && brokers.cluster().nodes().size() > 1 && round.random().nextBoolean();
-    if (othersFirst) {
-      for (TestBroker other : brokers.cluster().others(active)) {
-        if (!other.isStarted()) {
-          other.launch();
-        }
-      }
-      Progress.EVENTUALLY.await(round.run());
-    }
+        !active.isStarted() && cluster.nodes().size() > 1 && round.random().nextBoolean();
     round.run().count("restarts", othersFirst ? "after-failover" : "at-once");
-    brokers.startStopped();
-    return Heal.NONE;
+    for (TestBroker node : othersFirst ? cluster.others(active) : cluster.nodes()) {
+      if (!node.isStarted()) {
+        node.launch();
+      }
+    }
+    // The round's later faults meet the failover.
+    return othersFirst ? () -> Progress.of(round.run()).await(round.run()) : Heal.NONE;
   }
 
   /** Lets the clients run at full speed for a random time, so that the fault finds open commits. */
-  private static void burst(Round<?> round) throws InterruptedException {
+  private static void burst(Round<?> round) throws Exception {
     round.run().setPace(Pace.FULL);
     Thread.sleep(round.random().nextInt(50, 400));
+    SplittableRandom aims = round.random().split();
+    for (Workload workload : round.run().workloads()) {
+      workload.aim(aims);
+    }
   }
 
   private Heal isolateLeader(Round<? extends Brokers> round) throws Exception {

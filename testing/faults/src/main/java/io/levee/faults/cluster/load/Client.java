@@ -63,7 +63,7 @@ public class Client {
   }
 
   /** Commits, and tells a lost reply from a rollback. */
-  static Event commit(Session session) throws JMSException {
+  public static Event commit(Session session) throws JMSException {
     try {
       session.commit();
       return Event.COMMITTED;

@@ -217,6 +217,10 @@ public abstract class QueueClients implements Workload {
   abstract class Looping extends Client implements Client.Work {
     private final Gate gate;
     volatile boolean stopping;
+
+    /** Whether it waits for the broker to store what it has sent. */
+    volatile boolean storing;
+
     final CountDownLatch connected = new CountDownLatch(1);
 
     Looping(String name, String url, Gate gate) throws JMSException {
@@ -278,12 +282,13 @@ public abstract class QueueClients implements Workload {
                 new Item(labels(target, sequence).get(0), name, sequence),
                 traffic.bodyBytes().getAsInt()));
         message.setLongProperty(SEQUENCE, sequence++);
+        storing = !session.getTransacted();
         producer.send(destination(target), message);
       }
-      history.end(
-          name,
-          transaction,
-          session.getTransacted() ? QueueClients.this.commit(session) : Event.COMMITTED);
+      storing = true;
+      Event outcome = session.getTransacted() ? QueueClients.this.commit(session) : Event.COMMITTED;
+      storing = false;
+      history.end(name, transaction, outcome);
       if (sequence >= traffic.limit()) {
         stopping = true;
       }

@@ -80,6 +80,9 @@ public final class Queues extends QueueClients {
   private static final String LARGE_MESSAGES = "large-messages";
   private static final int BACKLOG_TRANSACTION_SIZE = 200;
 
+  /** About the duration of a heavy commit. */
+  private static final int AIM_MILLIS = 2_000;
+
   private final Callable<TestCluster> brokers;
   private final SplittableRandom random;
   private final List<Looping> probes = new ArrayList<>();
@@ -194,6 +197,19 @@ public final class Queues extends QueueClients {
   public synchronized void setPace(Pace next) {
     pace = next;
     notifyAll();
+  }
+
+  /** Looks at random times, so that the fault can meet any step of a heavy sender's commit. */
+  @Override
+  public void aim(SplittableRandom own) throws InterruptedException {
+    List<Looping> heavy = senders.stream().filter(sender -> Kind.isHeavy(sender.name)).toList();
+    long start = System.nanoTime();
+    while (!heavy.isEmpty() && heavy.stream().noneMatch(sender -> sender.storing)) {
+      requireNoError();
+      Finding.STALLED.unless(
+          System.nanoTime() - start < Run.LIMIT.toNanos(), "No heavy sender began a commit");
+      Thread.sleep(own.nextInt(AIM_MILLIS));
+    }
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.levee.faults.check.Delivery.Violation;
 import io.levee.faults.check.Stores;
 import io.levee.faults.history.Body;
 import io.levee.faults.history.Event;
+import io.levee.faults.history.Finding;
 import io.levee.faults.history.Item;
 import io.levee.faults.history.Operation;
 import io.levee.faults.history.Rule;
@@ -26,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Checks a restored store against a {@link History}. Clients learn no commit numbers, so the times
@@ -80,8 +83,14 @@ record RestoreOracle(List<Operation> operations, Function<Rule, Set<String>> rul
                     cut.add(operation("" + cut.size(), List.of(), List.of(item), Event.UNKNOWN)));
       }
     }
-    cut.add(operation("restored", List.of(), content, Event.COMMITTED));
-    return new Delivery(cut, rules).violations();
+    Operation restored = operation("restored", List.of(), content, Event.COMMITTED);
+    cut.add(restored);
+    // The split receipts are not in the order of their consumption, so only the content has one.
+    Predicate<Violation> ofOrder = each -> each.finding() == Finding.OUT_OF_ORDER;
+    return Stream.concat(
+            new Delivery(cut, rules).violations().stream().filter(ofOrder.negate()),
+            new Delivery(List.of(restored), rules).violations().stream().filter(ofOrder))
+        .toList();
   }
 
   private static Operation operation(String id, List<Item> sends, List<Item> receives, Event end) {

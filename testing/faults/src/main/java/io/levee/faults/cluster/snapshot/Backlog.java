@@ -54,8 +54,8 @@ public final class Backlog implements Workload {
         .adapter("electionTimeoutMillis", 3_000)
         .adapter("raftLogRetention", retentionBytes);
     Path first = Files.createDirectories(brokers.cluster().nodes().get(0).directory());
-    try (TestCluster single =
-        TestCluster.in(run.directory().resolve("seed")).unreplicated().defaultJvm().build()) {
+    Brokers seed = new Brokers(run, Brokers.Shape.SINGLE, run.directory().resolve("seed"));
+    try (TestCluster single = seed.settings().defaultJvm().build()) {
       TestBroker broker = single.launch();
       append(broker, count, () -> {});
       broker.terminate();

@@ -69,7 +69,6 @@ public final class AgedCluster extends Brokers {
   };
 
   final Overlap overlap;
-  private final Run run;
   private final Map<String, Integer> exits = new HashMap<>();
   private boolean aged;
   private long roundStartMillis = System.currentTimeMillis();
@@ -79,7 +78,6 @@ public final class AgedCluster extends Brokers {
 
   public AgedCluster(Run run) throws IOException {
     super(run, Shape.CLUSTER, run.directory());
-    this.run = run;
     settings()
         .with(broker -> OverlapAgent.watch(broker.getPersistenceAdapter()))
         .with(LogOnDataDisk::install)

@@ -57,10 +57,6 @@ public enum DiskFault implements Fault<AgedCluster> {
   }
 
   boolean hitsRunningNode() {
-    return this == STORE_RUNNING || this == FULL || isHang();
-  }
-
-  boolean isHang() {
-    return this == HUNG || this == HUNG_WITH_LOG;
+    return this == STORE_RUNNING || this == FULL || this == HUNG || this == HUNG_WITH_LOG;
   }
 }

@@ -7,6 +7,7 @@ import io.levee.faults.archive.DamagedFile;
 import io.levee.faults.cluster.Brokers;
 import io.levee.faults.cluster.Recovery;
 import io.levee.faults.cluster.load.Queues;
+import io.levee.faults.harness.Campaign;
 import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Round;
 import io.levee.faults.harness.Run;
@@ -87,14 +88,17 @@ public final class SharedArchive implements Workload {
         .adapter("archiveRetentionMillis", RETENTION_MILLIS);
   }
 
-  /** Gives each round the next fault, and every second one a fault of the archive before that. */
+  /**
+   * Gives each round a fault, and every second one a fault of the archive before that. All pairs
+   * come in turn, as long as the lengths of the two lists have no common divisor.
+   */
   public static <T extends Brokers> List<Fault<? super T>> plan(
       int round, List<Fault<? super T>> faults, SplittableRandom unused) {
-    // The offset pairs each fault with each fault of the archive.
-    Fault<? super T> fault = faults.get((round + round / (2 * faults.size())) % faults.size());
+    int turn = round / 2;
+    DiskOutage outage = new DiskOutage(FAULTS.get(turn % FAULTS.size()));
     return round % 2 == 0
-        ? List.of(fault)
-        : List.of(new DiskOutage(FAULTS.get(round / 2 % FAULTS.size())), fault);
+        ? List.of(Campaign.deal(faults, turn))
+        : List.of(outage, faults.get(turn % faults.size()));
   }
 
   @Override

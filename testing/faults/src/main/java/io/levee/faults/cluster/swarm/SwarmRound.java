@@ -8,7 +8,6 @@ import io.levee.faults.harness.Round;
 import io.levee.faults.harness.Run;
 import io.levee.faults.harness.Workload.Pace;
 import io.levee.store.cluster.ClusterStatus;
-import io.levee.system.ClusterBuilder;
 import io.levee.system.TestBroker;
 import io.levee.system.TestCluster;
 import java.io.Closeable;
@@ -123,7 +122,7 @@ final class SwarmRound {
             .leader()
             .orElseThrow()
             .nodeId();
-    leader = cluster.nodes().get(ClusterBuilder.NODE_IDS.indexOf(id));
+    leader = cluster.node(id);
     List<TestBroker> followers = new ArrayList<>(cluster.others(leader));
     third = followers.remove(random.nextInt(followers.size()));
     victim = plan.onLeader() ? leader : followers.get(0);

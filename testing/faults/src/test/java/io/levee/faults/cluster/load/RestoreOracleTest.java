@@ -41,6 +41,18 @@ class RestoreOracleTest {
         .isEqualTo(expected);
   }
 
+  @ParameterizedTest
+  @CsvSource({"UNKNOWN, 20, ''", "COMMITTED, 28, 1"})
+  void aReceiptOfUnconfirmedSendsIsInOrder(Event firstSend, long secondSend, String content) {
+    List<Operation> history =
+        List.of(
+            operation("1", "", firstSend, 10),
+            operation("2", "", Event.COMMITTED, secondSend),
+            operation("", "12", Event.COMMITTED, 30));
+    RestoreOracle other = new RestoreOracle(history, oracle.rules());
+    assertThat(other.violations(items(content), new Moment(1, 32, 32))).isEmpty();
+  }
+
   private static Operation operation(String sends, String receives, Event outcome, long began) {
     Instant start = Instant.ofEpochMilli(began);
     return new Operation(
