@@ -39,6 +39,9 @@ final class ClientStack implements Workload {
   /** Above the transaction managers' recovery times. */
   private static final Duration RECOVERY_LIMIT = Duration.ofSeconds(40);
 
+  /** Each look opens a connection. */
+  private static final long RECOVERY_POLL_MILLIS = 100;
+
   private final Run run;
   private final Brokers brokers;
   private final Trials trials;
@@ -130,7 +133,12 @@ final class ClientStack implements Workload {
     BrokerInspector broker = new BrokerInspector(brokers.cluster());
     workers.closeClients();
     run.reaches(CLOSE_LIMIT, workers::haveClosedClients);
-    run.reaches(RECOVERY_LIMIT, () -> broker.prepared().isEmpty());
+    run.reaches(
+        RECOVERY_LIMIT,
+        () -> {
+          Thread.sleep(RECOVERY_POLL_MILLIS);
+          return broker.prepared().isEmpty();
+        });
     for (Xid branch : broker.prepared()) {
       Mark.IN_DOUBT.write(run.history(), History.CAMPAIGN, trials.current(), branch);
     }

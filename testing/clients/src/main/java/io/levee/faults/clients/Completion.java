@@ -68,8 +68,10 @@ final class Completion {
     List<Watch> open = new ArrayList<>(trials.lanes().stream().map(Watch::new).toList());
     while (!open.isEmpty()) {
       collect();
+      int stalled = reopened.size();
       for (Watch watch : List.copyOf(open)) {
-        if (watch.isOver()) {
+        // Giving up a lane can take seconds, in which the others may have had results.
+        if (reopened.size() == stalled && watch.isOver()) {
           open.remove(watch);
         }
       }

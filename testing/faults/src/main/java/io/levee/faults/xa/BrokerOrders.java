@@ -1,7 +1,9 @@
 package io.levee.faults.xa;
 
+import io.levee.faults.check.Delivery;
 import io.levee.faults.cluster.BrokerInspector;
 import io.levee.faults.cluster.Brokers;
+import io.levee.faults.cluster.load.QueueClients;
 import io.levee.faults.harness.Run;
 import io.levee.faults.history.Body;
 import io.levee.faults.history.Finding;
@@ -15,8 +17,6 @@ import org.apache.activemq.command.ActiveMQMessage;
 
 /** Orders in the queues of {@link Brokers}, for JMS clients. It owns its database. */
 abstract class BrokerOrders extends XaOrders {
-
-  private static final String DEAD_LETTERS = "ActiveMQ.DLQ";
 
   final Brokers brokers;
 
@@ -63,13 +63,14 @@ abstract class BrokerOrders extends XaOrders {
   }
 
   final void reportDeadLetters() throws Exception {
-    for (Message letter : inspector().drain(DEAD_LETTERS)) {
+    List<Delivery.Violation> letters = new ArrayList<>();
+    for (Message letter : inspector().drain(QueueClients.DEAD_LETTERS)) {
       Item item = Body.read(letter.getBody(byte[].class));
       String cause = letter.getStringProperty(ActiveMQMessage.DLQ_DELIVERY_FAILURE_CAUSE_PROPERTY);
       history.consumed(AUDIT, List.of(item));
-      history.report(Finding.DEAD_LETTERED, item + ": " + cause);
-      history.trace(item).forEach(line -> history.note("  " + line));
+      letters.add(new Delivery.Violation(Finding.DEAD_LETTERED, item, String.valueOf(cause)));
     }
+    Delivery.report(history, letters);
   }
 
   private BrokerInspector inspector() throws IOException {

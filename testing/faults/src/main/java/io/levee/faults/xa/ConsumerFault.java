@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.SplittableRandom;
 
 /** The faults of a {@link ConsumerMain}. All but {@link #KILL} are database events. */
@@ -49,9 +48,7 @@ enum ConsumerFault implements Fault<Database> {
       if (usual.isEmpty() || (selected && round % nth == nth - 1)) {
         return List.of(rare);
       }
-      int turn = selected ? round - round / nth : round;
-      Collections.shuffle(usual, new Random(turn / usual.size())); // varies what follows what
-      return List.of(usual.get(turn % usual.size()));
+      return List.of(Campaign.deal(usual, selected ? round - round / nth : round));
     };
   }
 

@@ -76,7 +76,8 @@ final class HaltedOrders extends XaOrders {
 
   private Child launch(CrashPoint point, CrashMain.Task task) throws IOException {
     Object[] arguments = {log, database.url(), plan.rig(), plan.seed(), point, task};
-    return run.launch("output", List.of(), line -> false, CrashMain.class, arguments);
+    List<String> options = List.of("-XX:+ErrorFileToStdout"); // a failed round keeps its output
+    return run.launch("output", options, line -> false, CrashMain.class, arguments);
   }
 
   private void awaitExit(Child child, int expected) throws InterruptedException {

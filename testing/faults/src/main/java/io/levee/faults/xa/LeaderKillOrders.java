@@ -1,5 +1,6 @@
 package io.levee.faults.xa;
 
+import io.levee.faults.check.Delivery;
 import io.levee.faults.cluster.Brokers;
 import io.levee.faults.harness.Run;
 import io.levee.faults.history.Event;
@@ -82,6 +83,15 @@ final class LeaderKillOrders extends BrokerOrders {
       consume(role.invoices(), false);
     }
     reportDeadLetters();
+    // A later round would drain what this leader withholds.
+    recordRows();
+    Delivery.report(history, new Delivery(history).violations());
+  }
+
+  /** Each round has its own audit. */
+  @Override
+  public boolean finishesAfterFailure() {
+    return false;
   }
 
   /** Serves the clients until they have carried out the command. */

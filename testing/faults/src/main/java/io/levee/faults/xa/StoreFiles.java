@@ -73,7 +73,7 @@ record StoreFiles(Path directory) {
   void audit(History history) {
     history.consumed(XaOrders.AUDIT, read(XaOrders.ORDERS));
     history.consumed(XaOrders.AUDIT, read(XaOrders.INVOICES));
-    history.report(Finding.INCONSISTENT, "faults in the store", Stores.faults(directory));
+    Stores.faults(directory).forEach(fault -> history.report(Finding.INCONSISTENT, fault));
   }
 
   /** Ends each prepared branch as an operator would, who reads the decisions in {@code log}. */

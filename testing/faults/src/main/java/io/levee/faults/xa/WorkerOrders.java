@@ -9,7 +9,6 @@ import io.levee.faults.harness.Run;
 import io.levee.faults.history.Body;
 import io.levee.faults.history.Event;
 import io.levee.faults.history.Finding;
-import io.levee.faults.history.History;
 import io.levee.faults.history.Item;
 import io.levee.faults.system.Child;
 import io.levee.system.Logins;
@@ -21,7 +20,6 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
-import jakarta.jms.TransactionRolledBackException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -222,13 +220,7 @@ final class WorkerOrders extends BrokerOrders {
         to.send(JmsMessages.delayed(JmsMessages.message(session, Body.of(copy, 0)), own));
       }
       if (count > 0) {
-        try {
-          session.commit();
-          history.end(FORWARDER, id, Event.COMMITTED);
-        } catch (TransactionRolledBackException e) {
-          // The client also throws this if a failover has lost the reply.
-          history.write(FORWARDER, id, Event.UNKNOWN, History.describe(e));
-        }
+        history.end(FORWARDER, id, Client.commit(session));
       }
     }
   }

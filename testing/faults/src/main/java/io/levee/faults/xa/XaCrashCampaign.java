@@ -6,6 +6,7 @@ import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Options;
 import io.levee.faults.harness.Run;
 import io.levee.faults.harness.Runner;
+import io.levee.faults.history.Entry;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -117,9 +118,7 @@ public final class XaCrashCampaign {
       throw new UncheckedIOException("Cannot move " + result.directory() + " to " + saved, e);
     }
     String faults =
-        result.findings().stream()
-            .map(finding -> finding.subject() + " " + finding.detail())
-            .collect(Collectors.joining("\n    "));
+        result.findings().stream().map(Entry::detail).collect(Collectors.joining("\n    "));
     out.printf("%s: FAILED%n    %s%n    kept in %s%n", title, faults, saved);
   }
 }

@@ -10,6 +10,7 @@ import io.levee.faults.history.Item;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -28,6 +29,8 @@ abstract class XaOrders implements Workload {
   /** The client that empties the queues and reads the table. */
   static final String AUDIT = "audit";
 
+  private static final String LOG = "coordinator's log";
+
   /** Requires that recovery has left nothing in the store, the database or a transaction log. */
   static final Check<Object> NOTHING_IN_DOUBT =
       (run, topology) -> run.workload(XaOrders.class).reportInDoubt();
@@ -36,7 +39,7 @@ abstract class XaOrders implements Workload {
   record InDoubt(String place, String name) {
     @Override
     public String toString() {
-      return "in the " + place + ": " + name;
+      return (place.equals(LOG) ? "in the " : "in doubt in the ") + place + ": " + name;
     }
   }
 
@@ -46,6 +49,7 @@ abstract class XaOrders implements Workload {
   final SplittableRandom random;
 
   private final Set<Path> logs = new LinkedHashSet<>();
+  private final List<Item> recordedRows = new ArrayList<>();
 
   XaOrders(Run run, Database database) {
     this.run = run;
@@ -76,7 +80,21 @@ abstract class XaOrders implements Workload {
   @Override
   public final void finish() throws Exception {
     drain();
-    history.consumed(AUDIT, database.rows());
+    recordRows();
+  }
+
+  /** A stall must not hide a loss. */
+  @Override
+  public boolean finishesAfterFailure() {
+    return true;
+  }
+
+  /** Records the rows that are new since the last call as consumed. */
+  final void recordRows() throws SQLException {
+    List<Item> rows = new ArrayList<>(database.rows());
+    recordedRows.forEach(rows::remove); // once each, so that a second copy stays
+    recordedRows.addAll(rows);
+    history.consumed(AUDIT, rows);
   }
 
   /** Returns the directory for the log of a transaction manager. */
@@ -91,7 +109,7 @@ abstract class XaOrders implements Workload {
     Set<InDoubt> found = new LinkedHashSet<>();
     database.prepared().forEach(name -> found.add(new InDoubt("database", name)));
     for (Path log : logs) {
-      Decisions.in(log).forEach(name -> found.add(new InDoubt("coordinator's log", name)));
+      Decisions.in(log).forEach(name -> found.add(new InDoubt(LOG, name)));
     }
     return found;
   }
@@ -104,6 +122,6 @@ abstract class XaOrders implements Workload {
   }
 
   final void reportInDoubt() throws Exception {
-    history.report(Finding.IN_DOUBT, "after recovery", inDoubt());
+    inDoubt().forEach(each -> history.report(Finding.IN_DOUBT, each.toString()));
   }
 }

@@ -132,9 +132,11 @@ class OrderChecksTest extends HistoryCase {
         .run(result -> findings.addAll(result.findings()));
 
     assertThat(findings)
-        .singleElement()
-        .asString()
-        .contains("IN_DOUBT", "recovery: 3,", "message store: ", "database: LEFT_OVER", "log: 0_1");
+        .extracting(each -> each.subject() + " " + each.detail().replaceFirst("BranchInfo.*", "B"))
+        .containsExactly(
+            "IN_DOUBT in doubt in the message store: B",
+            "IN_DOUBT in doubt in the database: LEFT_OVER",
+            "IN_DOUBT in the coordinator's log: 0_1");
   }
 
   @Test

@@ -29,8 +29,6 @@ public final class Workers {
           "-Xmx512m",
           "-XX:+ExitOnOutOfMemoryError",
           "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
-          "-Dorg.slf4j.simpleLogger.showDateTime=true",
-          "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS",
           // With the defaults, a branch would stay in doubt for minutes.
           "-DRecoveryEnvironmentBean.periodicRecoveryPeriod=3",
           "-DJTAEnvironmentBean.orphanSafetyInterval=5000");
