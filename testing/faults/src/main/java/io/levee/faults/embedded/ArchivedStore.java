@@ -194,8 +194,11 @@ public final class ArchivedStore extends Embedded {
   @Override
   public void close() throws IOException {
     try (volume) {
-      volume.resume(); // a child cannot end while it waits for the disk
-      super.close();
+      try {
+        volume.resume(); // a child cannot end while it waits for the disk
+      } finally {
+        super.close();
+      }
       if (Files.isSymbolicLink(volume.archive())) {
         Directories.copy(volume.archive().toRealPath(), scratch("archive"));
       }

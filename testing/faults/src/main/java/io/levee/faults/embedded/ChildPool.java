@@ -55,6 +55,7 @@ final class ChildPool implements AutoCloseable {
   /** Takes back a child that has no open store. Its log must not vanish with its series. */
   synchronized void release(boolean broker, StoreChild child) {
     if (child.process().hasEnded() || uses.merge(child, 1, Integer::sum) > MAX_USES) {
+      forget(child);
       child.close();
     } else {
       child.process().logTo(Path.of("/dev/null"));

@@ -163,11 +163,7 @@ final class DamagedCopies {
 
   private Reply read(StoreChild child, List<String> reads) throws InterruptedException {
     reads.add(store.newRead());
-    Reply reply =
-        child.call("read", reads.get(reads.size() - 1)).requireAlive("a read of a damaged store");
-    Finding.FAILED.unless(
-        reply.isDone() || reply.text().matches("(CORRUPT|STORE_FAILED) .*"), reply.text());
-    return reply;
+    return child.call("read", reads.get(reads.size() - 1)).requireDoneOrDamaged();
   }
 
   /** Judges a refused open by the fingerprints of the files before and after it. */

@@ -184,7 +184,7 @@ final class DamagedStore {
           .tool("discard", store.settings.store(repaired), store.settings)
           .require("a clean-up after a repair");
       String read = store.inspect(repaired);
-      oracle.checkBodies("a clean-up", store.prefix.content(read));
+      oracle.checkCleanUp(store.prefix.content(saved), store.prefix.content(read));
       store.prefix.adopt(read);
     }
     return repaired;

@@ -42,6 +42,7 @@ public class Embedded implements Topology {
   private static final Option FRONT_END =
       Option.choice("--front-end", "how clients use the store", "any", "embedded", "broker");
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
+  private static final Duration PROMPT_LIMIT = Duration.ofSeconds(35);
   private static final long RESERVE_BYTES = 16 << 20;
 
   final Run run;
@@ -230,6 +231,7 @@ public class Embedded implements Topology {
   final StoreChild launch(Launcher launcher) throws IOException {
     StoreChild child =
         new StoreChild(launcher, run.history(), run.directory().resolve("store.log"));
+    child.setPromptLimit(combined ? Run.LIMIT : PROMPT_LIMIT);
     children.add(child);
     return child;
   }
@@ -293,7 +295,7 @@ public class Embedded implements Topology {
 
   final StoreChild startIn(StoreChild child) throws IOException, InterruptedException {
     beginOpen(child);
-    child.reply(Run.LIMIT).require("a start without damage");
+    child.promptReply().require("a start without damage");
     read().require("a read without damage");
     return child;
   }

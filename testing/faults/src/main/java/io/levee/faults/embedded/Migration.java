@@ -34,7 +34,10 @@ public final class Migration {
   static void interrupt(Embedded main, int round, SplittableRandom random) throws Exception {
     // Housekeeping would expire recorded messages.
     Settings settings =
-        main.settings.with(Setting.BROKER, false).with(Setting.HOUSEKEEPING_MILLIS, 0);
+        main.settings
+            .with(Setting.BROKER, false)
+            .with(Setting.ROCKSDB, false)
+            .with(Setting.HOUSEKEEPING_MILLIS, 0);
     try (Embedded store = new Embedded(main, settings, "m" + round + "r")) {
       Optional<Path> checkout = main.run.options().optional(BASELINE).map(Path::of);
       if (checkout.isPresent()) {

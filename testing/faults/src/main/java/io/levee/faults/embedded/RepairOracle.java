@@ -156,6 +156,16 @@ final class RepairOracle {
     return lost;
   }
 
+  /** Ending the branches and removing the delayed messages must cost no plain message. */
+  void checkCleanUp(List<Cell> before, List<Cell> after) {
+    checkBodies("a clean-up", after);
+    report(
+        Finding.LOST,
+        "a clean-up",
+        "loses",
+        filter(destroyed(before, after), Names::isPlainMessage));
+  }
+
   /** Checks that each cell was written like this, and is there once. */
   void checkBodies(String action, List<Cell> content) {
     report(

@@ -8,13 +8,13 @@ import io.levee.faults.embedded.child.StoreChild.Reply;
 import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Need;
 import io.levee.faults.harness.Round;
-import io.levee.faults.harness.Run;
 import io.levee.faults.history.Finding;
 import io.levee.faults.system.Child;
 import io.levee.faults.system.Directories;
 import io.levee.faults.system.IoFault;
 import io.levee.faults.system.ScratchFileSystem;
 import io.levee.faults.system.SlowDisk;
+import io.levee.testkit.process.Platform;
 import java.io.Closeable;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,7 +127,7 @@ public enum StoreFault implements Fault<Embedded> {
   /** A format 1 store has a LevelDB index. */
   @Override
   public boolean appliesTo(Embedded store) {
-    return this != KILL_IN_MIGRATION || !store.settings.is(Setting.ROCKSDB);
+    return this != KILL_IN_MIGRATION || Platform.hasLevelDb();
   }
 
   boolean mayEndProcess() {
@@ -307,10 +307,13 @@ public enum StoreFault implements Fault<Embedded> {
   /** Opens, uses and closes the store in a child that meets errors. Returns how it has reacted. */
   private static String runThrough(Embedded store, StoreChild child, Load load) throws Exception {
     store.beginOpen(child);
-    List<Reply> replies = new ArrayList<>(List.of(child.reply(Run.LIMIT)));
+    List<Reply> replies = new ArrayList<>(List.of(child.promptReply()));
     String reaction = "open-refused";
     if (replies.get(0).isDone()) {
       Reply read = store.read();
+      if (!store.settings.is(Setting.BROKER)) {
+        read.requireDoneOrDamaged();
+      }
       Reply work = load.run(child);
       Finding.FAILED.unless(
           read.isDone() || child.confirmations() == 0, "It commits after " + read.text());

@@ -101,6 +101,14 @@ class RepairOracleTest extends HistoryCase {
   }
 
   @Test
+  void aCleanUpMustKeepWhatTheRepairSaved() {
+    flip(250).checkCleanUp(cells(1), cells(1));
+    assertThat(findings()).isEmpty();
+    flip(250).checkCleanUp(cells(1), cells());
+    assertThat(findings()).isEqualTo("LOST");
+  }
+
+  @Test
   void aSecondCopyMustBeUsed() {
     copies.add(record(key(2), name(2), TABLE, 0));
     Report report = oneLost("'destination':'q','lane':0,'sequence':2,'messageId':'ID:2'");

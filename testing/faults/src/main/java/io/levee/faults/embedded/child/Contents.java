@@ -5,6 +5,7 @@ import io.levee.activemq.offline.OfflineStore;
 import io.levee.activemq.schema.BrokerCollections;
 import io.levee.faults.check.Prefix.Cell;
 import io.levee.faults.history.Finding;
+import io.levee.faults.system.Child;
 import io.levee.store.BranchInfo;
 import io.levee.store.DelayedJob;
 import io.levee.store.Destination;
@@ -33,11 +34,6 @@ import org.apache.activemq.util.ByteSequence;
 
 /** One complete read of a store whose writers rest. Delayed messages may arrive meanwhile. */
 public final class Contents {
-
-  /** A part of a read. */
-  interface Part {
-    void read() throws Exception;
-  }
 
   static final String SCHEDULER = "JMS";
 
@@ -81,9 +77,9 @@ public final class Contents {
   }
 
   /** Continues after a refusal, because what follows may still have wrong bytes. */
-  void attempt(Part part) {
+  void attempt(Child.Task part) {
     try {
-      part.read();
+      part.run();
     } catch (Exception e) {
       failures.add(e);
     }

@@ -38,6 +38,9 @@ final class Output {
   private static final boolean WRITEV = Boolean.getBoolean(StoreChild.WRITEV_PROPERTY);
   private static final FileOutputStream OUT = new FileOutputStream(FileDescriptor.out);
 
+  /** A broker may wrap the store's exception in any other, but the embedded store may not. */
+  static volatile boolean embedded;
+
   private Output() {}
 
   /** Keeps the log from splitting a line. */
@@ -78,7 +81,8 @@ final class Output {
     if (failure instanceof StoreException refusal) {
       return refusal.code().name();
     }
-    return failure.getCause() == null ? OTHER : code(failure.getCause());
+    boolean leaked = embedded && failure instanceof RuntimeException;
+    return leaked || failure.getCause() == null ? OTHER : code(failure.getCause());
   }
 
   static synchronized void print(String text) {

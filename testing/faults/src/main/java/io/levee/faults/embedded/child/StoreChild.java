@@ -74,6 +74,13 @@ public final class StoreChild implements AutoCloseable {
       return this;
     }
 
+    /** Throws unless a read has succeeded, or has failed with a code for a bad disk. */
+    public Reply requireDoneOrDamaged() {
+      requireAlive("a read of a bad disk");
+      Finding.FAILED.unless(isDone() || text.matches("(CORRUPT|STORE_FAILED) .*"), text);
+      return this;
+    }
+
     /** Returns whether it has failed, but not with an exception of the store. */
     public boolean isForeignFailure() {
       return status == Status.FAILED && text.startsWith(Output.OTHER);
@@ -85,6 +92,7 @@ public final class StoreChild implements AutoCloseable {
   }
 
   private static final Pattern WARNING = Pattern.compile("(WARN|ERROR) io\\.levee.*");
+  private static final Set<String> PROMPT = Set.of("open", "read", "close");
 
   private final Child process;
   private final AtomicLong confirmations = new AtomicLong();
@@ -93,6 +101,7 @@ public final class StoreChild implements AutoCloseable {
   private volatile History history;
   private volatile Optional<String> failure = Optional.empty();
   private volatile boolean stopped;
+  private volatile Duration promptLimit = Run.LIMIT;
   private int commands;
 
   /** {@code launcher} starts {@link StoreMain} with {@link #JVM_OPTIONS}. */
@@ -167,7 +176,17 @@ public final class StoreChild implements AutoCloseable {
   /** Sends a command and waits for its reply. */
   public Reply call(Object... words) throws InterruptedException {
     submit(words);
-    return reply(Run.LIMIT);
+    return PROMPT.contains(words[0].toString()) ? promptReply() : reply(Run.LIMIT);
+  }
+
+  /** Waits for the reply to an open, a read or a close. */
+  public Reply promptReply() throws InterruptedException {
+    return reply(promptLimit);
+  }
+
+  /** Shortens the time that an open, a read or a close may take. */
+  public void setPromptLimit(Duration limit) {
+    promptLimit = limit;
   }
 
   /** Returns how many transactions and XA phases the process has confirmed. */

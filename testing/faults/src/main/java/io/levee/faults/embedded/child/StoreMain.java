@@ -127,6 +127,7 @@ public final class StoreMain {
     // A store may age before it gets its archive, and has none to wake until then.
     settings = archive.isEmpty() ? chosen.with(Setting.ARCHIVE_WAKE_COMMITS, 0) : chosen;
     Optional<Path> directory = Optional.of(archive).filter(name -> !name.isEmpty()).map(Path::of);
+    Output.embedded = !settings.is(Setting.BROKER);
     frontEnd =
         settings.is(Setting.BROKER)
             ? new BrokerFrontEnd(home, settings, directory)

@@ -6,6 +6,7 @@ import io.levee.faults.check.Prefix.Mode;
 import io.levee.faults.embedded.child.Settings.Setting;
 import io.levee.faults.history.Event;
 import io.levee.faults.history.Finding;
+import io.levee.faults.system.Child;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,11 +22,6 @@ import java.util.concurrent.locks.LockSupport;
  * behind on the slow ones, so most segments end up with a few live messages among many dead ones.
  */
 final class Writer {
-
-  /** Sends, puts and receives within a transaction. */
-  interface Work {
-    void run() throws Exception;
-  }
 
   private static final String FAST = "fast-";
   private static final String XA = "xa";
@@ -162,7 +158,7 @@ final class Writer {
 
   private void prepare() {
     String branch = id + "." + read + ".x" + ++counter;
-    Work work =
+    Child.Task work =
         () -> {
           for (int left = random.nextInt(1, 4); left > 0; left--) {
             sendNowOrLater(XA);
@@ -209,7 +205,7 @@ final class Writer {
 
   /** Commits words such as {@code +QUEUE=SIZE}, which sends, and {@code -QUEUE=COUNT}. */
   void commit(List<String> words) {
-    Work work =
+    Child.Task work =
         () -> {
           for (String word : words) {
             Cell cell = Cell.parse(word.substring(1));
@@ -294,7 +290,7 @@ final class Writer {
   }
 
   /** Records the transaction before it ends, and then its answer. Returns whether it succeeded. */
-  private boolean transact(Mode mode, String branch, Work work) {
+  private boolean transact(Mode mode, String branch, Child.Task work) {
     added.clear();
     received.clear();
     jmsIds.setLength(0);
