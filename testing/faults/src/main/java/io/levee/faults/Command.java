@@ -20,7 +20,9 @@ public final class Command {
   /** The exit status if the campaign found a fault. */
   public static final int BAD = 1;
 
-  /** The exit status after bad input, or if this machine cannot run the campaign. */
+  /**
+   * The exit status after bad input or an interrupt, or if this machine cannot run the campaign.
+   */
   public static final int CANNOT_RUN = 3;
 
   private Command() {}
@@ -73,6 +75,8 @@ public final class Command {
       return run(campaign, new Options(campaign, words.subList(1, words.size())), out) ? GOOD : BAD;
     } catch (IllegalArgumentException e) {
       out.println("campaign: " + e.getMessage() + ". See scripts/campaign [NAME] --help.");
+    } catch (InterruptedException e) {
+      out.println(name + ": interrupted");
     } catch (Exception e) {
       out.println(name + ": cannot run: " + History.describe(e));
     }

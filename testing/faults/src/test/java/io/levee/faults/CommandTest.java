@@ -78,8 +78,9 @@ class CommandTest {
     String printed =
         run(List.of(campaign(3).series(2, 1, 1)), Command.BAD, "test --jobs 1 --seed 7");
     assertThat(printed)
-        .contains(
-            "LOST in round 3", "--seed=7", "--from=2 --rounds=4", "5 good rounds, 1 bad series");
+        .contains("LOST in round 3", "--from=2 --rounds=4", "5 good rounds, 1 bad series")
+        .containsPattern("round 2: a b, \\S+ s\\R +round 3: a b, \\S+ s, bad")
+        .containsPattern("rerun: .*--seed=7");
     assertThat(steps).filteredOn("end"::equals).hasSize(2);
     Path kept = kept(printed);
     assertThat(kept.resolve("history.txt"))
@@ -107,6 +108,26 @@ class CommandTest {
 
     assertThat(printed).contains("2 good rounds, 1 bad series");
     Directories.delete(kept(printed).getParent());
+  }
+
+  @Test
+  void anInterruptedRunSaysHowToGoOn() throws IOException {
+    Thread main = Thread.currentThread();
+    Check<Topology> interruptsSecondSeries =
+        (run, unused) -> {
+          if (run.number() == 1) {
+            main.interrupt();
+            Thread.sleep(Run.LIMIT.toMillis());
+          }
+        };
+    Campaign<Topology> campaign = campaign(-1).series(2, 1, 1).checks(interruptsSecondSeries);
+    String printed = run(List.of(campaign), Command.CANNOT_RUN, "test --seed 7 --from 1 --jobs 1");
+
+    assertThat(printed)
+        .contains(
+            "go on: scripts/campaign test --seed=7 --from=2 --jobs=1 --rounds=6",
+            "test: interrupted");
+    Directories.delete(kept(printed));
   }
 
   @Test

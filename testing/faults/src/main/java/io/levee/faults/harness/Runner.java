@@ -27,11 +27,13 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -58,6 +60,9 @@ public final class Runner<T extends Topology> {
 
   private static final int SHOWN_FINDINGS = 10;
 
+  /** A run of several series prints about this many of its good rounds. */
+  private static final int SHOWN_ROUNDS = 100;
+
   /** A shorter run starts too few JVMs to gain from a {@link ClassArchive}. */
   private static final int ROUNDS_TO_SHARE_CLASSES = 10;
 
@@ -70,6 +75,7 @@ public final class Runner<T extends Topology> {
   private final List<Fault<? super T>> faults = new ArrayList<>();
   private final Map<Class<?>, AutoCloseable> shared = new HashMap<>();
   private final int length;
+  private final NavigableSet<Integer> unfinished = new ConcurrentSkipListSet<>();
   private Path scratch;
   private Path memory;
   private Build build;
@@ -112,6 +118,7 @@ public final class Runner<T extends Topology> {
           (long) number * length < options.rounds();
           number++) {
         int series = number;
+        unfinished.add(series);
         all.add(() -> conclude(runSeries(series), listener));
       }
       for (Future<Boolean> series : pool.invokeAll(all)) {
@@ -122,6 +129,10 @@ public final class Runner<T extends Topology> {
       pool.shutdownNow();
       pool.awaitTermination(Run.LIMIT.toSeconds(), TimeUnit.SECONDS);
       out.print(tally);
+      if (!unfinished.isEmpty()) {
+        out.printf("  kept:  %s%n", work);
+        out.printf("  go on: %s%n", command(unfinished.first() * length, options.rounds()));
+      }
       try {
         closeShared();
       } finally {
@@ -249,6 +260,7 @@ public final class Runner<T extends Topology> {
       Directories.delete(result.directory());
     }
     listener.accept(result);
+    unfinished.remove(result.series());
     return result.findings().isEmpty();
   }
 
@@ -314,8 +326,11 @@ public final class Runner<T extends Topology> {
               settle(run, topology);
             });
     tally.add("rounds", good ? "good" : "bad", 1);
-    if (length >= options.rounds()) { // the lines of parallel series would only mix
-      out.printf(Locale.ROOT, "  %s, %.1f s%n", title, (System.nanoTime() - start) / 1e9);
+    if (!good
+        || length >= options.rounds()
+        || number % (1 + options.rounds() / SHOWN_ROUNDS) == 0) {
+      double seconds = (System.nanoTime() - start) / 1e9;
+      out.printf(Locale.ROOT, "  %s, %.1f s%s%n", title, seconds, good ? "" : ", bad");
     }
     try {
       if (good && classes.isPresent()) {
@@ -392,14 +407,18 @@ public final class Runner<T extends Topology> {
     findings.stream()
         .limit(SHOWN_FINDINGS)
         .forEach(each -> out.printf("  %s %s%n", each.subject(), each.detail()));
+    long end = Math.min(options.rounds(), (long) first + length);
     // Fewer rounds would shorten the series of a short run.
-    String range =
-        length < campaign.seriesLength || first + (long) length < (long) length * campaign.variants
-            ? ""
-            : " --rounds=" + Math.min(options.rounds(), (long) first + length);
+    boolean shortens = length < campaign.seriesLength || end < (long) length * campaign.variants;
     out.printf(
-        "  kept:  %s%n  rerun: scripts/campaign %s %s --from=%d%s%n",
-        directory, campaign.name(), String.join(" ", options.words()), first, range);
+        "  kept:  %s%n  rerun: %s%n", directory, command(first, shortens ? options.rounds() : end));
+  }
+
+  private String command(int from, long rounds) {
+    List<String> words = new ArrayList<>(options.words());
+    words.addAll(List.of("--from=" + from, "--rounds=" + rounds));
+    return "scripts/campaign %s %s"
+        .formatted(campaign.name(), String.join(" ", new Options(campaign, words).words()));
   }
 
   SplittableRandom random(int index) {
