@@ -34,6 +34,13 @@ public sealed interface Command {
       return new Part(term, offset, batch.remaining(), batch.slice(offset, length));
     }
 
+    /** Whether {@code command} is a part of this term. Unlike {@link #parse}, accepts any bytes. */
+    public static boolean matches(ByteBuffer command, long term) {
+      ByteBuffer header = header('P', term, 0).flip();
+      return command.remaining() >= header.remaining()
+          && command.slice().limit(header.remaining()).equals(header);
+    }
+
     public int end() {
       return offset + bytes.remaining();
     }

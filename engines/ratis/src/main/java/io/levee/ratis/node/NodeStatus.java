@@ -25,19 +25,20 @@ final class NodeStatus {
    *
    * @param lastEntry empty if the node may have lost entries
    */
-  record Resting(long term, long appliedIndex, Optional<EntryId> lastEntry) {
-    static final Resting UNKNOWN = new Resting(0, -1, Optional.empty());
+  record Resting(long term, long commitIndex, long appliedIndex, Optional<EntryId> lastEntry) {
+    static final Resting UNKNOWN = new Resting(0, -1, -1, Optional.empty());
 
     static Resting of(StartCheck.RecoveryNeeded needed) {
       StartCheck files = needed.files;
       return new Resting(
           files.vote().term(),
+          files.commitIndex(),
           files.appliedIndex(),
           files.last().filter(last -> needed.need != StartCheck.Need.EVERYTHING));
     }
 
     static Resting of(StartCheck files, EntryId applied) {
-      return new Resting(files.vote().term(), -1, Optional.of(files.last().orElse(applied)));
+      return new Resting(files.vote().term(), -1, -1, Optional.of(files.last().orElse(applied)));
     }
   }
 
@@ -61,7 +62,7 @@ final class NodeStatus {
         role,
         raft.map(RaftNode::term).orElse(resting.term()),
         raft.flatMap(RaftNode::leaderId),
-        Math.max(applied, raft.map(RaftNode::commitIndex).orElse(-1L)),
+        Math.max(applied, raft.map(RaftNode::commitIndex).orElse(resting.commitIndex())),
         applied,
         raft.map(RaftNode::members).orElse(List.of()),
         // Before its first commit, a leader's lags refer to a lower index than the one above.

@@ -116,10 +116,10 @@ final class Recovery {
     others.reports().values().forEach(report -> members.addAll(report.status().members()));
     Map<String, EntryId> ends = new HashMap<>();
     ends.put(node.self().id(), own.last().orElseThrow());
-    long applied = -1;
+    long committed = -1;
     for (NodeReport report : answersOf(members, others)) {
       String id = report.status().nodeId();
-      applied = Math.max(applied, report.status().appliedIndex());
+      committed = Math.max(committed, report.status().commitIndex());
       if (report.lastEntry().isPresent()) {
         ends.put(id, report.lastEntry().get());
       } else if (!report.hasRecoveryCalls()) {
@@ -132,8 +132,10 @@ final class Recovery {
       }
     }
     EntryId newest = Collections.max(ends.values());
-    if (newest.index() < applied) {
-      throw new Blocked("Entry %d was committed, but no intact log has it.".formatted(applied));
+    if (newest.index() < committed) {
+      throw new Blocked(
+          "Entry %d was committed, but no healthy node has it. %s"
+              .formatted(committed, problems(others)));
     }
     ends.values().removeIf(end -> !end.equals(newest));
     return new VoteGuard.Bound(newest, Set.copyOf(ends.keySet()));

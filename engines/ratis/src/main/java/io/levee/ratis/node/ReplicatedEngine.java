@@ -31,7 +31,8 @@ final class ReplicatedEngine implements RawEngine {
 
   /**
    * A follower syncs each request on its own, one after another. So one batch can travel while
-   * another is synced, and a third would only queue.
+   * another is synced, and a third would only queue. {@link StartCheck} relies on this limit, also
+   * in the entries of another release.
    */
   static final int MAX_IN_FLIGHT = 2;
 

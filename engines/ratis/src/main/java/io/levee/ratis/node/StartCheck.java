@@ -6,13 +6,17 @@ import io.levee.ratis.directory.NodeState;
 import io.levee.ratis.directory.RaftFiles;
 import io.levee.ratis.directory.RaftLogScan;
 import io.levee.ratis.directory.Vote;
+import io.levee.ratis.log.Command;
 import io.levee.ratis.log.EntryId;
 import io.levee.ratis.log.ReplicaStore;
 import io.levee.store.cluster.Peer;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
  * Reads a stopped node's Raft files, and decides what the node needs before it may vote. It changes
@@ -51,6 +55,8 @@ final class StartCheck {
   private final Optional<Vote> vote;
   private final Optional<NodeState> state;
   private final MemberList ratisMembers;
+  private final Deque<Long> partsInDoubt = new ArrayDeque<>();
+  private long committedPart = -1;
   private MemberList members;
   private Optional<EntryId> applied = Optional.empty();
   private String peerEvidence = "";
@@ -61,7 +67,7 @@ final class StartCheck {
 
   StartCheck(Identity identity, RaftFiles files) throws IOException {
     this.identity = identity;
-    log = RaftLogScan.of(files.segments());
+    log = RaftLogScan.of(files.segments(), this::countPart);
     vote = read(RaftFiles.VOTE, files::readVote, true);
     state = read(RaftFiles.STATE, files::readState, vote.filter(Vote::checksummed).isPresent());
     members = state.isPresent() ? state.get().members() : uncheckedMembers(files);
@@ -69,6 +75,17 @@ final class StartCheck {
     state.map(NodeState::forgotten).filter(text -> !text.isEmpty()).ifPresent(damage::add);
     if (!log.damageAfterLast().isEmpty()) {
       damage.add("its Raft log " + log.damageAfterLast());
+    }
+  }
+
+  /** A leader submits a part only when all but the last few before it are committed. */
+  private void countPart(LogEntryProto entry) {
+    if (Command.Part.matches(
+        entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer(), entry.getTerm())) {
+      partsInDoubt.add(entry.getIndex());
+      if (partsInDoubt.size() > ReplicatedEngine.MAX_IN_FLIGHT) {
+        committedPart = partsInDoubt.remove();
+      }
     }
   }
 
@@ -252,6 +269,11 @@ final class StartCheck {
   /** Returns -1 if the store could not be read. */
   long appliedIndex() {
     return applied.map(EntryId::index).orElse(-1L);
+  }
+
+  /** The last entry that the files prove to be committed. A power cut sets only the store back. */
+  long commitIndex() {
+    return Math.max(appliedIndex(), committedPart);
   }
 
   RaftLogScan log() {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.cluster.Cluster;
 import io.levee.ratis.TestReplicas;
 import io.levee.ratis.directory.FileTrees;
 import io.levee.store.MessageStore;
@@ -32,7 +33,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Tag("slow")
 class ForgettingTest {
-  private static final String[] ALL = {"on all nodes", "second to last", "the very last"};
+  private static final String[] ALL = {
+    "on all nodes", "third to last", "second to last", "the very last"
+  };
 
   private static TestReplicas cluster;
   private static NodeFiles original;
@@ -54,6 +57,7 @@ class ForgettingTest {
     MessageStore store = cluster.transferTo("a").store();
     send(store, "orders", ALL[1]);
     send(store, "orders", ALL[2]);
+    send(store, "orders", ALL[3]);
     cluster.awaitCaughtUp();
     killed = files("b").saveRunningRaft(root.resolve("b raft"));
     cluster.stop("b");
@@ -83,13 +87,13 @@ class ForgettingTest {
 
   @Test
   void damageThatEntriesFollowKeepsTheNodeOut() throws IOException {
-    b.flip("raft", ALL[1]);
+    b.flip("raft", ALL[2]);
     assertWaitsForA("is damaged at entry", "no leader");
   }
 
   @Test
   void aDamagedLastEntryKeepsTheNodeOut() throws IOException {
-    b.flip("raft", ALL[2]);
+    b.flip("raft", ALL[3]);
     assertWaitsForA("end of its Raft log is damaged", "Start node a");
   }
 
@@ -110,7 +114,7 @@ class ForgettingTest {
 
   @Test
   void tornTailsOnAllNodesElectTheLongestLog() throws IOException {
-    b.tear(ALL[1]);
+    b.tear(ALL[2]);
     for (String id : List.of("a", "c")) {
       byte[] log = Files.readAllBytes(files(id).openSegment());
       int end = log.length;
@@ -129,16 +133,56 @@ class ForgettingTest {
 
   @Test
   void aTornTailAndAWipedVoteOnTwoNodesRecover() throws IOException {
-    b.tear(ALL[2]);
+    b.tear(ALL[3]);
     Files.delete(files("c").file("raft-meta"));
 
     assertRecovers();
   }
 
+  /** The files are those of a leader that had two batches in flight. */
+  @Test
+  void theLastTwoBatchesOfADamagedNodeDoNotStopTheCluster(@TempDir Path temp) throws IOException {
+    loseVoteAndUnsyncedWritesOfA(temp);
+    b.tear(ALL[2]);
+
+    assertThat(bodies(cluster.startAll().awaitLeader().store(), "orders"))
+        .containsExactly(ALL[0], ALL[1]);
+    cluster.awaitHealthy();
+  }
+
+  @Test
+  void aCommitThatOnlyADamagedNodeHasStopsTheCluster(@TempDir Path temp) throws IOException {
+    loseVoteAndUnsyncedWritesOfA(temp);
+    b.tear(ALL[1]);
+
+    cluster.startAll();
+
+    assertThat(cluster.awaitStatus("b", own -> own.detail().contains("was committed")).detail())
+        .contains("no healthy node has it", "Node a is damaged too");
+    // The manual has the operator detach the node with the highest commit index.
+    assertThat(List.of("b", "c"))
+        .allSatisfy(
+            id ->
+                assertThat(cluster.node(id).status().commitIndex())
+                    .isLessThan(cluster.node("a").status().commitIndex()));
+    cluster.close();
+    Cluster.detach(cluster.directory("a"), StoreOptions.DEFAULT);
+    try (MessageStore single =
+        LevelDbMessageStore.open(cluster.directory("a").resolve("store"), StoreOptions.DEFAULT)) {
+      assertThat(bodies(single, "orders")).containsExactly(ALL);
+      send(single, "orders", "after the detach");
+    }
+  }
+
+  private void loseVoteAndUnsyncedWritesOfA(Path temp) throws IOException {
+    Files.delete(files("a").file("raft-meta"));
+    files("a").restore("store", b.save("store", temp.resolve("store")));
+  }
+
   @Test
   void damageOnBothHoldersStopsTheClusterAndSaysWhy() throws IOException {
-    b.flip("raft", ALL[1]);
-    files("a").flip("raft", ALL[1]);
+    b.flip("raft", ALL[2]);
+    files("a").flip("raft", ALL[2]);
 
     cluster.startAll();
 
