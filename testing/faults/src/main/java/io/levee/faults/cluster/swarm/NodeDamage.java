@@ -17,14 +17,24 @@ record NodeDamage(Path directory, SplittableRandom random) {
   /** Returned instead of a description if the node has no file of the kind. */
   static final String NO_FILE = "no such file";
 
-  /**
-   * Damages one file, and returns what it has done.
-   *
-   * @param mayEraseTail whether the Raft log may lose its last entries without a trace
-   */
-  String apply(DiskFault fault, boolean mayEraseTail) throws IOException {
+  /** Damage to the end of the Raft log that no cluster could notice in the round's situation. */
+  enum Spared {
+    NOTHING,
+    /** The last entries vanish without a trace. */
+    ERASED_TAIL,
+    /** Also what looks like a power cut, if the only other copy is on a damaged node. */
+    TORN_TAIL;
+
+    boolean covers(RaftSegment newest, Damage damage) {
+      return (this != NOTHING && newest.losesTailWithoutTrace(damage))
+          || (this == TORN_TAIL && newest.mayLookTorn(damage));
+    }
+  }
+
+  /** Damages one file, and returns what it has done. */
+  String apply(DiskFault fault, Spared spared) throws IOException {
     return switch (fault) {
-      case RAFT_LOG_OLD, RAFT_LOG_MIDDLE, RAFT_LOG_LAST -> inRaftLog(fault, mayEraseTail);
+      case RAFT_LOG_OLD, RAFT_LOG_MIDDLE, RAFT_LOG_LAST -> inRaftLog(fault, spared);
       case RAFT_META -> inOneOf(raft(), "raft-meta"::equals);
       case RAFT_META_CONF -> inOneOf(raft(), "raft-meta.conf"::equals);
       case RAFT_OTHER -> inOneOf(raft(), NodeDamage::isOtherRaftFile);
@@ -54,7 +64,7 @@ record NodeDamage(Path directory, SplittableRandom random) {
     return !name.matches("raft-meta(\\.conf)?") && !RaftSegment.NAME.matcher(name).matches();
   }
 
-  private String inRaftLog(DiskFault fault, boolean mayEraseTail) throws IOException {
+  private String inRaftLog(DiskFault fault, Spared spared) throws IOException {
     List<RaftSegment> segments = RaftSegment.list(raft());
     if (segments.isEmpty()) {
       return NO_FILE;
@@ -67,7 +77,7 @@ record NodeDamage(Path directory, SplittableRandom random) {
     Damage damage;
     do {
       damage = segment.damage(entry, random);
-    } while (!mayEraseTail && index == newest && segment.losesTailWithoutTrace(damage));
+    } while (index == newest && spared.covers(segment, damage));
     damage.applyTo(segment.file().getParent());
     return "%s (entry %d of %d)".formatted(damage, entry + 1, segment.entries());
   }

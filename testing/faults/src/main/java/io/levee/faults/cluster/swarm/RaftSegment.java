@@ -107,6 +107,15 @@ record RaftSegment(Path file, List<Integer> bounds) {
         && damage.offset() + damage.length() >= end();
   }
 
+  /** Whether the segment may look as if a power cut had interrupted a write. */
+  boolean mayLookTorn(Damage damage) {
+    return switch (damage.operation()) {
+      case FLIP -> false;
+      case ZERO -> damage.offset() + damage.length() > bounds.get(entries() - 1);
+      default -> true;
+    };
+  }
+
   /** Writes the beginning of one more entry, as an append that was never synced can leave it. */
   int tear(SplittableRandom random) throws IOException {
     int start = bounds.get(entries() - 1);

@@ -3,6 +3,7 @@ package io.levee.faults.cluster.swarm;
 import io.levee.faults.check.Progress;
 import io.levee.faults.cluster.Brokers;
 import io.levee.faults.cluster.Recovery;
+import io.levee.faults.cluster.swarm.NodeDamage.Spared;
 import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Round;
 import io.levee.faults.harness.Run;
@@ -152,7 +153,8 @@ final class SwarmRound {
     switch (plan.disk()) {
       case STORE_RUNNING -> {
         victim.pause(); // keeps the chosen file from being deleted first
-        String damage = new NodeDamage(victim.directory(), random).apply(plan.disk(), true);
+        String damage =
+            new NodeDamage(victim.directory(), random).apply(plan.disk(), Spared.NOTHING);
         victim.resume();
         rig.damaged(victim, damage);
       }
@@ -209,7 +211,7 @@ final class SwarmRound {
     }
     for (TestBroker node : victims) {
       DiskFault fault = READ_AT_START.get(random.nextInt(READ_AT_START.size()));
-      rig.damaged(node, new NodeDamage(node.directory(), random).apply(fault, false));
+      rig.damaged(node, new NodeDamage(node.directory(), random).apply(fault, Spared.TORN_TAIL));
     }
     long commits = Progress.commits(run);
     rig.startStopped();
@@ -256,9 +258,9 @@ final class SwarmRound {
       case TWO_NODES -> damageTwoNodes();
       default -> {
         // After a power cut, only a running leader can know of entries that left no trace.
-        boolean mayEraseTail = plan.keepsLeader() || !plan.outage().cutsPower();
-        rig.damaged(
-            victim, new NodeDamage(victim.directory(), random).apply(plan.disk(), mayEraseTail));
+        Spared spared =
+            plan.keepsLeader() || !plan.outage().cutsPower() ? Spared.NOTHING : Spared.ERASED_TAIL;
+        rig.damaged(victim, new NodeDamage(victim.directory(), random).apply(plan.disk(), spared));
       }
     }
   }

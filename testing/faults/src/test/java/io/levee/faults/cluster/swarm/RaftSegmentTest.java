@@ -49,6 +49,15 @@ class RaftSegmentTest {
     assertThat(segment.losesTailWithoutTrace(zero(8, 10))).isFalse();
   }
 
+  @Test
+  void zerosLookTornOnlyInTheLastEntry() throws IOException {
+    RaftSegment segment = segment();
+
+    assertThat(segment.mayLookTorn(zero(8, 10))).isFalse();
+    assertThat(segment.mayLookTorn(zero(8, 11))).isTrue();
+    assertThat(segment.mayLookTorn(Damage.deletion(segment.file()))).isTrue();
+  }
+
   private static Damage zero(int offset, int length) {
     return new Damage(Damage.Operation.ZERO, Path.of("log_inprogress_0"), offset, length, 0);
   }
