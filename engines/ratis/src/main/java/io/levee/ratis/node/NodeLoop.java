@@ -52,7 +52,7 @@ final class NodeLoop {
   /** Why Ratis may not start; null while it runs, and during an ordinary install. */
   private volatile StartCheck.RecoveryNeeded unfit;
 
-  /** What Ratis last showed, for the time in which it is stopped to install a snapshot. */
+  /** What the node's files showed at the last start or stop of Ratis. */
   private volatile NodeStatus.Resting resting = NodeStatus.Resting.UNKNOWN;
 
   private final AtomicReference<MemberList> offered = new AtomicReference<>(MemberList.NONE);
@@ -299,7 +299,7 @@ final class NodeLoop {
       }
     }
     member = next;
-    resting = NodeStatus.Resting.UNKNOWN;
+    resting = NodeStatus.Resting.started(own);
     earlierBound = Optional.empty();
     unfit = null;
   }

@@ -23,6 +23,7 @@ final class NodeStatus {
   /**
    * What the files of a node say while its Ratis is stopped.
    *
+   * @param commitIndex also counts after the start, because Ratis learns its own only from a leader
    * @param lastEntry empty if the node may have lost entries
    */
   record Resting(long term, long commitIndex, long appliedIndex, Optional<EntryId> lastEntry) {
@@ -35,6 +36,10 @@ final class NodeStatus {
           files.commitIndex(),
           files.appliedIndex(),
           files.last().filter(last -> needed.need != StartCheck.Need.EVERYTHING));
+    }
+
+    static Resting started(StartCheck files) {
+      return new Resting(0, files.commitIndex(), -1, Optional.empty());
     }
 
     static Resting of(StartCheck files, EntryId applied) {
@@ -62,7 +67,8 @@ final class NodeStatus {
         role,
         raft.map(RaftNode::term).orElse(resting.term()),
         raft.flatMap(RaftNode::leaderId),
-        Math.max(applied, raft.map(RaftNode::commitIndex).orElse(resting.commitIndex())),
+        Math.max(
+            Math.max(applied, resting.commitIndex()), raft.map(RaftNode::commitIndex).orElse(-1L)),
         applied,
         raft.map(RaftNode::members).orElse(List.of()),
         // Before its first commit, a leader's lags refer to a lower index than the one above.

@@ -78,7 +78,7 @@ final class StartCheck {
     }
   }
 
-  /** A leader submits a part only when all but the last few before it are committed. */
+  /** A leader submits a part only when all parts but the previous one are committed. */
   private void countPart(LogEntryProto entry) {
     if (Command.Part.matches(
         entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer(), entry.getTerm())) {
@@ -271,9 +271,12 @@ final class StartCheck {
     return applied.map(EntryId::index).orElse(-1L);
   }
 
-  /** The last entry that the files prove to be committed. A power cut sets only the store back. */
+  /**
+   * The last entry that the files prove to be committed. A power cut can set the store back, but
+   * not the synced log. Returns -1 without a store, because such a node cannot be detached.
+   */
   long commitIndex() {
-    return Math.max(appliedIndex(), committedPart);
+    return applied.map(entry -> Math.max(entry.index(), committedPart)).orElse(-1L);
   }
 
   RaftLogScan log() {

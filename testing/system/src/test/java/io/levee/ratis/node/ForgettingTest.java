@@ -13,6 +13,7 @@ import io.levee.ratis.directory.FileTrees;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
 import io.levee.store.cluster.ReplicaRole;
+import io.levee.store.cluster.ReplicaStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -159,7 +160,7 @@ class ForgettingTest {
 
     assertThat(cluster.awaitStatus("b", own -> own.detail().contains("was committed")).detail())
         .contains("no healthy node has it", "Node a is damaged too");
-    // The manual has the operator detach the node with the highest commit index.
+    // Without an undamaged leader, the operator detaches the node with the highest commit index.
     assertThat(List.of("b", "c"))
         .allSatisfy(
             id ->
@@ -172,6 +173,18 @@ class ForgettingTest {
       assertThat(bodies(single, "orders")).containsExactly(ALL);
       send(single, "orders", "after the detach");
     }
+  }
+
+  @Test
+  void aHealthyNodeWithoutALeaderReportsTheCommitsInItsLog() throws IOException {
+    Files.delete(files("c").file("raft-meta"));
+
+    ReplicaStatus healthy = cluster.start("b").status();
+
+    assertThat(healthy.commitIndex())
+        .isGreaterThan(healthy.appliedIndex())
+        .isGreaterThan(cluster.start("c").status().commitIndex());
+    assertRecovers();
   }
 
   private void loseVoteAndUnsyncedWritesOfA(Path temp) throws IOException {
