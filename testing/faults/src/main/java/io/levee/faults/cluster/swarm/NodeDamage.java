@@ -73,6 +73,9 @@ record NodeDamage(Path directory, SplittableRandom random) {
     int index = fault == DiskFault.RAFT_LOG_OLD ? random.nextInt(Math.max(1, newest)) : newest;
     RaftSegment segment = segments.get(index);
     int last = segment.entries() - 1;
+    if (spared == Spared.TORN_TAIL && index == newest && last == 0) {
+      return NO_FILE;
+    }
     int entry = fault == DiskFault.RAFT_LOG_LAST ? last : random.nextInt(Math.max(1, last));
     Damage damage;
     do {

@@ -29,6 +29,9 @@ record RaftSegment(Path file, List<Integer> bounds) {
   private static final int HEADER_BYTES = 8;
   private static final int MAX_VARINT_BYTES = 5;
 
+  /** A power cut can leave holes in this many entries, because one fsync covers them. */
+  private static final int ONE_WRITE = 4;
+
   /** Returns the segments below {@code raft} that have an entry, oldest first. */
   static List<RaftSegment> list(Path raft) throws IOException {
     Map<Long, RaftSegment> byFirstIndex = new TreeMap<>();
@@ -110,8 +113,9 @@ record RaftSegment(Path file, List<Integer> bounds) {
   /** Whether the segment may look as if a power cut had interrupted a write. */
   boolean mayLookTorn(Damage damage) {
     return switch (damage.operation()) {
-      case FLIP -> false;
-      case ZERO -> damage.offset() + damage.length() > bounds.get(entries() - 1);
+      case FLIP -> damage.offset() >= bounds.get(entries() - 1);
+      case ZERO ->
+          damage.offset() + damage.length() > bounds.get(Math.max(0, entries() - ONE_WRITE));
       default -> true;
     };
   }

@@ -209,9 +209,11 @@ final class SwarmRound {
     for (TestBroker node : cluster.nodes()) {
       rig.saveFiles(node);
     }
+    // Without a power cut, the leader's store proves all commits.
+    Spared spared = plan.outage().cutsPower() ? Spared.TORN_TAIL : Spared.ERASED_TAIL;
     for (TestBroker node : victims) {
       DiskFault fault = READ_AT_START.get(random.nextInt(READ_AT_START.size()));
-      rig.damaged(node, new NodeDamage(node.directory(), random).apply(fault, Spared.TORN_TAIL));
+      rig.damaged(node, new NodeDamage(node.directory(), random).apply(fault, spared));
     }
     long commits = Progress.commits(run);
     rig.startStopped();

@@ -50,8 +50,9 @@ class RaftSegmentTest {
   }
 
   @Test
-  void zerosLookTornOnlyInTheLastEntry() throws IOException {
-    RaftSegment segment = segment();
+  void zerosLookTornOnlyInTheLastFourEntries() {
+    RaftSegment segment =
+        new RaftSegment(Path.of("log_inprogress_0"), List.of(8, 18, 28, 38, 48, 58));
 
     assertThat(segment.mayLookTorn(zero(8, 10))).isFalse();
     assertThat(segment.mayLookTorn(zero(8, 11))).isTrue();
