@@ -212,15 +212,24 @@ final class WorkerOrders extends BrokerOrders {
       String id = UUID.randomUUID().toString();
       int batch = own.nextInt(1, MAX_BATCH + 1);
       int count = 0;
-      for (Message message; count < batch && (message = from.receive(RECEIVE_MILLIS)) != null; ) {
-        Item invoice = JmsMessages.item(INVOICES, message);
-        Item copy = new Item(FORWARDED, id, count++);
-        OrderTransaction.record(history, FORWARDER, id, Optional.of(invoice), List.of(copy));
-        JmsMessages.checkDelay(history, invoice, message);
-        to.send(JmsMessages.delayed(JmsMessages.message(session, Body.of(copy, 0)), own));
-      }
-      if (count > 0) {
-        history.end(FORWARDER, id, Client.commit(session));
+      try {
+        for (Message message; count < batch && (message = from.receive(RECEIVE_MILLIS)) != null; ) {
+          Item invoice = JmsMessages.item(INVOICES, message);
+          Item copy = new Item(FORWARDED, id, count++);
+          OrderTransaction.record(history, FORWARDER, id, Optional.of(invoice), List.of(copy));
+          JmsMessages.checkDelay(history, invoice, message);
+          to.send(JmsMessages.delayed(JmsMessages.message(session, Body.of(copy, 0)), own));
+        }
+        if (count > 0) {
+          history.end(FORWARDER, id, Client.commit(session));
+        }
+      } catch (jakarta.jms.IllegalStateException e) {
+        // ActiveMQ's client refuses a send by itself if the connection broke after a receive.
+        if (!"transaction marked rollback only".equals(e.getMessage())) {
+          throw e;
+        }
+        session.rollback();
+        history.end(FORWARDER, id, Event.ROLLED_BACK);
       }
     }
   }
