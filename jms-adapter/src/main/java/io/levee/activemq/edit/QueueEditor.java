@@ -130,6 +130,8 @@ final class QueueEditor {
     long rest = statistics.getMessages().getCount();
     long dequeued = statistics.getDequeues().getCount();
     queue.purge();
+    // It ends early if another thread has taken the last page out of the cursor.
+    queue.removeMatchingMessages((context, message) -> !message.isPersistent(), -1);
     store.read(
         open -> {
           open.flush();
