@@ -156,14 +156,18 @@ final class RepairOracle {
     return lost;
   }
 
-  /** Ending the branches and removing the delayed messages must cost no plain message. */
+  /**
+   * Ending the branches and removing the delayed messages must cost no plain message. One that a
+   * branch hid must be back if it has an intact copy.
+   */
   void checkCleanUp(List<Cell> before, List<Cell> after) {
     checkBodies("a clean-up", after);
+    List<String> gone = filter(destroyed(before, after), Names::isPlainMessage);
     report(
         Finding.LOST,
         "a clean-up",
         "loses",
-        filter(destroyed(before, after), Names::isPlainMessage));
+        filter(gone, name -> names(before).contains(name) || isIntact(name)));
   }
 
   /** Checks that each cell was written like this, and is there once. */

@@ -252,7 +252,17 @@ final class BrokerFrontEnd implements FrontEnd {
   public void readQueues(Contents contents) throws Exception {
     for (ActiveMQDestination queue : adapter.getDestinations()) {
       Reader reader = new Reader(queue.getPhysicalName(), contents);
-      contents.attempt(() -> broker.getDestination(queue).getMessageStore().recover(reader));
+      contents.attempt(
+          () -> {
+            try {
+              broker.getDestination(queue).getMessageStore().recover(reader);
+            } catch (Exception e) {
+              // An earlier refusal stops the broker, which closes the store under this read.
+              if (!contents.wasRefused() || !Output.code(e).equals("STORE_CLOSED")) {
+                throw e;
+              }
+            }
+          });
       if (!(adapter instanceof LeveePersistenceAdapter)) {
         broker
             .getDestination(queue)

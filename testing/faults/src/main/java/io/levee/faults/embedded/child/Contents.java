@@ -92,6 +92,10 @@ public final class Contents {
     }
   }
 
+  boolean wasRefused() {
+    return failures.stream().anyMatch(Contents::isRefusal);
+  }
+
   static boolean isRefusal(Exception failure) {
     return List.of("CORRUPT", "STORE_FAILED", "TAKEN_OVER").contains(Output.code(failure));
   }
