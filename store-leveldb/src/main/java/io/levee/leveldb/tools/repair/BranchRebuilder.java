@@ -96,6 +96,7 @@ final class BranchRebuilder {
     private final SortedSet<Integer> needed = new TreeSet<>();
     private int operations;
     private long lost;
+    private long released;
     private long bytes;
 
     Branch(long number, BranchSurvey survey) {
@@ -108,6 +109,10 @@ final class BranchRebuilder {
       copy(KeyFamily.PREPARED, PreparedRecord::fromBytes, this::copyPrepared);
       copy(KeyFamily.HOLD, HoldRecord::fromBytes, this::copyHold);
       copy(KeyFamily.PROMISE, PromiseRecord::fromBytes, this::copyPromise);
+      if (released > 0) {
+        losses.note("Up to %d of the messages that it received will be delivered again.", released);
+        rebuild.report().redeliver(released);
+      }
       // An operation that was a no-op at prepare has no key, so their number proves nothing.
       boolean exact =
           old.filter(record -> !source.isUncertain(Keys.branch(number)))
@@ -159,6 +164,7 @@ final class BranchRebuilder {
           key -> {
             if (survey.isLive(key)) {
               lose(key, "its " + family + " record is damaged", Optional.empty());
+              released += family == KeyFamily.HOLD ? 1 : 0;
             }
           });
     }
@@ -213,6 +219,7 @@ final class BranchRebuilder {
         return Optional.of("it holds " + message + ", which is missing");
       }
       if (hold.targetId() != 0 && !destinations.containsKey(hold.targetId())) {
+        released++;
         return Optional.of("it moves " + message + " to a destination that was removed");
       }
       if (!held.add(new Held(position, hold.subscriptionId()))) {

@@ -333,6 +333,19 @@ class RepairCasesTest {
   }
 
   @Test
+  void aMessageThatABranchNoLongerHoldsCountsAsRedelivered() {
+    givenABranchThatSendsAndAcknowledges();
+
+    try (MessageStore store = repair(damage -> damage.corrupt(Keys.hold(1, 1)))) {
+      store.dtx().commit(XID);
+      assertThat(sequences(store, ORDERS)).containsExactly(1L, 2L, 3L);
+    }
+    assertThat(report.lines())
+        .contains("  Up to 1 of the messages that it received will be delivered again.")
+        .endsWith("Messages in total: 2 saved, 0 lost, up to 1 may be redelivered");
+  }
+
+  @Test
   void aBranchWithoutOperationsIsRolledBackHeuristically() {
     givenABranchThatSendsAndAcknowledges();
 

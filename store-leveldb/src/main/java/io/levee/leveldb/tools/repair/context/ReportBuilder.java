@@ -69,6 +69,11 @@ public final class ReportBuilder {
     }
   }
 
+  /** Counts messages that a branch no longer holds. Its other resources may have committed. */
+  public void redeliver(long messages) {
+    mayRedeliver += messages;
+  }
+
   public void note(String note) {
     if (notes.size() <= MAX_TEXTS) {
       notes.add(note);
@@ -86,7 +91,7 @@ public final class ReportBuilder {
         saved,
         lost,
         exact,
-        mayRedeliver,
+        Math.min(saved, mayRedeliver),
         entries,
         omitted,
         bounded(notes),
