@@ -30,6 +30,7 @@ import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.BrokerStoppedException;
 import org.apache.activemq.command.ActiveMQBytesMessage;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -257,8 +258,8 @@ final class BrokerFrontEnd implements FrontEnd {
             try {
               broker.getDestination(queue).getMessageStore().recover(reader);
             } catch (Exception e) {
-              // An earlier refusal stops the broker, which closes the store under this read.
-              if (!contents.wasRefused() || !Output.code(e).equals("STORE_CLOSED")) {
+              // An earlier refusal stops the broker under this read.
+              if (!contents.wasRefused() || !isStop(e)) {
                 throw e;
               }
             }
@@ -270,6 +271,10 @@ final class BrokerFrontEnd implements FrontEnd {
             .resetBatching(); // KahaDB's read moves its cursor
       }
     }
+  }
+
+  private static boolean isStop(Exception failure) {
+    return failure instanceof BrokerStoppedException || Output.code(failure).equals("STORE_CLOSED");
   }
 
   private record Reader(String queue, Contents contents) implements MessageRecoveryListener {
