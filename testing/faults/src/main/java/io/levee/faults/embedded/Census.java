@@ -39,7 +39,14 @@ final class Census {
   /** The keys of each name in any form, such as prepared or delayed. */
   private final Map<String, Set<String>> related = new HashMap<>();
 
-  Census(List<Copy> copies) {
+  private final boolean tornIndexWrite;
+
+  Census(RawFiles files) {
+    this(files.copies(), files.hasTornIndexWrite());
+  }
+
+  Census(List<Copy> copies, boolean tornIndexWrite) {
+    this.tornIndexWrite = tornIndexWrite;
     copies.forEach(copy -> byKey.computeIfAbsent(copy.key(), key -> new ArrayList<>()).add(copy));
     for (Copy copy : copies) {
       List<String> parts = keysOf(copy);
@@ -132,11 +139,15 @@ final class Census {
 
   /**
    * Returns whether the proof that a name was removed has survived. After a compaction has dropped
-   * the deletion, the proof is that the index lacks the key.
+   * the deletion, the proof is that the index lacks the key. After a torn write, only the manifest
+   * shows that no table is missing.
    */
   boolean isDeletionIntact(String name, Damage damage) {
     String file = damage.file().toString();
-    boolean indexIntact = !Kind.TABLE.matches(file) && !Kind.INDEX_LOG.matches(file);
+    boolean indexIntact =
+        !Kind.TABLE.matches(file)
+            && !Kind.INDEX_LOG.matches(file)
+            && !(tornIndexWrite && Kind.MANIFEST.matches(file));
     List<String> forms =
         related.getOrDefault(name, Set.of()).stream()
             .filter(key -> Stream.of(ENTRY, DELAYED_ENTRY, BRANCH, ITEM).anyMatch(key::startsWith))

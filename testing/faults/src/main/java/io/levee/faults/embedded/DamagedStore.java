@@ -76,7 +76,7 @@ final class DamagedStore {
 
   private RepairOracle damage(boolean afterCrash) throws IOException {
     RawFiles raw = RawFiles.parse(directory);
-    Census census = new Census(raw.copies());
+    Census census = new Census(raw);
     Prefix.Expected expected = store.prefix.expected(store.bound);
     List<String> stored = expected.certain().keySet().stream().sorted().toList();
     run.history()

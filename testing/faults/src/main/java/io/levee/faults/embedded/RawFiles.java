@@ -71,6 +71,7 @@ final class RawFiles {
   private final SortedMap<String, byte[]> files;
   private final Map<String, List<Fragment>> records = new HashMap<>();
   private boolean reusedSegment;
+  private boolean tornIndexWrite;
 
   private RawFiles(SortedMap<String, byte[]> files) {
     this.files = files;
@@ -124,6 +125,11 @@ final class RawFiles {
   /** Returns whether a segment has records of an earlier use of its file after its own. */
   boolean hasReusedSegment() {
     return reusedSegment;
+  }
+
+  /** Returns whether a crash has cut off a write to the index's log. */
+  boolean hasTornIndexWrite() {
+    return tornIndexWrite;
   }
 
   /**
@@ -208,6 +214,7 @@ final class RawFiles {
       int length = in.getShort(at + 4) & 0xFFFF;
       int end = at + FRAGMENT_HEADER_BYTES + length;
       if (end > bytes.length || in.getInt(at) != maskedChecksum(bytes, at + 6, length + 1)) {
+        tornIndexWrite |= Damage.usedBytes(bytes) > at || batch.size() > 0;
         return;
       }
       fragments.put(batch.size(), new Fragment(at, end));

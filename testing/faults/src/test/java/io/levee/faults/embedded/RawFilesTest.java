@@ -37,7 +37,7 @@ class RawFilesTest {
   @Test
   void findsEveryMessageAndKnowsWhatDamageTouches() throws IOException {
     fill(256);
-    Census census = new Census(RawFiles.parse(directory).copies());
+    Census census = new Census(RawFiles.parse(directory));
     assertThat(NAMES).allMatch(name -> census.isComplete(name, copy -> true));
     assertThat(census.position("w0.r.7")).contains(new Census.Position(1, 0, 8));
     assertThat(census.copiesOf("w0.r.x1"))
@@ -59,7 +59,7 @@ class RawFilesTest {
   void readsTheIndexLogAndCompressedTables() throws IOException {
     fill(1 << 20);
     open(1 << 20).close();
-    Census census = new Census(RawFiles.parse(directory).copies());
+    Census census = new Census(RawFiles.parse(directory));
     assertThat(NAMES)
         .allMatch(name -> census.isComplete(name, copy -> !Kind.SEGMENT.matches(copy.file())));
     assertThat(census.copiesOf("w0.r.40"))

@@ -155,8 +155,10 @@ class RepairOracleTest extends HistoryCase {
   @Test
   void aCompactedDeletionIsLostOnlyWithIndexData() {
     copies.removeIf(copy -> copy.type() == Copy.Type.DELETION);
-    Census census = new Census(copies);
-    assertThat(census.isDeletionIntact(name(3), damage("MANIFEST-000002", 0))).isTrue();
+    Census census = new Census(copies, false);
+    Damage manifest = damage("MANIFEST-000002", 0);
+    assertThat(census.isDeletionIntact(name(3), manifest)).isTrue();
+    assertThat(new Census(copies, true).isDeletionIntact(name(3), manifest)).isFalse();
     assertThat(census.isDeletionIntact(name(3), damage(TABLE, 0))).isFalse();
   }
 
@@ -207,7 +209,7 @@ class RepairOracleTest extends HistoryCase {
 
   private RepairOracle oracle(Damage damage) {
     return new RepairOracle(
-        history, prefix, prefix.expected(Bound.CONFIRMED), new Census(copies), damage);
+        history, prefix, prefix.expected(Bound.CONFIRMED), new Census(copies, false), damage);
   }
 
   private static Damage damage(String file, int offset) {
