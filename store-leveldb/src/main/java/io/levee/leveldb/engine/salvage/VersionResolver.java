@@ -148,9 +148,10 @@ final class VersionResolver {
     if (versions.indexed.stored() == null) {
       return !versions.indexedIsInLog; // the key of a message is not written again once deleted
     }
-    // The pointers into a segment tell when the index took over that segment's operations.
+    // The pointers into a segment tell when the index took over that segment's operations. Both
+    // numbers are 0 in RocksDB's last level, where the index has seen that segment already.
     return !versions.indexedIsInLog
-        && sequence > survey.newestPointerInto(LogExtractor.segmentOf(logged));
+        && sequence >= survey.newestPointerInto(LogExtractor.segmentOf(logged));
   }
 
   private interface KeyVisitor {

@@ -8,6 +8,7 @@ import io.levee.engine.IndexType;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.EngineProcess;
 import io.levee.leveldb.engine.StoreFiles;
+import io.levee.leveldb.engine.SteppedEngine;
 import io.levee.leveldb.engine.TestStore;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.index.IndexAssumptions;
@@ -17,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.regex.Pattern;
@@ -92,6 +94,53 @@ final class RocksDbSalvageTest {
     }
     assertThat(Salvage.isIndexDamaged(store, RocksDbSalvageTest::isSealed)).isTrue();
     assertEverythingIsSalvaged();
+  }
+
+  @Test
+  void aValueInTheLastLevelWinsOverAnOlderOneInTheLog() throws IOException {
+    EngineOptions options =
+        TestStore.options()
+            .withIndex(IndexType.ROCKSDB)
+            .withNativeDirectory(IndexAssumptions.LIBRARIES)
+            .withWriteBufferBytes(64 << 10);
+    Path directory = temporary.resolve("sample");
+    SalvageSample sample =
+        SalvageSample.of(
+            directory,
+            options,
+            true,
+            work -> {
+              work.put("item", 20);
+              send(work, "kept", 200);
+              send(work, "passing", 200);
+              work.put("item", 20);
+              send(work, "later", 200);
+              for (int number = 0; number < 200; number++) {
+                work.delete(SalvageSample.key("passing", number));
+                work.delete(SalvageSample.key("later", number));
+              }
+              work.commit();
+              work.reclaimSpace();
+              work.compact();
+              work.put("h", 20);
+              work.put("j", 20);
+              work.commit();
+              work.reopen(() -> SteppedEngine.open(directory, options));
+              work.reopen(() -> SteppedEngine.open(directory, options));
+            });
+
+    List<String> tables = sample.names(".*\\.sst");
+    assertThat(tables).hasSizeGreaterThan(1);
+    for (String newer : tables.subList(1, tables.size())) {
+      assertThat(sample.salvage(sample.without(newer), temporary).outdated()).isEmpty();
+    }
+  }
+
+  private static void send(SalvageSample work, String queue, int count) {
+    for (int number = 0; number < count; number++) {
+      work.put(SalvageSample.key(queue, number), 1000);
+      work.commit();
+    }
   }
 
   private Path oldest(Pattern kind) throws IOException {
