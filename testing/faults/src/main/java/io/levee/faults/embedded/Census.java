@@ -140,7 +140,7 @@ final class Census {
   /**
    * Returns whether the proof that a name was removed has survived. After a compaction has dropped
    * the deletion, the proof is that the index lacks the key. After a torn write, only the manifest
-   * shows that no table is missing.
+   * shows that no table is missing or damaged.
    */
   boolean isDeletionIntact(String name, Damage damage) {
     String file = damage.file().toString();

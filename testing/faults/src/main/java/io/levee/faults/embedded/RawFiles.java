@@ -127,7 +127,7 @@ final class RawFiles {
     return reusedSegment;
   }
 
-  /** Returns whether a crash has cut off a write to the index's log. */
+  /** Returns whether a crash has cut off a write to a log or a table of the index. */
   boolean hasTornIndexWrite() {
     return tornIndexWrite;
   }
@@ -261,6 +261,7 @@ final class RawFiles {
     }
     long magic = length < 53 ? 0 : footer.getLong(length - 8);
     if (magic != LEVELDB_MAGIC && magic != ROCKSDB_MAGIC) {
+      tornIndexWrite = true;
       return;
     }
     footer.position(length - (magic == LEVELDB_MAGIC ? 48 : 52));
