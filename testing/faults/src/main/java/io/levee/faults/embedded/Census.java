@@ -5,6 +5,7 @@ import io.levee.faults.embedded.child.Names;
 import io.levee.faults.system.Damage;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -30,6 +31,8 @@ final class Census {
   private static final String PREPARED = "42";
   private static final String ITEM = "50";
   private static final int ENTRY_FIXED_BYTES = 22;
+  private static final Comparator<Copy> LOG_ORDER =
+      Comparator.comparing(Copy::file).thenComparing(Copy::start);
 
   private final NavigableMap<String, List<Copy>> byKey = new TreeMap<>();
 
@@ -155,12 +158,29 @@ final class Census {
     return forms.isEmpty()
         ? indexIntact
         : forms.stream()
-            .map(key -> copies(key, Copy.Type.DELETION))
+            .map(key -> deletions(key, name, damage))
             .allMatch(
                 all ->
                     all.isEmpty()
                         ? indexIntact
                         : !all.stream().allMatch(copy -> copy.isHitBy(damage)));
+  }
+
+  /** Branches share keys, so an intact deletion in the commit log must follow this one's record. */
+  private List<Copy> deletions(String key, String name, Damage damage) {
+    Optional<Copy> record =
+        copies(key, Copy.Type.VALUE).stream()
+            .filter(copy -> Kind.SEGMENT.matches(copy.file()))
+            .filter(copy -> Names.findBranch(copy.value()).equals(Optional.of(name)))
+            .min(LOG_ORDER);
+    return copies(key, Copy.Type.DELETION).stream()
+        .filter(
+            copy ->
+                !key.startsWith(BRANCH)
+                    || !(Kind.SEGMENT.matches(copy.file()) || Kind.SPARE.matches(copy.file()))
+                    || copy.isHitBy(damage)
+                    || record.filter(own -> LOG_ORDER.compare(own, copy) < 0).isPresent())
+        .toList();
   }
 
   /** Returns whether any entry of the destination, or a pointer to one, is {@code usable}. */

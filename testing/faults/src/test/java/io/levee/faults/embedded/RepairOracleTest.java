@@ -162,6 +162,17 @@ class RepairOracleTest extends HistoryCase {
     assertThat(census.isDeletionIntact(name(3), damage(TABLE, 0))).isFalse();
   }
 
+  @ParameterizedTest
+  @CsvSource({"400, false", "600, true"})
+  void theDeletionOfAnEarlierBranchWithTheSameKeyProvesNothing(int offset, boolean intact) {
+    String key = "400000000000000001";
+    copies.add(record(key, "w0.r.x4", SEGMENT, 500));
+    copies.add(new Copy(SEGMENT, offset, offset + 100, key, Copy.Type.DELETION, new byte[0]));
+    copies.add(new Copy(TABLE, 0, 100, key, Copy.Type.DELETION, new byte[0]));
+    assertThat(new Census(copies, false).isDeletionIntact("w0.r.x4", damage(TABLE, 0)))
+        .isEqualTo(intact);
+  }
+
   @Test
   void aDamagedStartMustWarnOfWhatItSkips() {
     flip(250).checkDamagedStart("start", cells(1), true);
