@@ -195,7 +195,7 @@ final class RepairOracle {
       }
       if (Names.isBranch(cell)
           && !expected.certain().containsKey(cell.name())
-          && !isIntact(cell.name())) {
+          && !(isIntact(cell.name()) && census.isDeletionIntact(cell.name(), damage))) {
         lost.keySet().removeAll(expected.held()); // a branch that is back hides its messages again
       }
     }

@@ -122,6 +122,16 @@ class RepairOracleTest extends HistoryCase {
   }
 
   @Test
+  void aBranchWhoseDeletionIsLostHidesItsMessagesAgain() {
+    commit("PREPARE w0.r.x4 -" + cells(2).get(0), "0");
+    commit("ROLLBACK w0.r.x4", "0");
+    copies.add(record("400000000000000001", "w0.r.x4", SEGMENT, 500));
+    List<Cell> repaired = List.of(cells(1).get(0), new Cell("w0.r.x4", Prefix.IN_DOUBT));
+    assertThat(oracle(damage(TABLE, 0)).destroyed(cells(1, 2), repaired)).isEmpty();
+    assertThat(flip(0).destroyed(cells(1, 2), repaired)).containsExactly(name(2));
+  }
+
+  @Test
   void aSecondCopyMustBeUsed() {
     copies.add(record(key(2), name(2), TABLE, 0));
     Report report = oneLost("'destination':'q','lane':0,'sequence':2,'messageId':'ID:2'");
