@@ -356,6 +356,12 @@ public enum StoreFault implements Fault<Embedded> {
       Thread.sleep(200);
       reply = resume(store, child);
     }
+    if (reply.text().startsWith("STORE_FAILED")) {
+      // The read's flush bypasses a broker, which stops only when its own work meets the failure.
+      child.call("work", 50);
+      store.run.await(
+          "a failed store to stop its owner", () -> !child.call("stopped").text().equals("false"));
+    }
     Finding.FAILED.unless(
         reply.isDone()
             || !(reply.text().startsWith("DISK_") || child.call("stopped").text().equals("false")),
