@@ -12,8 +12,8 @@ import java.util.Objects;
  * @param saved the messages in the repaired store
  * @param lost the messages that are known to be lost
  * @param exact whether {@code lost} is all that was lost
- * @param mayRedeliver at most this many saved messages had been consumed before the damage, or
- *     received in an XA branch that no longer holds them
+ * @param mayRedeliver at most this many saved messages had been consumed before the damage. It
+ *     includes those that an XA branch no longer holds, unless that branch's own record is lost.
  * @param entries up to 1,000 parts of the store, the {@linkplain Entry#affected affected} ones
  *     first
  * @param omittedEntries how many parts are not listed; the totals include them

@@ -109,10 +109,6 @@ final class BranchRebuilder {
       copy(KeyFamily.PREPARED, PreparedRecord::fromBytes, this::copyPrepared);
       copy(KeyFamily.HOLD, HoldRecord::fromBytes, this::copyHold);
       copy(KeyFamily.PROMISE, PromiseRecord::fromBytes, this::copyPromise);
-      if (released > 0) {
-        losses.note("Up to %d of the messages that it received will be delivered again.", released);
-        rebuild.report().redeliver(released);
-      }
       // An operation that was a no-op at prepare has no key, so their number proves nothing.
       boolean exact =
           old.filter(record -> !source.isUncertain(Keys.branch(number)))
@@ -122,6 +118,13 @@ final class BranchRebuilder {
                   .noneMatch(family -> source.isUncertain(KeyShapes.ofBranch(family, number)));
       if (!exact && old.filter(record -> record.state() == State.PREPARED).isPresent()) {
         losses.note("It was prepared with %d operations.", old.get().operations());
+        if (source.isUncertain(KeyShapes.ofBranch(KeyFamily.HOLD, number))) {
+          released += Math.max(0, old.get().operations() - losses.saved() - lost);
+        }
+      }
+      if (released > 0) {
+        losses.note("Up to %d of the messages that it received may be delivered again.", released);
+        rebuild.report().redeliver(released);
       }
       BranchRecord record = record(exact && lost == 0);
       target.put(Keys.branch(number), record::toBytes);

@@ -48,6 +48,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One kind of damage at a time, with the exact outcome and report. */
 class RepairCasesTest {
@@ -332,16 +334,19 @@ class RepairCasesTest {
             "  It stays in doubt, and a commit applies only the saved operations.");
   }
 
-  @Test
-  void aMessageThatABranchNoLongerHoldsCountsAsRedelivered() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMessageThatABranchNoLongerHoldsCountsAsRedelivered(boolean withoutTrace) {
     givenABranchThatSendsAndAcknowledges();
 
-    try (MessageStore store = repair(damage -> damage.corrupt(Keys.hold(1, 1)))) {
+    byte[] hold = Keys.hold(1, 1);
+    try (MessageStore store =
+        repair(damage -> withoutTrace ? damage.drop(hold) : damage.corrupt(hold))) {
       store.dtx().commit(XID);
       assertThat(sequences(store, ORDERS)).containsExactly(1L, 2L, 3L);
     }
     assertThat(report.lines())
-        .contains("  Up to 1 of the messages that it received will be delivered again.")
+        .contains("  Up to 1 of the messages that it received may be delivered again.")
         .endsWith("Messages in total: 2 saved, 0 lost, up to 1 may be redelivered");
   }
 

@@ -84,7 +84,13 @@ final class RepairOracle {
         || (report.exact() && report.lost() < filter(lost, Names::isPlainMessage).size())) {
       report(Finding.UNREPORTED, "repair", "reports " + report.lost() + " lost, and lacks", lost);
     }
-    if (report.lossless() || report.mayRedeliver() < filter(back, Names::isPlainMessage).size()) {
+    // Nothing tells how many messages a branch held if its own record is lost.
+    boolean branchLost = lost.stream().anyMatch(this::wasInDoubt);
+    List<String> counted =
+        filter(
+            back,
+            name -> Names.isPlainMessage(name) && !(branchLost && expected.held().contains(name)));
+    if (report.lossless() || report.mayRedeliver() < counted.size()) {
       report(
           Finding.UNREPORTED,
           "repair",
@@ -135,8 +141,7 @@ final class RepairOracle {
     List<String> back = filter(names(content), expected.removed()::contains);
     // A message that a branch holds is visible again if that record is lost.
     boolean branchHit =
-        expected.certain().entrySet().stream()
-            .anyMatch(cell -> cell.getValue().equals(Prefix.IN_DOUBT) && !isIntact(cell.getKey()));
+        expected.certain().keySet().stream().anyMatch(name -> wasInDoubt(name) && !isIntact(name));
     report(
         Finding.DOUBLED,
         action,
@@ -147,6 +152,10 @@ final class RepairOracle {
                 census.isDeletionIntact(name, damage)
                     && !(branchHit && expected.held().contains(name))));
     return back;
+  }
+
+  private boolean wasInDoubt(String name) {
+    return Prefix.IN_DOUBT.equals(expected.certain().get(name));
   }
 
   /** Returns what was stored and an earlier repair saved, and a later one does not. */
