@@ -7,6 +7,7 @@ import io.levee.leveldb.engine.StoredValues;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.index.IndexEntry;
 import io.levee.leveldb.engine.log.KeptFiles;
+import io.levee.leveldb.engine.log.ValuePointer;
 import io.levee.leveldb.engine.migration.Format1Values;
 import io.levee.leveldb.engine.resync.DamageNotes;
 import io.levee.leveldb.engine.resync.Verdict;
@@ -43,6 +44,7 @@ final class IndexSurvey {
   private final Map<Long, Long> newestPointers = new HashMap<>();
   private long newestSequence = -1;
   private long firstLostSequence = NO_LOSS;
+  private long lastUnnumberedPointer = Long.MIN_VALUE;
   private long sequenceBound;
   private long newestBatch;
   private long entries;
@@ -247,8 +249,12 @@ final class IndexSurvey {
       checkpoints.add(entry);
       newestBatch = Math.max(newestBatch, CheckpointHistory.batchNumber(entry));
     } else if (StoredValues.isPointer(entry.stored())) {
-      long segment = StoredValues.pointer(entry.stored()).segment();
-      newestPointers.merge(segment, entry.sequence(), Math::max);
+      ValuePointer pointer = StoredValues.pointer(entry.stored());
+      newestPointers.merge(pointer.segment(), entry.sequence(), Math::max);
+      if (entry.sequence() == 0) {
+        long order = LogExtractor.order(pointer.segment(), pointer.offset());
+        lastUnnumberedPointer = Math.max(lastUnnumberedPointer, order);
+      }
     } else if (!anySealed && entry.stored() != null) {
       anySealed = judge(entry.key(), entry.stored()) == Verdict.VERIFIED;
     }
@@ -311,6 +317,11 @@ final class IndexSurvey {
   /** The highest sequence number of a pointer into {@code segment}, or {@code Long.MAX_VALUE}. */
   long newestPointerInto(long segment) {
     return newestPointers.getOrDefault(segment, Long.MAX_VALUE);
+  }
+
+  /** The highest {@link LogExtractor#order} of a pointer whose sequence number is 0. */
+  long lastUnnumberedPointer() {
+    return lastUnnumberedPointer;
   }
 
   /** See {@link IndexInventory#isListed}. */

@@ -148,10 +148,15 @@ final class VersionResolver {
     if (versions.indexed.stored() == null) {
       return !versions.indexedIsInLog; // the key of a message is not written again once deleted
     }
-    // The pointers into a segment tell when the index took over that segment's operations. Both
-    // numbers are 0 in RocksDB's last level, where the index has seen that segment already.
+    // The pointers into a segment tell when the index took over that segment's operations.
+    // RocksDB's last level has no numbers, but its pointers show how far it has come in the log.
+    boolean lastLevelIsAhead =
+        sequence == 0
+            && versions.beforeCheckpoint.stored() != null
+            && survey.lastUnnumberedPointer() > logged;
     return !versions.indexedIsInLog
-        && sequence >= survey.newestPointerInto(LogExtractor.segmentOf(logged));
+        && (lastLevelIsAhead
+            || sequence > survey.newestPointerInto(LogExtractor.segmentOf(logged)));
   }
 
   private interface KeyVisitor {

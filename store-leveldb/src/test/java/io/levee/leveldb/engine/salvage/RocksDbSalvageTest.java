@@ -7,8 +7,8 @@ import io.levee.engine.Engine;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.EngineProcess;
-import io.levee.leveldb.engine.StoreFiles;
 import io.levee.leveldb.engine.SteppedEngine;
+import io.levee.leveldb.engine.StoreFiles;
 import io.levee.leveldb.engine.TestStore;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.index.IndexAssumptions;
@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,6 +32,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Salvage reads RocksDB's files although their footers and manifests differ from LevelDB's. */
 final class RocksDbSalvageTest {
+
+  /** Enough to fill more than a segment. */
+  private static final int MESSAGES = 200;
 
   private static Map<String, ByteBuffer> intact;
 
@@ -98,6 +102,37 @@ final class RocksDbSalvageTest {
 
   @Test
   void aValueInTheLastLevelWinsOverAnOlderOneInTheLog() throws IOException {
+    assertItemSurvivesTheLossOfANewerTable(
+        work -> {
+          work.put("item", 20);
+          send(work, "kept");
+          putInFreedSegment(work, "item");
+          send(work, "later");
+          work.compact();
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aValueInTheLastLevelLosesToALaterOperationInTheLog(boolean deleted) throws IOException {
+    assertItemSurvivesTheLossOfANewerTable(
+        work -> {
+          putInFreedSegment(work, "item");
+          work.put("pointer into the next operation's segment", 1000);
+          work.commit();
+          work.compact();
+          if (deleted) {
+            work.delete("item");
+          } else {
+            work.put("item", 20);
+          }
+          send(work, "kept");
+          putInFreedSegment(work, "other");
+        });
+  }
+
+  private void assertItemSurvivesTheLossOfANewerTable(Consumer<SalvageSample> history)
+      throws IOException {
     EngineOptions options =
         TestStore.options()
             .withIndex(IndexType.ROCKSDB)
@@ -109,35 +144,38 @@ final class RocksDbSalvageTest {
             directory,
             options,
             true,
-            work -> {
-              work.put("item", 20);
-              send(work, "kept", 200);
-              send(work, "passing", 200);
-              work.put("item", 20);
-              send(work, "later", 200);
-              for (int number = 0; number < 200; number++) {
-                work.delete(SalvageSample.key("passing", number));
-                work.delete(SalvageSample.key("later", number));
-              }
-              work.commit();
-              work.reclaimSpace();
-              work.compact();
-              work.put("h", 20);
-              work.put("j", 20);
-              work.commit();
-              work.reopen(() -> SteppedEngine.open(directory, options));
-              work.reopen(() -> SteppedEngine.open(directory, options));
-            });
+            history.andThen(
+                work -> {
+                  work.put("h", 20);
+                  work.put("j", 20);
+                  work.commit();
+                  work.reopen(() -> SteppedEngine.open(directory, options));
+                  work.reopen(() -> SteppedEngine.open(directory, options));
+                }));
 
     List<String> tables = sample.names(".*\\.sst");
     assertThat(tables).hasSizeGreaterThan(1);
     for (String newer : tables.subList(1, tables.size())) {
-      assertThat(sample.salvage(sample.without(newer), temporary).outdated()).isEmpty();
+      SalvageSample.Outcome outcome = sample.salvage(sample.without(newer), temporary);
+      assertThat(outcome.outdated()).isEmpty();
+      assertThat(outcome.back()).doesNotContain("item");
     }
   }
 
-  private static void send(SalvageSample work, String queue, int count) {
-    for (int number = 0; number < count; number++) {
+  private static void putInFreedSegment(SalvageSample work, String key) {
+    send(work, "before");
+    work.put(key, 20);
+    send(work, "after");
+    for (int number = 0; number < MESSAGES; number++) {
+      work.delete(SalvageSample.key("before", number));
+      work.delete(SalvageSample.key("after", number));
+    }
+    work.commit();
+    work.reclaimSpace();
+  }
+
+  private static void send(SalvageSample work, String queue) {
+    for (int number = 0; number < MESSAGES; number++) {
       work.put(SalvageSample.key(queue, number), 1000);
       work.commit();
     }
