@@ -61,20 +61,20 @@ final class NodeStatus {
     long applied =
         running.map(each -> each.store().applied().index()).orElse(resting.appliedIndex());
     Optional<ScrubStatus> scrub = running.flatMap(Member::scrubber).map(Scrubber::status);
+    Optional<RaftNode> leading = raft.filter(each -> each.readyTerm().isPresent());
+    // A leader's lags refer to Ratis's own index, and its log may have been cut since the start.
+    long proven = leading.isPresent() ? -1 : resting.commitIndex();
     return new ReplicaStatus(
         node.self().id(),
         identity.clusterId().map(UUID::toString),
         role,
         raft.map(RaftNode::term).orElse(resting.term()),
         raft.flatMap(RaftNode::leaderId),
-        Math.max(
-            Math.max(applied, resting.commitIndex()), raft.map(RaftNode::commitIndex).orElse(-1L)),
+        Math.max(Math.max(applied, proven), raft.map(RaftNode::commitIndex).orElse(-1L)),
         applied,
         raft.map(RaftNode::members).orElse(List.of()),
         // Before its first commit, a leader's lags refer to a lower index than the one above.
-        raft.filter(each -> each.readyTerm().isPresent())
-            .map(RaftNode::followerLag)
-            .orElse(Map.of()),
+        leading.map(RaftNode::followerLag).orElse(Map.of()),
         running.map(each -> each.purger().logBytes()).orElse(0L),
         detail,
         scrub,

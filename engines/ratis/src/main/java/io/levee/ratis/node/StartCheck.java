@@ -271,12 +271,9 @@ final class StartCheck {
     return applied.map(EntryId::index).orElse(-1L);
   }
 
-  /**
-   * The last entry that the files prove to be committed. A power cut can set the store back, but
-   * not the synced log. Returns -1 without a store, because such a node cannot be detached.
-   */
+  /** The last entry that the files prove to be committed. A power cut sets only the store back. */
   long commitIndex() {
-    return applied.map(entry -> Math.max(entry.index(), committedPart)).orElse(-1L);
+    return Math.max(appliedIndex(), committedPart);
   }
 
   RaftLogScan log() {

@@ -4,6 +4,7 @@ import static io.levee.ratis.Queues.bodies;
 import static io.levee.ratis.Queues.send;
 import static io.levee.ratis.Refusals.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
@@ -172,6 +173,26 @@ class ForgettingTest {
         LevelDbMessageStore.open(cluster.directory("a").resolve("store"), StoreOptions.DEFAULT)) {
       assertThat(bodies(single, "orders")).containsExactly(ALL);
       send(single, "orders", "after the detach");
+    }
+  }
+
+  @Test
+  void theLogOfANodeWithoutAStoreProvesItsCommitsToo() throws IOException {
+    Files.delete(files("a").file("raft-meta"));
+    FileTrees.delete(cluster.directory("a").resolve("store"));
+    b.tear(ALL[1]);
+
+    cluster.startAll();
+
+    cluster.awaitStatus("b", own -> own.detail().contains("no healthy node has it"));
+    cluster.close();
+    assertThatThrownBy(() -> Cluster.detach(cluster.directory("a"), StoreOptions.DEFAULT))
+        .isInstanceOf(StoreException.class);
+    Cluster.detach(cluster.directory("b"), StoreOptions.DEFAULT);
+    try (MessageStore single =
+        LevelDbMessageStore.open(cluster.directory("b").resolve("store"), StoreOptions.DEFAULT)) {
+      send(single, "orders", "after the detach");
+      assertThat(bodies(single, "orders")).containsExactly(ALL[0], "after the detach");
     }
   }
 
