@@ -93,9 +93,19 @@ public final class Prefix {
    *
    * @param certain what it must have
    * @param removed what it has had and must not have any more
-   * @param held what a branch has ever hidden
+   * @param held what each branch has hidden, also if it has ended
    */
-  public record Expected(Map<String, String> certain, Set<String> removed, Set<String> held) {}
+  public record Expected(
+      Map<String, String> certain, Set<String> removed, Map<String, List<String>> held) {
+
+    /** Returns what the chosen branches have hidden. */
+    public List<String> heldBy(Predicate<String> branches) {
+      return held.keySet().stream()
+          .filter(branches)
+          .flatMap(key -> held.get(key).stream())
+          .toList();
+    }
+  }
 
   private static final int NEVER = Integer.MAX_VALUE;
   private static final String ABSENT = "";
@@ -454,8 +464,9 @@ public final class Prefix {
     gone.removeAll(state.keySet());
     gone.removeAll(doubtful);
     state.keySet().removeAll(doubtful);
-    Set<String> held = new HashSet<>();
-    branches.values().forEach(branch -> branch.received.forEach(cell -> held.add(cell.name)));
+    Map<String, List<String>> held = new HashMap<>();
+    branches.forEach(
+        (name, branch) -> held.put(name, branch.received.stream().map(Cell::name).toList()));
     return new Expected(state, gone, held);
   }
 

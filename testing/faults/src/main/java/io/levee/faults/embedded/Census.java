@@ -178,8 +178,9 @@ final class Census {
             copy ->
                 !key.startsWith(BRANCH)
                     || !(Kind.SEGMENT.matches(copy.file()) || Kind.SPARE.matches(copy.file()))
-                    || copy.isHitBy(damage)
-                    || record.filter(own -> LOG_ORDER.compare(own, copy) < 0).isPresent())
+                    || record
+                        .map(own -> LOG_ORDER.compare(own, copy) < 0)
+                        .orElse(copy.isHitBy(damage)))
         .toList();
   }
 

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 final class DamagedStore {
 
   private static final String ORIGINALS = "levee.damaged.";
+  private static final String SKIPPED_JOB = "A delayed message stays in the store";
 
   private final Embedded store;
   private final Run run;
@@ -41,6 +42,9 @@ final class DamagedStore {
   private final String saved;
   private final boolean lossless;
   private Map<String, byte[]> files;
+
+  /** Only the start that passes over a damaged delayed job warns of it. */
+  private boolean skippedJob;
 
   /** Damages the stopped store, and keeps copies of it as evidence. */
   DamagedStore(Embedded store, boolean afterCrash, SplittableRandom random)
@@ -201,6 +205,7 @@ final class DamagedStore {
     }
     Thread.sleep(random.nextInt(1 << random.nextInt(10)));
     store.end(child);
+    skippedJob |= child.hasLogged(SKIPPED_JOB);
   }
 
   private boolean hasNewNames() throws IOException {
@@ -222,7 +227,7 @@ final class DamagedStore {
     if (read.isDone()) {
       boolean warned =
           !opened.warnings().isEmpty() || !read.warnings().isEmpty() || !originals().isEmpty();
-      oracle.checkDamagedStart(action, content, warned);
+      oracle.checkDamagedStart(action, content, warned || skippedJob);
     } else {
       oracle.checkBodies(action, content);
       requireRefusal(action, read);
@@ -239,6 +244,7 @@ final class DamagedStore {
       }
       child.call("close").requireAlive(action); // a store that met the damage may fail here
     }
+    skippedJob |= child.hasLogged(SKIPPED_JOB);
     store.release(child);
     checkEvidence(action);
   }

@@ -214,8 +214,7 @@ final class RawFiles {
       int length = in.getShort(at + 4) & 0xFFFF;
       int end = at + FRAGMENT_HEADER_BYTES + length;
       if (end > bytes.length || in.getInt(at) != maskedChecksum(bytes, at + 6, length + 1)) {
-        tornIndexWrite |= Damage.usedBytes(bytes) > at || batch.size() > 0;
-        return;
+        break;
       }
       fragments.put(batch.size(), new Fragment(at, end));
       batch.write(bytes, at + FRAGMENT_HEADER_BYTES, length);
@@ -227,6 +226,7 @@ final class RawFiles {
       int left = LOG_BLOCK_BYTES - end % LOG_BLOCK_BYTES;
       at = left < FRAGMENT_HEADER_BYTES ? end + left : end;
     }
+    tornIndexWrite |= Damage.usedBytes(bytes) > at || batch.size() > 0;
   }
 
   /** A value has a seal of its own. A deletion can be recognized only in a whole batch. */

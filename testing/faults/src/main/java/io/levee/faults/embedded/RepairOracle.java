@@ -84,12 +84,11 @@ final class RepairOracle {
         || (report.exact() && report.lost() < filter(lost, Names::isPlainMessage).size())) {
       report(Finding.UNREPORTED, "repair", "reports " + report.lost() + " lost, and lacks", lost);
     }
-    // Nothing tells how many messages a branch held if its own record is lost.
-    boolean branchLost = lost.stream().anyMatch(this::wasInDoubt);
+    // The number of held messages is unknown if the branch's own record is lost.
+    List<String> unknown =
+        expected.heldBy(branch -> wasInDoubt(branch) && !names(content).contains(branch));
     List<String> counted =
-        filter(
-            back,
-            name -> Names.isPlainMessage(name) && !(branchLost && expected.held().contains(name)));
+        filter(back, name -> Names.isPlainMessage(name) && !unknown.contains(name));
     if (report.lossless() || report.mayRedeliver() < counted.size()) {
       report(
           Finding.UNREPORTED,
@@ -140,17 +139,12 @@ final class RepairOracle {
   private List<String> checkDeletions(String action, List<Cell> content) {
     List<String> back = filter(names(content), expected.removed()::contains);
     // A message that a branch holds is visible again if that record is lost.
-    boolean branchHit =
-        expected.certain().keySet().stream().anyMatch(name -> wasInDoubt(name) && !isIntact(name));
+    List<String> released = expected.heldBy(branch -> wasInDoubt(branch) && !isIntact(branch));
     report(
         Finding.DOUBLED,
         action,
         "brings back despite an intact deletion",
-        filter(
-            back,
-            name ->
-                census.isDeletionIntact(name, damage)
-                    && !(branchHit && expected.held().contains(name))));
+        filter(back, name -> census.isDeletionIntact(name, damage) && !released.contains(name)));
     return back;
   }
 
@@ -205,7 +199,8 @@ final class RepairOracle {
       if (Names.isBranch(cell)
           && !expected.certain().containsKey(cell.name())
           && !(isIntact(cell.name()) && census.isDeletionIntact(cell.name(), damage))) {
-        lost.keySet().removeAll(expected.held()); // a branch that is back hides its messages again
+        // A branch that is back hides messages again, also those of others that had its key.
+        expected.heldBy(any -> true).forEach(lost::remove);
       }
     }
     return List.copyOf(lost.keySet());

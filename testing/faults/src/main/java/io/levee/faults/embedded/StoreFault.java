@@ -357,7 +357,7 @@ public enum StoreFault implements Fault<Embedded> {
       reply = resume(store, child);
     }
     if (reply.text().startsWith("STORE_FAILED")) {
-      // The read's flush bypasses a broker, which stops only when its own work meets the failure.
+      // The read's flush bypasses a broker, which stops only when its own write fails.
       child.call("work", 50);
       store.run.await(
           "a failed store to stop its owner", () -> !child.call("stopped").text().equals("false"));
