@@ -231,7 +231,9 @@ final class DamagedStore {
     } else {
       oracle.checkBodies(action, content);
       requireRefusal(action, read);
-      if (opened.isDone() && !read.text().matches(".*(queue://|collection).*")) {
+      // A compaction that meets the damage stops the engine, which then can look up no name.
+      String named = ".*(queue://|collection|cannot be compacted).*";
+      if (opened.isDone() && !read.text().matches(named)) {
         oracle.report(Finding.UNREPORTED, action, "names no queue", List.of(read.text()));
       }
     }
