@@ -2,6 +2,7 @@ package io.levee.leveldb.engine.salvage;
 
 import static io.levee.leveldb.engine.salvage.WalSalvage.NO_LOSS;
 
+import io.levee.engine.KeyRange;
 import io.levee.leveldb.engine.CheckpointHistory;
 import io.levee.leveldb.engine.StoredValues;
 import io.levee.leveldb.engine.directory.NumberedFiles;
@@ -19,10 +20,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -40,8 +41,9 @@ final class IndexSurvey {
   private final List<Path> incompleteLogs = new ArrayList<>();
   private final CompactedTables compacted = new CompactedTables();
   private final KeyRanges lostRanges = new KeyRanges();
+  private final KeyRanges keysAfterDamage = new KeyRanges();
   private final CheckpointHistory checkpoints = new CheckpointHistory();
-  private final Map<Long, Long> newestPointers = new HashMap<>();
+  private final NavigableMap<Long, Long> newestPointers = new TreeMap<>();
   private long newestSequence = -1;
   private long firstLostSequence = NO_LOSS;
   private long lastUnnumberedPointer = Long.MIN_VALUE;
@@ -188,6 +190,7 @@ final class IndexSurvey {
         }
       }
       salvage.lostRanges().forEach(lostRanges::add);
+      salvage.keysAfterDamage().forEach(key -> keysAfterDamage.add(KeyRange.closed(key, key)));
     }
   }
 
@@ -305,6 +308,11 @@ final class IndexSurvey {
     return firstLostSequence != NO_LOSS || lostRanges.contains(key);
   }
 
+  /** Whether an intact block that follows a damaged one begins with {@code key}. */
+  boolean followsDamage(byte[] key) {
+    return keysAfterDamage.contains(key);
+  }
+
   CheckpointHistory checkpoints() {
     return checkpoints;
   }
@@ -314,9 +322,14 @@ final class IndexSurvey {
     return newestSequence > checkpoints.newestSequence();
   }
 
-  /** The highest sequence number of a pointer into {@code segment}, or {@code Long.MAX_VALUE}. */
-  long newestPointerInto(long segment) {
-    return newestPointers.getOrDefault(segment, Long.MAX_VALUE);
+  /**
+   * Whether the index had taken over the operations of {@code segment} when it gave out {@code
+   * sequence}. The pointers into that segment tell, and so do those into any later one.
+   */
+  boolean hadTakenOver(long segment, long sequence) {
+    return newestPointers.getOrDefault(segment, Long.MAX_VALUE) < sequence
+        || newestPointers.tailMap(segment, false).values().stream()
+            .anyMatch(pointer -> pointer > 0 && pointer < sequence);
   }
 
   /** The highest {@link LogExtractor#order} of a pointer whose sequence number is 0. */

@@ -36,6 +36,7 @@ final class TableSalvage implements EntryCursor {
   private final BlockFinder finder;
   private final Deque<IndexEntry> ready = new ArrayDeque<>();
   private final List<KeyRange> lostRanges = new ArrayList<>();
+  private final List<byte[]> keysAfterDamage = new ArrayList<>();
 
   /** The damaged parts since the last intact block. */
   private final List<Handle> damagedParts = new ArrayList<>();
@@ -68,6 +69,11 @@ final class TableSalvage implements EntryCursor {
   /** The ranges in which entries were lost. Complete once {@link #next} has returned null. */
   List<KeyRange> lostRanges() {
     return lostRanges;
+  }
+
+  /** The first key of each intact block that follows a damaged one. */
+  List<byte[]> keysAfterDamage() {
+    return keysAfterDamage;
   }
 
   @Override
@@ -146,6 +152,9 @@ final class TableSalvage implements EntryCursor {
       return false;
     }
     byte[] first = entries.get(0).key();
+    if (!damagedParts.isEmpty()) {
+      keysAfterDamage.add(first);
+    }
     endLoss(first, successor(first)); // a newer version of that key may be lost
     lastIntactKey = entries.get(entries.size() - 1).key();
     ready.addAll(entries);

@@ -148,15 +148,20 @@ final class VersionResolver {
     if (versions.indexed.stored() == null) {
       return !versions.indexedIsInLog; // the key of a message is not written again once deleted
     }
-    // The pointers into a segment tell when the index took over that segment's operations.
-    // RocksDB's last level has no numbers, but its pointers show how far it has come in the log.
-    boolean lastLevelIsAhead =
-        sequence == 0
-            && versions.beforeCheckpoint.stored() != null
-            && survey.lastUnnumberedPointer() > logged;
     return !versions.indexedIsInLog
-        && (lastLevelIsAhead
-            || sequence > survey.newestPointerInto(LogExtractor.segmentOf(logged)));
+        && (survey.hadTakenOver(LogExtractor.segmentOf(logged), sequence)
+            || (versions.beforeCheckpoint.stored() != null
+                && isProbablyNewer(versions.indexed, logged)));
+  }
+
+  /**
+   * Signs that are too weak to undo a delete. RocksDB's last level has no sequence numbers, but its
+   * pointers show how far it has come in the log. And a key that follows a damaged block has rarely
+   * lost a version in it.
+   */
+  private boolean isProbablyNewer(IndexEntry indexed, long logged) {
+    return (indexed.sequence() == 0 && survey.lastUnnumberedPointer() > logged)
+        || survey.followsDamage(indexed.key());
   }
 
   private interface KeyVisitor {

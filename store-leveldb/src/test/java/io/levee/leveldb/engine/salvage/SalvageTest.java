@@ -1,6 +1,7 @@
 package io.levee.leveldb.engine.salvage;
 
 import static io.levee.leveldb.engine.salvage.SalvageSample.key;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -101,6 +102,48 @@ class SalvageTest {
             .isLessThanOrEqualTo(2 * BLOCK / SMALL);
       }
     }
+  }
+
+  /** Only proof overrules a delete: here, an older pointer into a later segment. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anIntactValueAfterADamagedBlockWinsOverAnOlderOperationInTheLog(boolean delete)
+      throws IOException {
+    String pointer = key("item", 150) + " and its segment's only pointer";
+    SalvageSample sample =
+        sample(
+            true,
+            store -> {
+              IntStream.range(0, 300).forEach(n -> store.put(key("item", n), SMALL));
+              if (delete) {
+                IntStream.range(0, 300).forEach(n -> store.delete(key("item", n)));
+              }
+              store.put(pointer, 100_000);
+              for (int n = 0; n < 700; n++) {
+                store.put("passing", 1000);
+                if (n == 150 && delete) {
+                  store.put("kept", 100_000);
+                }
+                if (n == 400) {
+                  IntStream.range(0, 300).forEach(item -> store.put(key("item", item), SMALL));
+                }
+                store.commit();
+              }
+              store.reclaimSpace();
+              store.compact();
+            });
+    String table = sample.names(TABLES).get(0);
+    String bytes = new String(sample.files().get(table).array(), ISO_8859_1);
+    int at = bytes.indexOf("only pointer");
+
+    Outcome outcome = salvage(sample, sample.zeroed(table, at - 8, 32));
+
+    String note = outcome.findings().damage().get(0);
+    int blockEnd = Integer.parseInt(note.replaceAll(".* and (\\d+).*", "$1"));
+    assertThat(delete ? outcome.lost() : outcome.outdated())
+        .filteredOn(key -> !key.equals(pointer))
+        .isNotEmpty()
+        .allMatch(key -> bytes.indexOf(new String(sample.value(key), ISO_8859_1)) < blockEnd);
   }
 
   @Test
