@@ -25,13 +25,19 @@ public final class ShortCampaign {
   /** Runs it in this process, and returns its output. */
   public static String run(List<Campaign<?>> table, int status, String commandLine) {
     ByteArrayOutputStream output = new ByteArrayOutputStream();
-    List<String> words = new ArrayList<>(List.of(commandLine.split(" ", -1)));
-    words.add(1, SEED);
+    List<String> words = seeded(commandLine);
     int exit = Command.run(table, words, new PrintStream(output, true, StandardCharsets.UTF_8));
     String text = output.toString(StandardCharsets.UTF_8);
     System.out.print(text);
     assertThat(exit).as("%s", text).isEqualTo(status);
     return text;
+  }
+
+  /** The command line's own seed comes later, and wins. */
+  private static List<String> seeded(String commandLine) {
+    List<String> words = new ArrayList<>(List.of(commandLine.split(" ", -1)));
+    words.add(1, SEED);
+    return words;
   }
 
   /** Returns the output of a good run in this process. */
@@ -44,8 +50,7 @@ public final class ShortCampaign {
     assumeTrue(Platform.isLinux(), "needs Linux");
     Launcher script =
         Launcher.of("../../scripts/campaign")
-            .arguments(commandLine.split(" ", -1))
-            .arguments(SEED)
+            .arguments(seeded(commandLine).toArray(String[]::new))
             .environment("JAVA_HOME", System.getProperty("java.home"))
             .environment("LEVEE_FAULT_CLASSPATH", System.getProperty("java.class.path"));
     try (ChildProcess campaign = script.start()) {

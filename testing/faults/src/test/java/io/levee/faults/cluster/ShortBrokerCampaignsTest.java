@@ -26,7 +26,8 @@ class ShortBrokerCampaignsTest {
   @Tag("harnesses")
   void theClusterHealsAfterDiskFaults() throws Exception {
     String faults = "hung-with-log,store-running,raft-meta-conf,raft-log-middle";
-    assertThat(runScript("cluster-swarm --rounds 4 --only " + faults))
+    // This seed draws raft-log-middle, the only one of them that always needs a heal.
+    assertThat(runScript("cluster-swarm --seed 2 --rounds 4 --only " + faults))
         .contains("4 good rounds", "  heals: ")
         .containsPattern("overlapped=[1-9]");
   }
