@@ -50,7 +50,7 @@ public final class DatabaseBranch extends NamedResource {
   private volatile boolean aborted; // later errors are not the fault of the database
   private volatile boolean disconnected;
   private volatile boolean started;
-  private volatile boolean prepareSent;
+  private volatile Xid prepareSent; // null until then
   private volatile boolean prepared;
   private volatile boolean refused; // the database has rolled back instead of preparing
   private volatile boolean completed;
@@ -280,7 +280,7 @@ public final class DatabaseBranch extends NamedResource {
   /** PostgreSQL's driver votes read-only for such a connection, but has prepared the branch. */
   @Override
   public int prepare(Xid xid) throws XAException {
-    prepareSent = true;
+    prepareSent = xid;
     try {
       int vote = super.prepare(xid);
       if (vote == XA_RDONLY
@@ -382,7 +382,7 @@ public final class DatabaseBranch extends NamedResource {
       completed = true;
     } catch (XAException e) {
       faults.note(e);
-      if (!prepareSent) {
+      if (prepareSent == null) {
         log.log(Level.DEBUG, () -> "Cannot roll back in " + this + "; closing the connection", e);
         return;
       }
@@ -436,7 +436,7 @@ public final class DatabaseBranch extends NamedResource {
       log.log(Level.WARNING, "Cannot return a connection to the pool of " + this, e);
     }
     if (started && !completed && !refused) {
-      health.abandon(session);
+      health.abandon(session, Optional.ofNullable(prepareSent));
     }
   }
 

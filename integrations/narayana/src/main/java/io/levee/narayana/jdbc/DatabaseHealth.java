@@ -3,6 +3,7 @@ package io.levee.narayana.jdbc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import javax.transaction.xa.Xid;
 
 /**
  * What a database's transactions and its recovery tell each other. A transaction reports trouble,
@@ -10,7 +11,10 @@ import java.util.Optional;
  */
 public final class DatabaseHealth {
 
-  private final List<Session.Handle> abandoned = new ArrayList<>();
+  /** A session, and the branch that it may have prepared. */
+  record Abandoned(Session.Handle session, Optional<Xid> branch) {}
+
+  private final List<Abandoned> abandoned = new ArrayList<>();
   private volatile Runnable listener = () -> {};
   private volatile Optional<String> writeFault = Optional.empty();
   private long reports;
@@ -41,18 +45,21 @@ public final class DatabaseHealth {
   }
 
   /** Reports a session that may live on in the server, with its locks, although it is closed. */
-  void abandon(Session session) {
+  void abandon(Session session, Optional<Xid> branch) {
     synchronized (this) {
-      session.handle().filter(Session.Handle::direct).ifPresent(abandoned::add);
+      session
+          .handle()
+          .filter(Session.Handle::direct)
+          .ifPresent(handle -> abandoned.add(new Abandoned(handle, branch)));
     }
     report();
   }
 
-  synchronized List<Session.Handle> abandoned() {
+  synchronized List<Abandoned> abandoned() {
     return List.copyOf(abandoned);
   }
 
-  synchronized void terminated(Session.Handle session) {
+  synchronized void terminated(Abandoned session) {
     abandoned.remove(session);
   }
 

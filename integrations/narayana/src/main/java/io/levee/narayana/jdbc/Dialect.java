@@ -111,7 +111,7 @@ enum Dialect {
 
     /** A session that waits for a standby is left alone, or its commit could be lost. */
     @Override
-    void terminate(Connection connection, Handle session) throws SQLException {
+    boolean terminate(Connection connection, Handle session) throws SQLException {
       String query =
           """
           select pg_terminate_backend(pid) from pg_stat_activity where pid = ?
@@ -123,6 +123,7 @@ enum Dialect {
         statement.setString(2, session.token());
         statement.execute();
       }
+      return false;
     }
   },
 
@@ -189,17 +190,23 @@ enum Dialect {
       }
     }
 
+    /**
+     * An ending session gives up its branch before InnoDB does. A commit or rollback in between
+     * reports success, but the branch keeps its locks, and is listed again only after a restart.
+     */
     @Override
-    void terminate(Connection connection, Handle session) throws SQLException {
+    boolean terminate(Connection connection, Handle session) throws SQLException {
       String query = "select id from information_schema.processlist where id = ? and ? = " + BOOT;
       try (PreparedStatement find = connection.prepareStatement(query);
           Statement kill = connection.createStatement()) {
         find.setLong(1, session.id());
         find.setString(2, session.token());
         try (ResultSet row = find.executeQuery()) {
-          if (row.next()) {
-            kill.execute("kill connection " + session.id());
+          if (!row.next()) {
+            return false;
           }
+          kill.execute("kill connection " + session.id());
+          return true;
         }
       }
     }
@@ -283,8 +290,13 @@ enum Dialect {
     }
   }
 
-  /** Ends another session of this user, if it still exists. */
-  void terminate(Connection connection, Handle session) throws SQLException {}
+  /**
+   * Ends another session of this user, if it still exists. Returns whether its branch must be left
+   * alone until a later call finds the session gone.
+   */
+  boolean terminate(Connection connection, Handle session) throws SQLException {
+    return false;
+  }
 
   /** Rethrows {@code failure} unless the server lacks or forbids a function. */
   private static void ignoreIfUnsupported(SQLException failure) throws SQLException {

@@ -111,6 +111,9 @@ final class DatabasePass {
   }
 
   private void commit(Survey survey, BranchId id, LoggedBranch branch) {
+    if (awaitsItsSession(id, survey)) {
+      return;
+    }
     try {
       survey.connection().commit(survey.branches().get(id));
       branch.committed();
@@ -122,6 +125,19 @@ final class DatabasePass {
         problems.put(id, refusal("commit", id, survey, e));
       }
     }
+  }
+
+  /** Asks all surveys, because another data source can list the branch too. */
+  private boolean awaitsItsSession(BranchId id, Survey survey) {
+    boolean owned = surveys.stream().anyMatch(each -> each.owned().contains(id));
+    if (owned) {
+      String message =
+          ("Cannot complete the XA branch %s in %s, and keep trying: the session that prepared it"
+                  + " was killed, but has not ended. Check the server's process list.")
+              .formatted(id, survey.database().name());
+      problems.put(id, new Problem(Kind.FAILED, message));
+    }
+    return owned;
   }
 
   private Problem whyNotCommitted(
@@ -210,6 +226,9 @@ final class DatabasePass {
               .filter(why -> listing(id).stream().anyMatch(DatabasePass::isWritable))
               .map(why -> blocked(message + ": " + why))
               .orElse(new Problem(Kind.WAITING, message))); // for the primary, or a promotion
+      return;
+    }
+    if (awaitsItsSession(id, able.get())) {
       return;
     }
     try {

@@ -346,6 +346,7 @@ abstract class DatabaseEventsContract<S extends SqlServer> extends ServerCase<S>
   void theTransactionLogOfAReleaseIsRecovered(String release) throws Exception {
     stopNarayana();
     prepare(restoreLogOf(release)).close();
+    killSessions(); // a program's sessions have ended long before its next start
 
     startNarayana();
 

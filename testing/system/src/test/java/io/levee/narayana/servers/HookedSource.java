@@ -4,7 +4,10 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.function.Predicate;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
 import javax.transaction.xa.XAResource;
@@ -22,6 +25,9 @@ final class HookedSource {
   volatile String url;
   volatile Hook before = method -> {};
   volatile Hook after = method -> {};
+
+  /** Chooses the plain statements of recovery that are reported as done, but not sent. */
+  volatile Predicate<String> ignored = sql -> false;
 
   HookedSource(String url) {
     this.url = url;
@@ -44,9 +50,34 @@ final class HookedSource {
     return proxy(
         XAConnection.class,
         (self, called, values) ->
-            called.getName().equals("getXAResource")
-                ? hooked(connection.getXAResource())
-                : call(connection, called, values));
+            switch (called.getName()) {
+              case "getXAResource" -> hooked(connection.getXAResource());
+              case "getConnection" ->
+                  isRecovery() ? filtered(connection.getConnection()) : connection.getConnection();
+              default -> call(connection, called, values);
+            });
+  }
+
+  static boolean isRecovery() {
+    return Thread.currentThread().getName().matches("levee-xa-(scan|recovery).*");
+  }
+
+  private Connection filtered(Connection connection) {
+    return proxy(
+        Connection.class,
+        (self, method, arguments) -> {
+          Object result = call(connection, method, arguments);
+          return method.getName().equals("createStatement") ? filtered((Statement) result) : result;
+        });
+  }
+
+  private Statement filtered(Statement statement) {
+    return proxy(
+        Statement.class,
+        (self, method, arguments) ->
+            method.getName().equals("execute") && ignored.test((String) arguments[0])
+                ? Boolean.FALSE
+                : call(statement, method, arguments));
   }
 
   private XAResource hooked(XAResource resource) {

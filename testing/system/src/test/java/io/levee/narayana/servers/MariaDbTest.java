@@ -2,21 +2,28 @@ package io.levee.narayana.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.InstanceOfAssertFactories.INTEGER;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.levee.narayana.Narayana;
 import io.levee.store.topic.Settlement;
+import io.levee.system.Relay;
 import io.levee.testkit.process.database.MariaDbServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
 import javax.transaction.xa.XAException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.mariadb.jdbc.MariaDbPoolDataSource;
 
 final class MariaDbTest extends DatabaseEventsContract<MariaDbServer> {
@@ -107,6 +114,52 @@ final class MariaDbTest extends DatabaseEventsContract<MariaDbServer> {
     owner.close();
 
     assertBooked(1);
+  }
+
+  /** The server can confirm a commit or rollback without doing it, while the owner is ending. */
+  @ParameterizedTest
+  @ValueSource(strings = {"prepare", "commit"})
+  void recoveryLeavesABranchAloneUntilItsKilledSessionIsGone(String lostStep) throws Exception {
+    AtomicInteger kills = new AtomicInteger();
+    List<Integer> killsAtCompletions = new CopyOnWriteArrayList<>();
+    shop.ignored = sql -> sql.startsWith("kill") && kills.incrementAndGet() < 3;
+    restartWith(url());
+    try (Relay relay = new Relay(server.port())) {
+      shop.url = url().replace(":" + server.port(), ":" + relay.port()); // not for recovery
+      AtomicBoolean lost = new AtomicBoolean();
+      HookedSource.Hook lose =
+          method -> {
+            if (method.equals(lostStep) && !lost.getAndSet(true)) {
+              relay.hang();
+              shop.url = url();
+              XAException failure = new XAException(XAException.XAER_RMFAIL);
+              failure.initCause(new SQLException("no reply", "08006"));
+              throw failure;
+            }
+          };
+      catalogue.before =
+          method -> {
+            if (HookedSource.isRecovery() && method.matches("commit|rollback")) {
+              killsAtCompletions.add(kills.get());
+            }
+          };
+      shop.after = lostStep.equals("prepare") ? lose : method -> {};
+      shop.before =
+          method -> {
+            catalogue.before.at(method);
+            if (method.equals("commit")) {
+              lose.at(method);
+            } else if (method.equals("rollback") && !HookedSource.isRecovery()) {
+              throw new XAException(XAException.XAER_RMFAIL); // instead of waiting for the relay
+            }
+          };
+      send(1);
+
+      consume(this::book);
+
+      assertBooked(1);
+    }
+    assertThat(killsAtCompletions).singleElement(INTEGER).isGreaterThanOrEqualTo(3);
   }
 
   /** With such a URL the driver reconnects by itself, also to the other server. */

@@ -65,6 +65,9 @@ abstract class ServerCase<S extends SqlServer> {
   ConsumerOptions options;
   private final List<QueueConsumer> consumers = new ArrayList<>();
 
+  /** Without this, each test would wait for the same leftover until the build gives up. */
+  private boolean hasLeftovers;
+
   abstract S createServer(Path files) throws IOException;
 
   abstract String preparedQuery();
@@ -87,6 +90,8 @@ abstract class ServerCase<S extends SqlServer> {
 
   @BeforeEach
   void reset() throws IOException, SQLException {
+    assertThat(hasLeftovers).as("an earlier test has left a branch or a lock").isFalse();
+    hasLeftovers = true;
     for (Destination each : List.of(JOBS, FAILED)) {
       store.remove(each);
       store.declare(each);
@@ -98,14 +103,21 @@ abstract class ServerCase<S extends SqlServer> {
     if (narayana == null) {
       startNarayana();
     }
+    hasLeftovers = false;
   }
 
   @AfterEach
   void nothingIsLeftInDoubt() throws IOException {
+    if (hasLeftovers) {
+      return; // the reset has failed this test
+    }
+    hasLeftovers = true;
     consumers.forEach(QueueConsumer::close);
     consumers.clear();
     shop.before = method -> {};
     shop.after = method -> {};
+    shop.ignored = sql -> false;
+    catalogue.before = method -> {};
     shop.url = url();
     server.start();
     await()
@@ -117,6 +129,7 @@ abstract class ServerCase<S extends SqlServer> {
                   .isEqualTo(new XaRecoveryStatus(List.of(), 0, List.of()));
             });
     assertThat(store.dtx().list(0, 1).items()).isEmpty();
+    hasLeftovers = false;
   }
 
   @AfterAll
