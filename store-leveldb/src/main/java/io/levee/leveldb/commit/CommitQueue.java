@@ -152,7 +152,9 @@ final class CommitQueue {
   }
 
   /**
-   * Records that the last group, or the commit that bypassed the queue, has completed.
+   * Records that the last group, or the commit that bypassed the queue, has completed. A {@code
+   * SYNC} commit that arrived during a lone one shows two callers. They would otherwise take turns
+   * for ever, each with its own fsync.
    *
    * @param size how many {@code SYNC} commits are likely to follow immediately
    * @param nanos how long the group took
@@ -160,7 +162,7 @@ final class CommitQueue {
   void completed(int size, long nanos) {
     lock.lock();
     try {
-      expected = size;
+      expected = size == 1 && waitingSyncs > 0 ? 2 : size;
       tookNanos = nanos;
       if (!passing) {
         taken = false;

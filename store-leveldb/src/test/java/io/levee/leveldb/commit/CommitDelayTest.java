@@ -66,6 +66,17 @@ final class CommitDelayTest {
   }
 
   @Test
+  void twoCallersThatTookTurnsShareTheNextFsync() throws Exception {
+    Commit duringTheLast = add(CommitDurability.SYNC);
+    queue.completed(1, HOUR_NANOS);
+    Future<List<Commit>> group = takeAndAwaitTheDelay();
+
+    Commit returned = add(CommitDurability.SYNC);
+
+    assertThat(group.get()).containsExactly(duringTheLast, returned);
+  }
+
+  @Test
   void aBufferedCommitHasNoFsyncToShare() {
     queue.completed(CALLERS, HOUR_NANOS);
     Commit buffered = add(CommitDurability.BUFFERED);
