@@ -292,6 +292,7 @@ public final class DatabaseBranch extends NamedResource {
       completed = vote == XA_RDONLY;
       return vote;
     } catch (XAException e) {
+      holdBack();
       faults.notePrepare(e);
       noteRefusal(e);
       throw withErrorCode(e);
@@ -305,6 +306,7 @@ public final class DatabaseBranch extends NamedResource {
       completed = true;
       committed = true;
     } catch (XAException e) {
+      holdBack();
       faults.note(e);
       if (onePhase) {
         noteRefusal(e);
@@ -381,6 +383,7 @@ public final class DatabaseBranch extends NamedResource {
       complete(xid, () -> super.rollback(xid));
       completed = true;
     } catch (XAException e) {
+      holdBack();
       faults.note(e);
       if (prepareSent == null) {
         log.log(Level.DEBUG, () -> "Cannot roll back in " + this + "; closing the connection", e);
@@ -414,6 +417,9 @@ public final class DatabaseBranch extends NamedResource {
     if (released.getAndSet(true)) {
       return;
     }
+    if (!completed) {
+      holdBack();
+    }
     closeGate();
     if (exposed) {
       disconnect();
@@ -436,8 +442,19 @@ public final class DatabaseBranch extends NamedResource {
       log.log(Level.WARNING, "Cannot return a connection to the pool of " + this, e);
     }
     if (started && !completed && !refused) {
-      health.abandon(session, Optional.ofNullable(prepareSent));
+      health.abandon(session, tiedToSession());
     }
+  }
+
+  /** Returns the branch if it may be prepared, and only this session can complete it. */
+  private Optional<Xid> tiedToSession() {
+    return session.dialect() == Dialect.MARIADB
+        ? Optional.ofNullable(prepareSent)
+        : Optional.empty();
+  }
+
+  private void holdBack() {
+    tiedToSession().ifPresent(health::holdBack);
   }
 
   /** Otherwise the pool's validation could begin a local transaction. Returns false on failure. */

@@ -1,8 +1,11 @@
 package io.levee.narayana.jdbc;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import javax.transaction.xa.Xid;
 
 /**
@@ -11,9 +14,12 @@ import javax.transaction.xa.Xid;
  */
 public final class DatabaseHealth {
 
-  /** A session, and the branch that it may have prepared. */
+  /** A session, and its branch if that must be {@linkplain #holdBack held back}. */
   record Abandoned(Session.Handle session, Optional<Xid> branch) {}
 
+  private static final long HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+
+  private final Map<Xid, Long> heldSinceNanos = new HashMap<>();
   private final List<Abandoned> abandoned = new ArrayList<>();
   private volatile Runnable listener = () -> {};
   private volatile Optional<String> writeFault = Optional.empty();
@@ -53,6 +59,27 @@ public final class DatabaseHealth {
           .ifPresent(handle -> abandoned.add(new Abandoned(handle, branch)));
     }
     report();
+  }
+
+  /**
+   * Keeps recovery off a branch whose MariaDB session may be ending. Such a session gives up its
+   * branch, and leaves the process list, before InnoDB lets go. A commit or rollback in between
+   * reports success, but the branch keeps its locks, and is listed again only after a restart.
+   * Without the PROCESS privilege nothing shows the end of that moment, so the hold is timed.
+   */
+  synchronized void holdBack(Xid branch) {
+    dropExpiredHolds();
+    heldSinceNanos.put(branch, System.nanoTime());
+  }
+
+  /** Returns the branches that recovery must not complete yet. */
+  public synchronized List<Xid> heldBack() {
+    dropExpiredHolds();
+    return List.copyOf(heldSinceNanos.keySet());
+  }
+
+  private void dropExpiredHolds() {
+    heldSinceNanos.values().removeIf(since -> System.nanoTime() - since > HOLD_NANOS);
   }
 
   synchronized List<Abandoned> abandoned() {

@@ -190,10 +190,6 @@ enum Dialect {
       }
     }
 
-    /**
-     * An ending session gives up its branch before InnoDB does. A commit or rollback in between
-     * reports success, but the branch keeps its locks, and is listed again only after a restart.
-     */
     @Override
     boolean terminate(Connection connection, Handle session) throws SQLException {
       String query = "select id from information_schema.processlist where id = ? and ? = " + BOOT;
@@ -291,8 +287,8 @@ enum Dialect {
   }
 
   /**
-   * Ends another session of this user, if it still exists. Returns whether its branch must be left
-   * alone until a later call finds the session gone.
+   * Ends another session of this user, if it still exists. Returns whether a later call must
+   * confirm that it is gone.
    */
   boolean terminate(Connection connection, Handle session) throws SQLException {
     return false;

@@ -3,7 +3,6 @@ package io.levee.narayana.jdbc;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import javax.sql.XAConnection;
 import javax.transaction.xa.XAException;
@@ -56,31 +55,23 @@ public final class RecoveryConnection implements AutoCloseable {
     }
   }
 
-  /**
-   * Ends the sessions that transactions have abandoned, which releases their locks. Returns the
-   * branches that must not be completed yet, because their sessions are still ending.
-   */
-  public List<Xid> terminateAbandoned() throws SQLException {
-    List<Xid> owned = new ArrayList<>();
+  /** Ends the sessions that transactions have abandoned, which releases their locks. */
+  public void terminateAbandoned() throws SQLException {
     for (DatabaseHealth.Abandoned abandoned : health.abandoned()) {
-      if (terminate(abandoned.session()) && abandoned.branch().isPresent()) {
-        owned.add(abandoned.branch().get());
-      } else {
-        health.terminated(abandoned);
+      try {
+        if (session.dialect().terminate(sql, abandoned.session())
+            && abandoned.branch().isPresent()) {
+          continue;
+        }
+      } catch (SQLException e) {
+        if (!sql.isValid(NetworkTimeout.SHORT_SECONDS)) {
+          throw e;
+        }
+        log.log(Level.DEBUG, "Cannot end a session; it may have just ended by itself", e);
+      } finally {
+        abandoned.branch().ifPresent(health::holdBack);
       }
-    }
-    return owned;
-  }
-
-  private boolean terminate(Session.Handle other) throws SQLException {
-    try {
-      return session.dialect().terminate(sql, other);
-    } catch (SQLException e) {
-      if (!sql.isValid(NetworkTimeout.SHORT_SECONDS)) {
-        throw e;
-      }
-      log.log(Level.DEBUG, "Cannot end a session; it may have just ended by itself", e);
-      return false;
+      health.terminated(abandoned);
     }
   }
 

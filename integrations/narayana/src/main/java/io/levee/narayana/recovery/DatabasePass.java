@@ -127,9 +127,12 @@ final class DatabasePass {
     }
   }
 
-  /** Asks all surveys, because another data source can list the branch too. */
+  /** Asks all databases, because another data source can list the branch too. */
   private boolean awaitsItsSession(BranchId id, Survey survey) {
-    boolean owned = surveys.stream().anyMatch(each -> each.owned().contains(id));
+    boolean owned =
+        databases.stream()
+            .flatMap(database -> database.health().heldBack().stream())
+            .anyMatch(held -> Survey.idOf(held).equals(id));
     if (owned) {
       String message =
           ("Cannot complete the XA branch %s in %s, and keep trying: the session that prepared it"
@@ -269,7 +272,8 @@ final class DatabasePass {
     return new Problem(
         Kind.FAILED,
         ("Cannot %s the XA branch %s in %s, and keep trying. If the session that prepared it still"
-                + " exists in the server, end that session. The server says: %s")
+                + " exists in the server, stop this program, end that session, and start the"
+                + " program once the session is gone. The server says: %s")
             .formatted(action, id, survey.database().name(), Problems.describe(failure)));
   }
 }

@@ -10,7 +10,6 @@ import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -21,13 +20,9 @@ import javax.transaction.xa.Xid;
  * What one reachable database holds in doubt.
  *
  * @param branches those of this node or of a logged decision, whose transaction is not running
- * @param owned the branches whose sessions recovery has told to end, but has not yet seen gone
  */
 record Survey(
-    DatabaseWatch database,
-    RecoveryConnection connection,
-    Map<BranchId, PreparedBranch> branches,
-    List<BranchId> owned) {
+    DatabaseWatch database, RecoveryConnection connection, Map<BranchId, PreparedBranch> branches) {
 
   /** Returns empty if the database cannot be asked. */
   static Optional<Survey> take(DatabaseWatch database, String node, Set<Uid> decisions) {
@@ -36,14 +31,14 @@ record Survey(
       return Optional.empty();
     }
     try {
-      List<BranchId> owned = connection.terminateAbandoned().stream().map(Survey::idOf).toList();
+      connection.terminateAbandoned();
       Map<BranchId, PreparedBranch> branches = list(connection, node, decisions);
       branches.values().removeIf(branch -> Decision.isRunning(transactionOf(branch.xid())));
       if (!branches.isEmpty()) { // a transaction may have ended since the first list
         branches.keySet().retainAll(list(connection, node, decisions).keySet());
       }
       database.succeeded();
-      return Optional.of(new Survey(database, connection, branches, owned));
+      return Optional.of(new Survey(database, connection, branches));
     } catch (SQLException | XAException | RuntimeException e) {
       database.failed(e);
       return Optional.empty();
