@@ -76,7 +76,7 @@ final class HookedSource {
         Statement.class,
         (self, method, arguments) ->
             method.getName().equals("execute") && ignored.test((String) arguments[0])
-                ? Boolean.FALSE
+                ? false
                 : call(statement, method, arguments));
   }
 
