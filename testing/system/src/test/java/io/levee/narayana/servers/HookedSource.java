@@ -58,7 +58,7 @@ final class HookedSource {
             });
   }
 
-  static boolean isRecovery() {
+  private static boolean isRecovery() {
     return Thread.currentThread().getName().matches("levee-xa-(scan|recovery).*");
   }
 

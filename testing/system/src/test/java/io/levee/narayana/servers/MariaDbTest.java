@@ -122,6 +122,7 @@ final class MariaDbTest extends DatabaseEventsContract<MariaDbServer> {
   void recoveryLeavesABranchAloneUntilItsKilledSessionIsGone(String lostStep) throws Exception {
     AtomicInteger kills = new AtomicInteger();
     List<Integer> killsAtCompletions = new CopyOnWriteArrayList<>();
+    ThreadLocal<Boolean> isWorker = ThreadLocal.withInitial(() -> false);
     shop.ignored = sql -> sql.startsWith("kill") && kills.incrementAndGet() < 3;
     restartWith(url());
     try (Relay relay = new Relay(server.port())) {
@@ -139,7 +140,7 @@ final class MariaDbTest extends DatabaseEventsContract<MariaDbServer> {
           };
       catalogue.before =
           method -> {
-            if (HookedSource.isRecovery() && method.matches("commit|rollback")) {
+            if (!isWorker.get() && method.matches("commit|rollback")) {
               killsAtCompletions.add(kills.get());
             }
           };
@@ -149,13 +150,17 @@ final class MariaDbTest extends DatabaseEventsContract<MariaDbServer> {
             catalogue.before.at(method);
             if (method.equals("commit")) {
               lose.at(method);
-            } else if (method.equals("rollback") && !HookedSource.isRecovery()) {
+            } else if (method.equals("rollback") && isWorker.get()) {
               throw new XAException(XAException.XAER_RMFAIL); // instead of waiting for the relay
             }
           };
       send(1);
 
-      consume(this::book);
+      consume(
+          (job, tx) -> {
+            isWorker.set(true);
+            return book(job, tx);
+          });
 
       assertBooked(1);
     }
