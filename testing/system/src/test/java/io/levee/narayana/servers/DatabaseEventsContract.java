@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -215,9 +216,11 @@ abstract class DatabaseEventsContract<S extends SqlServer> extends ServerCase<S>
   @Test
   void aJobThatWaitsForAnInDoubtBranchIsNotChargedButABadOneIs() throws Exception {
     AtomicBoolean refusing = new AtomicBoolean(true);
+    CountDownLatch inDoubt = new CountDownLatch(1);
     shop.before =
         method -> {
           if (method.equals("commit") && refusing.get()) {
+            inDoubt.countDown();
             throw new XAException(XAException.XAER_RMFAIL);
           }
         };
@@ -225,13 +228,16 @@ abstract class DatabaseEventsContract<S extends SqlServer> extends ServerCase<S>
     send(3);
     consume(
         (job, tx) -> {
+          if (number(job) == 1) {
+            inDoubt.await(); // a timeout on a branch that is only slow to prepare is charged
+          }
           execute(shortLockTimeout());
           if (number(job) == 2) {
             execute("insert into missing values (1)");
           }
           return book(job, tx);
         });
-    await().until(() -> runs.get() > 4 && deadLetters().size() == 1);
+    await().until(this::deadLetters, letters -> letters.size() == 1 && runs.get() > 4);
 
     refusing.set(false);
 
