@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.command.Message;
 
@@ -41,23 +42,29 @@ public final class FiredJob {
   private final List<Integer> storedBefore;
   private final boolean last;
   private final JobDelivery delivery;
+  private final Consumer<StoreTransaction> removePrevious;
   private volatile boolean belowStoreLimit = true;
   private volatile boolean aboveDiskReserve = true;
   private volatile Throwable refusal;
 
-  /** A job that was stored in some destinations before; {@code last} when it goes afterwards. */
+  /**
+   * A job that was stored in some destinations before; {@code last} when it goes afterwards. {@code
+   * removePrevious} joins each transaction that stores its message.
+   */
   FiredJob(
       String collection,
       DueJob due,
       List<Integer> storedBefore,
       boolean last,
-      JobDelivery delivery) {
+      JobDelivery delivery,
+      Consumer<StoreTransaction> removePrevious) {
     this.collection = collection;
     this.id = due.job().id();
     this.key = due.key();
     this.storedBefore = new ArrayList<>(storedBefore);
     this.last = last;
     this.delivery = delivery;
+    this.removePrevious = removePrevious;
   }
 
   public JobDelivery delivery() {
@@ -150,6 +157,7 @@ public final class FiredJob {
     noted.putLong(key.dueAtMillis());
     all.forEach(noted::putInt);
     transaction.put(collection, key.stored(), Bytes.wrap(noted.array()));
+    removePrevious.accept(transaction);
   }
 
   /** The transaction has the message. */

@@ -4,8 +4,10 @@ import io.levee.activemq.schema.DueJob;
 import io.levee.activemq.schema.JobKey;
 import io.levee.store.ItemRequest;
 import io.levee.store.Page;
+import io.levee.store.StoreTransaction;
 import io.levee.store.worker.OomSafeLoop;
 import java.io.IOException;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +38,12 @@ final class JobDispatcher {
 
   /** The job whose message is sent while nothing else records that, or null. Needs no heap. */
   private JobKey unfinished;
+
+  /**
+   * The sent job that the commit of the next job's message removes, or null. On a busy store, each
+   * commit waits for an fsync of others, so two for each job would halve the rate of a backlog.
+   */
+  private DueJob previous;
 
   private volatile boolean stopped;
   private volatile boolean abandoned;
@@ -102,6 +110,7 @@ final class JobDispatcher {
       tried.add(unfinished, true, System.currentTimeMillis());
       unfinished = null;
     }
+    ensurePreviousRemoved();
     waiting.removeHalfAdded();
     table.earliest().add(0);
     table.forgetRemoved();
@@ -120,6 +129,7 @@ final class JobDispatcher {
     fireWaiting();
     long from = table.earliest().beginLook();
     long first = from > nowMillis ? from : fireNew(from, nowMillis);
+    ensurePreviousRemoved();
     long oldest = Math.min(tried.firstDueAtMillis(), waiting.firstDueAtMillis());
     long next = table.earliest().endLook(first, oldest);
     return waiting.turns().isEmpty() ? Math.min(next, tried.nextMillis()) : nowMillis;
@@ -140,7 +150,7 @@ final class JobDispatcher {
       tried.remove(key);
       waiting.remove(key);
     } else if (!stopped) {
-      fire(job.get(), admitted);
+      fire(job.get(), admitted, false);
     }
   }
 
@@ -151,12 +161,13 @@ final class JobDispatcher {
     while (more) {
       Page<DueJob> page = table.due(request);
       more = page.more();
-      for (DueJob due : page.items()) {
+      for (Iterator<DueJob> jobs = page.items().iterator(); jobs.hasNext(); ) {
+        DueJob due = jobs.next();
         if (stopped) {
           return fromMillis;
         }
         if (!tried.contains(due.key()) && !waiting.contains(due.key())) {
-          fire(due, false);
+          fire(due, false, jobs.hasNext());
         }
         request = request.after(due.key().job());
       }
@@ -168,7 +179,7 @@ final class JobDispatcher {
   }
 
   /** What goes wrong with a job is noted, so that the next one has its time. */
-  private void fire(DueJob due, boolean admitted) {
+  private void fire(DueJob due, boolean admitted, boolean anotherFollows) {
     boolean sent = tried.isSent(due.key()) || !JobTimes.isFired(due.job());
     try {
       if (!sent && !send(due, admitted)) {
@@ -179,23 +190,27 @@ final class JobDispatcher {
       unfinished = due.key();
       waiting.remove(due.key());
       if (!abandoned) { // or else the listener was interrupted, and its message may be nowhere
-        end(due);
+        end(due, anotherFollows);
         tried.remove(due.key());
       }
     } catch (Exception e) {
       waiting.remove(due.key());
-      boolean first = tried.add(due.key(), sent, System.currentTimeMillis());
-      if (first && !stopped) {
-        LOG.warn(
-            sent
-                ? "Cannot complete scheduled job {} after sending its message, will retry: {}"
-                : "Cannot send the message of scheduled job {}, will retry: {}",
-            due.job().id(),
-            (e.getCause() == null ? e : e.getCause()).toString());
-      }
-      LOG.debug("Scheduled job {} failed, will retry", due.job().id(), e);
+      retryLater(due, sent, e);
     }
     unfinished = null;
+  }
+
+  private void retryLater(DueJob due, boolean sent, Exception failure) {
+    boolean first = tried.add(due.key(), sent, System.currentTimeMillis());
+    if (first && !stopped) {
+      LOG.warn(
+          sent
+              ? "Cannot complete scheduled job {} after sending its message, will retry: {}"
+              : "Cannot send the message of scheduled job {}, will retry: {}",
+          due.job().id(),
+          (failure.getCause() == null ? failure : failure.getCause()).toString());
+    }
+    LOG.debug("Scheduled job {} failed, will retry", due.job().id(), failure);
   }
 
   /** Returns false if the job has to wait for its destination. */
@@ -203,7 +218,11 @@ final class JobDispatcher {
     JobKey key = due.key();
     boolean last = JobTimes.again(due.job(), System.currentTimeMillis()).isEmpty();
     JobDelivery delivery = new JobDelivery(name -> waiting.hasEarlier(name, key), admitted);
-    FiredJob fired = new FiredJob(table.collection(), due, table.storedIn(key), last, delivery);
+    Optional<DueJob> done = Optional.ofNullable(previous);
+    Consumer<StoreTransaction> removePrevious =
+        tx -> done.ifPresent(job -> table.delete(tx, job.key(), job.job().id()));
+    FiredJob fired =
+        new FiredJob(table.collection(), due, table.storedIn(key), last, delivery, removePrevious);
     fired.during(() -> listeners.accept(due));
     if (delivery.waits()) {
       waiting.add(delivery.destination(), key);
@@ -221,7 +240,8 @@ final class JobDispatcher {
     CompletableFuture<?> unused = room.thenRun(table.earliest()::wake);
   }
 
-  private void end(DueJob due) throws Exception {
+  private void end(DueJob due, boolean anotherFollows) throws Exception {
+    ensurePreviousRemoved();
     long nowMillis = System.currentTimeMillis();
     OptionalLong next = JobTimes.again(due.job(), nowMillis);
     Optional<DueJob> again =
@@ -230,6 +250,27 @@ final class JobDispatcher {
             : Optional.of(
                 new DueJob(
                     new JobKey(next.getAsLong(), due.key().number()), due.job().firedOnce()));
-    table.finish(due, again, JobTimes.started(due.job(), table, nowMillis));
+    Optional<DueJob> started = JobTimes.started(due.job(), table, nowMillis);
+    boolean leavesNone = again.isEmpty() && started.isEmpty();
+    // Only a stored message is safe from being sent again after a crash.
+    if (anotherFollows && leavesNone && !table.storedIn(due.key()).isEmpty()) {
+      previous = due;
+    } else {
+      table.finish(due, again, started);
+    }
+  }
+
+  /** The next job may have failed, or had no message to store. */
+  private void ensurePreviousRemoved() {
+    if (previous != null) {
+      try {
+        if (table.get(previous.key()).isPresent()) {
+          table.finish(previous, Optional.empty(), Optional.empty());
+        }
+      } catch (IOException | RuntimeException e) {
+        retryLater(previous, true, e);
+      }
+      previous = null;
+    }
   }
 }

@@ -133,7 +133,7 @@ public final class JobTable {
     return ByteBuffer.allocate(Long.BYTES).putLong(key.dueAtMillis()).array();
   }
 
-  private void delete(StoreTransaction tx, JobKey key, String id) {
+  void delete(StoreTransaction tx, JobKey key, String id) {
     tx.delete(collection, key.job());
     tx.delete(collection, key.byId(id));
     tx.delete(collection, key.stored());

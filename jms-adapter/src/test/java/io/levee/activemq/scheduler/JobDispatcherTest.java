@@ -5,12 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.schema.DueJob;
+import io.levee.activemq.schema.JobKey;
 import io.levee.activemq.schema.StoredJob;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.MessageStore;
+import io.levee.store.StoreTransaction;
 import io.levee.testkit.FullHeap;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,10 +23,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
@@ -70,6 +74,92 @@ final class JobDispatcherTest {
     }
   }
 
+  @Test
+  void theCommitOfAStoredMessageRemovesThePreviousJob() throws Exception {
+    try (MessageStore store = open()) {
+      JobTable table = backlog(new FailingAccess(store, null));
+      List<Integer> before = new CopyOnWriteArrayList<>();
+      List<Integer> after = new CopyOnWriteArrayList<>();
+
+      drain(
+          table,
+          due -> {
+            before.add(countJobs(store));
+            store(store, due);
+            after.add(countJobs(store));
+          });
+
+      assertThat(before).containsExactly(4, 4, 3, 2);
+      assertThat(after).containsExactly(4, 3, 2, 1);
+      assertThat(store.collections().browse("jobs", JobKey.ALL_STORED).items()).isEmpty();
+    }
+  }
+
+  @Test
+  void aJobWhoseMessageIsNotStoredIsRemovedBeforeTheNextFires() throws Exception {
+    try (MessageStore store = open()) {
+      List<Integer> before = new CopyOnWriteArrayList<>();
+
+      drain(backlog(new FailingAccess(store, null)), due -> before.add(countJobs(store)));
+
+      assertThat(before).containsExactly(4, 3, 2, 1);
+    }
+  }
+
+  /** The second job stores nothing, and the last is refused once. */
+  @ParameterizedTest
+  @MethodSource("callsOfABacklog")
+  void eachJobOfABacklogFiresOnceIfAStoreCallRunsOutOfHeap(int failingCall) throws Exception {
+    try (MessageStore store = open()) {
+      FailingAccess access = new FailingAccess(store, new FullHeap.Indescribable());
+      access.callsLeft = failingCall;
+      AtomicBoolean refused = new AtomicBoolean();
+
+      drain(
+          backlog(access),
+          due -> {
+            if (due.job().id().equals("b")) {
+              sent.add("b");
+            } else if (due.job().id().equals("d") && !refused.getAndSet(true)) {
+              throw new IllegalStateException("refused");
+            } else {
+              store(store, due);
+            }
+          });
+
+      assertThat(access.callsLeft).isNotPositive();
+      assertThat(sent).containsExactly("a", "b", "c", "d");
+    }
+  }
+
+  static IntStream callsOfABacklog() {
+    return IntStream.rangeClosed(3, 18);
+  }
+
+  private static JobTable backlog(StoreAccess access) throws IOException {
+    JobTable table = new JobTable(access, "jobs");
+    for (String id : List.of("a", "b", "c", "d")) {
+      schedule(table, id, 0);
+    }
+    return table;
+  }
+
+  private static int countJobs(MessageStore store) {
+    return store.collections().browse("jobs", JobKey.dueBetween(0, 1, 10)).items().size();
+  }
+
+  /** Commits for two queues, as for a virtual topic, but does not suppress a second firing. */
+  private void store(MessageStore store, DueJob due) {
+    FiredJob job = FiredJob.current().orElseThrow();
+    StoreTransaction transaction = store.begin();
+    for (int queue = 1; queue <= 2; queue++) {
+      job.noteStoredIn(queue, transaction);
+      job.storedIn(queue);
+    }
+    transaction.commit(CommitDurability.BUFFERED);
+    sent.add(due.job().id());
+  }
+
   private MessageStore open() {
     return LevelDbMessageStore.open(directory, StoreOptions.DEFAULT.withDiskReserveBytes(0));
   }
@@ -78,6 +168,10 @@ final class JobDispatcherTest {
     JobTable table = new JobTable(access, "jobs");
     schedule(table, "a", 1);
     schedule(table, "b", 0);
+    drain(table, listener);
+  }
+
+  private static void drain(JobTable table, Consumer<DueJob> listener) throws Exception {
     JobDispatcher dispatcher = new JobDispatcher("test", table, listener);
     dispatcher.start();
     try {
