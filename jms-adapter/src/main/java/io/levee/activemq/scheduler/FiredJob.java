@@ -143,9 +143,9 @@ public final class FiredJob {
   }
 
   /**
-   * Notes in the transaction that stores the message that the destination gets it. A message whose
-   * job goes then was in the store before, and may use the disk reserve: else jobs that have filled
-   * a disk could never leave it.
+   * Notes in the transaction that stores the message that the destination gets it, and removes the
+   * previous job. A message whose job goes then was in the store before, and may use the disk
+   * reserve: else jobs that have filled a disk could never leave it.
    */
   public void noteStoredIn(int destinationId, StoreTransaction transaction) {
     if (last) {

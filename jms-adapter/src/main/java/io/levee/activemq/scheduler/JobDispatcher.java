@@ -17,9 +17,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The thread that fires the jobs of one scheduler when they are due, one after another in their
- * order. A job is removed after its listeners have taken it. A job whose send fails stays and is
- * retried ({@link TriedJobs}), as is one that was being fired when the broker died. A job for a
- * full destination waits without blocking the thread ({@link WaitingJobs}).
+ * order. A job is removed after its listeners have taken it, in a backlog together with the next
+ * message. A job whose send fails stays and is retried ({@link TriedJobs}), as is one that was
+ * being fired when the broker died. A job for a full destination waits without blocking the thread
+ * ({@link WaitingJobs}).
  */
 final class JobDispatcher {
 
@@ -184,6 +185,7 @@ final class JobDispatcher {
     try {
       if (!sent && !send(due, admitted)) {
         tried.remove(due.key());
+        ensurePreviousRemoved();
         return;
       }
       sent = true;
@@ -196,6 +198,7 @@ final class JobDispatcher {
     } catch (Exception e) {
       waiting.remove(due.key());
       retryLater(due, sent, e);
+      ensurePreviousRemoved();
     }
     unfinished = null;
   }
@@ -260,11 +263,14 @@ final class JobDispatcher {
     }
   }
 
-  /** The next job may have failed, or had no message to store. */
+  /**
+   * Removes the previous job if the next one's commit has not. Its note shows that, because the
+   * note outlasts a job that was deleted while it fired.
+   */
   private void ensurePreviousRemoved() {
     if (previous != null) {
       try {
-        if (table.get(previous.key()).isPresent()) {
+        if (!table.storedIn(previous.key()).isEmpty()) {
           table.finish(previous, Optional.empty(), Optional.empty());
         }
       } catch (IOException | RuntimeException e) {

@@ -106,6 +106,26 @@ final class JobDispatcherTest {
     }
   }
 
+  @Test
+  void aJobThatIsDeletedWhileItFiresLeavesNoNote() throws Exception {
+    try (MessageStore store = open()) {
+      JobTable table = backlog(new FailingAccess(store, null));
+
+      drain(
+          table,
+          due -> {
+            if (due.job().id().equals("a")) {
+              StoreTransaction delete = store.begin();
+              table.delete(delete, due.key(), "a");
+              delete.commit(CommitDurability.BUFFERED);
+              store(store, due);
+            }
+          });
+
+      assertThat(store.collections().browse("jobs", JobKey.ALL_STORED).items()).isEmpty();
+    }
+  }
+
   /** The second job stores nothing, and the last is refused once. */
   @ParameterizedTest
   @MethodSource("callsOfABacklog")
