@@ -78,6 +78,11 @@ public final class DatabaseHealth {
     return List.copyOf(heldSinceNanos.keySet());
   }
 
+  /** Returns the branches whose abandoned sessions recovery has not yet seen gone. */
+  public synchronized List<Xid> withOpenSession() {
+    return abandoned.stream().flatMap(session -> session.branch().stream()).toList();
+  }
+
   private void dropExpiredHolds() {
     heldSinceNanos.values().removeIf(since -> System.nanoTime() - since > HOLD_NANOS);
   }

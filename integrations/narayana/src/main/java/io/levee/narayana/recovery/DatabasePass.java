@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.Xid;
 
@@ -127,11 +128,16 @@ final class DatabasePass {
     }
   }
 
-  /** Asks all databases, because another data source can list the branch too. */
+  /**
+   * Asks all databases, because another data source can list the branch too. A slow pass can
+   * outlast the hold of a session that it has just killed.
+   */
   private boolean awaitsItsSession(BranchId id, Survey survey) {
     boolean owned =
-        databases.stream()
-            .flatMap(database -> database.health().heldBack().stream())
+        Stream.concat(
+                databases.stream().flatMap(database -> database.health().heldBack().stream()),
+                surveys.stream()
+                    .flatMap(each -> each.database().health().withOpenSession().stream()))
             .anyMatch(held -> Survey.idOf(held).equals(id));
     if (owned) {
       String message =

@@ -142,6 +142,8 @@ final class MariaDbTest extends DatabaseEventsContract<MariaDbServer> {
           method -> {
             if (!isWorker.get() && method.matches("commit|rollback")) {
               killsAtCompletions.add(kills.get());
+            } else if (method.equals("recover") && kills.get() == 1) {
+              Thread.sleep(400); // the pass outlasts the hold
             }
           };
       shop.after = lostStep.equals("prepare") ? lose : method -> {};
