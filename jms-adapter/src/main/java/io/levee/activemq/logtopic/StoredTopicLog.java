@@ -3,6 +3,7 @@ package io.levee.activemq.logtopic;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.limit.DeadLetterSends;
+import io.levee.activemq.limit.InternalSend;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.limit.Refusals;
 import io.levee.activemq.registry.StoreHandle;
@@ -120,11 +121,28 @@ public final class StoredTopicLog implements MessageLog {
   @Override
   public void appendAtCommit(Message message, Transaction transaction, Runnable published)
       throws IOException {
-    Optional<FiredJob> job = FiredJob.current();
+    Optional<FiredJob> job = InternalSend.job();
     if (job.isPresent()) {
-      job.get().requireRoom();
+      appendScheduled(job.get(), message, transaction, published);
+    } else {
+      staged.append(transaction, name(message.getDestination()), logged(message), published);
     }
-    staged.append(transaction, name(message.getDestination()), logged(message), published);
+  }
+
+  /** A repeating job's message gets a new id at each attempt, so its key shows no duplicate. */
+  private void appendScheduled(
+      FiredJob job, Message message, Transaction transaction, Runnable published)
+      throws IOException {
+    synchronized (job) {
+      if (job.wasStoredIn(FiredJob.LOG_TOPIC)) {
+        return;
+      }
+      job.requireRoom();
+      staged.append(transaction, name(message.getDestination()), logged(message), published);
+      Consumer<StoreTransaction> note = tx -> job.noteStoredIn(FiredJob.LOG_TOPIC, tx);
+      handle.transactions().perform(transaction.getTransactionId(), null, tx -> tx.join(note));
+      job.storedIn(FiredJob.LOG_TOPIC);
+    }
   }
 
   @Override

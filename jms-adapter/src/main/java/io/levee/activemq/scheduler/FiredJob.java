@@ -28,6 +28,9 @@ import org.apache.activemq.command.Message;
  */
 public final class FiredJob {
 
+  /** Stands for the log of any topic. Logs have no numbers, and a job's copies commit together. */
+  public static final int LOG_TOPIC = -1;
+
   private static final ThreadLocal<FiredJob> CURRENT = new ThreadLocal<>();
 
   /** By their ids, which the broker writes into the messages that it sends for them. */
