@@ -107,6 +107,27 @@ final class JobDispatcherTest {
   }
 
   @Test
+  void thePreviousJobIsRemovedIfTheNextWaitsForItsDestination() throws Exception {
+    try (MessageStore store = open()) {
+      List<Integer> before = new CopyOnWriteArrayList<>();
+
+      drain(
+          backlog(new FailingAccess(store, null)),
+          due -> {
+            before.add(countJobs(store));
+            if (due.job().id().equals("b")) {
+              send(due);
+            } else {
+              store(store, due);
+            }
+          });
+
+      assertThat(before).startsWith(4, 4, 3);
+      assertThat(sent).containsExactly("a", "c", "d", "b0");
+    }
+  }
+
+  @Test
   void aJobThatIsDeletedWhileItFiresLeavesNoNote() throws Exception {
     try (MessageStore store = open()) {
       JobTable table = backlog(new FailingAccess(store, null));
