@@ -68,6 +68,9 @@ public final class RecoveryConnection implements AutoCloseable {
           throw e;
         }
         log.log(Level.DEBUG, "Cannot end a session; it may have just ended by itself", e);
+        if (abandoned.branch().isPresent() && session.dialect() == Dialect.MARIADB) {
+          continue; // only a session that is seen gone has let go of its branch
+        }
       } finally {
         abandoned.branch().ifPresent(health::holdBack);
       }

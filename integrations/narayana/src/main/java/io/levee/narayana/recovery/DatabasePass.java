@@ -130,7 +130,8 @@ final class DatabasePass {
 
   /**
    * Asks all databases, because another data source can list the branch too. A slow pass can
-   * outlast the hold of a session that it has just killed.
+   * outlast the hold of a session that it has just killed. The open sessions of an unreachable data
+   * source do not count, or they would block the branch until it is back.
    */
   private boolean awaitsItsSession(BranchId id, Survey survey) {
     boolean owned =

@@ -7,7 +7,7 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
 import javax.transaction.xa.XAResource;
@@ -26,8 +26,8 @@ final class HookedSource {
   volatile Hook before = method -> {};
   volatile Hook after = method -> {};
 
-  /** Chooses the plain statements of recovery that are reported as done, but not sent. */
-  volatile Predicate<String> ignored = sql -> false;
+  /** Replaces the plain statements of recovery. */
+  volatile UnaryOperator<String> rewritten = sql -> sql;
 
   HookedSource(String url) {
     this.url = url;
@@ -75,8 +75,8 @@ final class HookedSource {
     return proxy(
         Statement.class,
         (self, method, arguments) ->
-            method.getName().equals("execute") && ignored.test((String) arguments[0])
-                ? false
+            method.getName().equals("execute") && arguments.length == 1
+                ? statement.execute(rewritten.apply((String) arguments[0]))
                 : call(statement, method, arguments));
   }
 

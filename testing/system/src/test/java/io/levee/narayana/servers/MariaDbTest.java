@@ -23,7 +23,7 @@ import javax.sql.XADataSource;
 import javax.transaction.xa.XAException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.mariadb.jdbc.MariaDbPoolDataSource;
 
 final class MariaDbTest extends DatabaseEventsContract<MariaDbServer> {
@@ -118,12 +118,14 @@ final class MariaDbTest extends DatabaseEventsContract<MariaDbServer> {
 
   /** The server can confirm a commit or rollback without doing it, while the owner is ending. */
   @ParameterizedTest
-  @ValueSource(strings = {"prepare", "commit"})
-  void recoveryLeavesABranchAloneUntilItsKilledSessionIsGone(String lostStep) throws Exception {
+  @CsvSource({"prepare, do 0", "commit, do 0", "commit, signal sqlstate '70100'"})
+  void recoveryLeavesABranchAloneUntilItsKilledSessionIsGone(String lostStep, String firstKills)
+      throws Exception {
     AtomicInteger kills = new AtomicInteger();
     List<Integer> killsAtCompletions = new CopyOnWriteArrayList<>();
     ThreadLocal<Boolean> isWorker = ThreadLocal.withInitial(() -> false);
-    shop.ignored = sql -> sql.startsWith("kill") && kills.incrementAndGet() < 3;
+    shop.rewritten =
+        sql -> sql.startsWith("kill") && kills.incrementAndGet() < 3 ? firstKills : sql;
     restartWith(url());
     try (Relay relay = new Relay(server.port())) {
       shop.url = url().replace(":" + server.port(), ":" + relay.port()); // not for recovery

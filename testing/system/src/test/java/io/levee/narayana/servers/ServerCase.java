@@ -116,7 +116,7 @@ abstract class ServerCase<S extends SqlServer> {
     consumers.clear();
     shop.before = method -> {};
     shop.after = method -> {};
-    shop.ignored = sql -> false;
+    shop.rewritten = sql -> sql;
     catalogue.before = method -> {};
     shop.url = url();
     server.start();
