@@ -103,6 +103,18 @@ class HeadlineChartTest {
   }
 
   @Test
+  void onALongScaleTheValuesStandAfterTheLineAtOne() throws Exception {
+    write("none", "abc123", List.of("stored"), Map.of("kahadb", 50.0, "artemis", 1000.0), 500);
+
+    assertThat(report()).isZero();
+
+    assertThat(elements("text"))
+        .filteredOn(text -> List.of("10.0×", "0.50×").contains(text.getTextContent()))
+        .map(text -> text.getAttribute("x"))
+        .containsExactly("310.0", "310.0");
+  }
+
+  @Test
   void oneDiskAndABaselineAreEnough() throws Exception {
     write("none", "abc123", List.of("drain"), Map.of("baseline", 250.0), 500);
 

@@ -225,10 +225,11 @@ public final class HeadlineChart {
     description.append(" %s against %s.".formatted(value, label(each)));
     double width = width(ratio.map(Ratio::median).orElse(0.0));
     ratio.ifPresent(unused -> rect(left, y, width, 16, each.colour()));
-    // At the start of the bar, where the line at 1 does not cross the value.
-    boolean fits = width >= VALUE_WIDTH;
+    // Before the line at 1 if there is room, or else after it, so that it does not cross the value.
+    double start = width(1) >= VALUE_WIDTH ? 0 : width(1);
+    boolean fits = width - start >= VALUE_WIDTH;
     String fill = "fill='%s'".formatted(fits ? "#fff" : each.colour());
-    text(left + 4 + (fits ? 0 : width), y + 12.5, fill, value);
+    text(left + 4 + (fits ? start : Math.max(start, width)), y + 12.5, fill, value);
   }
 
   private String caption() {
