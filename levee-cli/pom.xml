@@ -189,7 +189,7 @@
                   <filterchain>
                     <replaceregex pattern="\.\./\.\./${manual.modules}/" replace="reference/" flags="g" />
                     <replacestring from="../embed/operate.md" to="reference/embedded.md" />
-                    <replaceregex pattern="\[([^]]*)]\(\.\./guarantees[^)]*\)" replace="\1 (in the source tree)" flags="g" />
+                    <replaceregex pattern="\[([^]]*)]\(\.\./(guarantees|performance)[^)]*\)" replace="\1 (in the source tree)" flags="g" />
                   </filterchain>
                 </copy>
                 <!-- The specifications that are kept beside their code. -->

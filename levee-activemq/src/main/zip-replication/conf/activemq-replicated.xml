@@ -88,7 +88,7 @@
              variable LEVEE_MONITOR_ADDRESS. -->
         <property name="monitorAddress" value="${LEVEE_MONITOR_ADDRESS:}"/>
 
-        <!-- An archive of every commit, in a directory that all nodes share: see levee/docs/archive.md. Off unless
+        <!-- An archive of the commits, in a directory that all nodes share: see levee/docs/archive.md. Off unless
              you put that directory after the colon, or in the environment variable LEVEE_ARCHIVE_DIRECTORY. -->
         <property name="archiveDirectory" value="${LEVEE_ARCHIVE_DIRECTORY:}"/>
       </bean>

@@ -77,7 +77,7 @@
         <property name="monitorAddress" value="${LEVEE_MONITOR_ADDRESS:}"/>
         <!-- <property name="monitorMaxDestinations" value="500"/> -->
 
-        <!-- An archive of every commit, from which any moment can be restored: see levee/docs/archive.md. Off unless
+        <!-- An archive of the commits, from which an earlier moment can be restored: see levee/docs/archive.md. Off unless
              you put a directory after the colon, or in the environment variable LEVEE_ARCHIVE_DIRECTORY. It keeps a
              week, without a size limit. While it is behind, the store keeps up to the backlog for it. -->
         <property name="archiveDirectory" value="${LEVEE_ARCHIVE_DIRECTORY:}"/>

@@ -26,7 +26,7 @@ storage:
   size: 20Gi
   className: ""
 
-# An archive of every commit: see levee/docs/archive.md.
+# An archive of the commits: see levee/docs/archive.md.
 archive:
   # Turns it on: an existing ReadWriteMany claim, which all pods mount at /opt/levee-archive.
   claimName: ""
