@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.levee</groupId>
     <artifactId>levee-parent</artifactId>
-    <version>1.2.0-SNAPSHOT</version>
+    <version>1.2.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
