@@ -1,5 +1,6 @@
 package io.levee.activemq.lifecycle;
 
+import io.levee.activemq.access.AdapterLog;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.io.IOException;
@@ -8,14 +9,19 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.SuppressReplyException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Tells the broker that the store has failed. Each start of the adapter has its own. */
 public final class FailureReporter {
+
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
   private final Supplier<BrokerService> broker;
   private final Runnable stopBroker;
   private final Consumer<IOException> observer;
   private final AtomicBoolean stopping = new AtomicBoolean();
+  private final AtomicBoolean damageLogged = new AtomicBoolean();
 
   /** {@code broker} supplies null for an adapter that runs without one. */
   public FailureReporter(
@@ -32,8 +38,14 @@ public final class FailureReporter {
     if (service == null) {
       return;
     }
-    if (failure.getCause() instanceof StoreException cause && cause.code() == Code.TAKEN_OVER) {
-      stopAfterTakeover(failure);
+    if (failure.getCause() instanceof StoreException cause) {
+      if (cause.code() == Code.TAKEN_OVER) {
+        stopAfterTakeover(failure);
+      }
+      // The store does not log a failed read, and the broker's handler logs only at INFO.
+      if (cause.code() == Code.CORRUPT && damageLogged.compareAndSet(false, true)) {
+        LOG.error("The store is damaged. {}", cause.getMessage());
+      }
     }
     service.handleIOException(failure);
   }

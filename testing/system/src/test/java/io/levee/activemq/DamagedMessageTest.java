@@ -194,6 +194,7 @@ final class DamagedMessageTest {
   void theBrokerStopsAtADamagedMessageAndPassesOverNone() throws Exception {
     sendAll();
     damage(DAMAGED);
+    Logged log = Logged.fromNowOn();
 
     List<Integer> first = receiveFromAStoppingBroker(PAGE_MESSAGES);
     assertThat(handler.failures())
@@ -201,6 +202,11 @@ final class DamagedMessageTest {
         .allSatisfy(failure -> assertThat(failure).hasMessageContaining("CORRUPT"))
         .allSatisfy(failure -> assertThat(failure.getCause()).hasMessageContaining(damagedName));
     assertThat(first).isNotEmpty();
+    assertThat(log.lines())
+        .filteredOn(line -> line.contains("The store is damaged"))
+        .singleElement()
+        .asString()
+        .contains("ERROR", "CORRUPT", damagedName);
 
     // The broker reads ahead of its consumers, and stops when it meets the damage. With a page of
     // one message it meets it last.
