@@ -66,6 +66,7 @@ final class JobSender extends BrokerFilter {
               message,
               job.delivery().isAdmitted() ? FanOut.WhenFull.ACCEPT : FanOut.WhenFull.POSTPONE,
               job.dueAtMillis());
+      job.sendIn(fanOut.transaction().getTransactionId());
       if (!fanOut.send(getNext(), send.follow(producer), message)) {
         job.delivery().waitFor(fanOut.room());
       }

@@ -121,7 +121,9 @@ public final class StoredTopicLog implements MessageLog {
   @Override
   public void appendAtCommit(Message message, Transaction transaction, Runnable published)
       throws IOException {
-    Optional<FiredJob> job = InternalSend.job();
+    // A pool thread that has sent a job's copy may go on with a client's while the job commits.
+    Optional<FiredJob> job =
+        InternalSend.job().filter(fired -> fired.isSentIn(transaction.getTransactionId()));
     if (job.isPresent()) {
       appendScheduled(job.get(), message, transaction, published);
     } else {

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.command.Message;
+import org.apache.activemq.command.TransactionId;
 
 /**
  * A job that is being fired. The broker sends its message from the thread that fires it, or from
@@ -49,6 +50,7 @@ public final class FiredJob {
   private volatile boolean belowStoreLimit = true;
   private volatile boolean aboveDiskReserve = true;
   private volatile Throwable refusal;
+  private volatile TransactionId sentIn;
 
   /**
    * A job that was stored in some destinations before; {@code last} when it goes afterwards. {@code
@@ -99,6 +101,16 @@ public final class FiredJob {
     return message.getProperty(ID_PROPERTY) instanceof String job
         ? Optional.ofNullable(FIRING.get(job))
         : Optional.empty();
+  }
+
+  /** Names the transaction that holds the job's copies. */
+  public void sendIn(TransactionId transaction) {
+    sentIn = transaction;
+  }
+
+  /** Whether {@code transaction} holds the job's copies. */
+  public boolean isSentIn(TransactionId transaction) {
+    return transaction.equals(sentIn);
   }
 
   /** Does {@code firing} as this job; what it throws is a refusal. */

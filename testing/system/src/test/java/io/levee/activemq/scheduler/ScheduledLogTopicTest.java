@@ -8,24 +8,34 @@ import jakarta.jms.Connection;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
+import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.DestinationFilter;
 import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.virtual.CompositeTopic;
 import org.apache.activemq.broker.region.virtual.VirtualDestination;
 import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
 import org.apache.activemq.broker.scheduler.JobScheduler;
 import org.apache.activemq.command.ActiveMQTopic;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A job that is fired again, as after a kill, adds nothing to a log topic. */
+/** A job that is fired again, as after a kill, reaches a log topic once. */
 final class ScheduledLogTopicTest extends ReplayCase {
 
   private static final String SECOND = "news.second";
+
+  /** Runs when a job's copies are in its transaction, which has not committed yet. */
+  private final AtomicReference<Callable<?>> beforeJobCommit = new AtomicReference<>();
 
   @Override
   public void configure(BrokerService starting) {
@@ -34,9 +44,55 @@ final class ScheduledLogTopicTest extends ReplayCase {
     both.setName("both");
     both.setConcurrentSend(true);
     both.setForwardTo(List.of(new ActiveMQTopic(TOPIC), new ActiveMQTopic(SECOND)));
-    VirtualDestinationInterceptor virtual = new VirtualDestinationInterceptor();
+    VirtualDestinationInterceptor virtual =
+        new VirtualDestinationInterceptor() {
+          @Override
+          public Destination intercept(Destination destination) {
+            Destination forwarding = super.intercept(destination);
+            return destination.getName().equals("both") ? hooked(forwarding) : forwarding;
+          }
+        };
     virtual.setVirtualDestinations(new VirtualDestination[] {both});
     starting.setDestinationInterceptors(new DestinationInterceptor[] {virtual});
+  }
+
+  private Destination hooked(Destination composite) {
+    return new DestinationFilter(composite) {
+      @Override
+      public void send(ProducerBrokerExchange producer, org.apache.activemq.command.Message message)
+          throws Exception {
+        super.send(producer, message);
+        Callable<?> hook = beforeJobCommit.getAndSet(null);
+        if (hook != null) {
+          hook.call();
+        }
+      }
+    };
+  }
+
+  /** The client's copies run on the pool threads that have just run the job's. */
+  @Test
+  void aClientsAppendDuringAJobDoesNotCountAsTheJobs() throws Exception {
+    Session client = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+    beforeJobCommit.set(
+        () -> {
+          send(client, "both", numbered(1, 10));
+          throw new IOException("before the job's commit");
+        });
+    Message message = session.createTextMessage("tick");
+    message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 10);
+
+    session.createProducer(session.createTopic("both")).send(message);
+
+    JobScheduler jobs = broker.getJobSchedulerStore().getJobScheduler("JMS");
+    await().until(() -> beforeJobCommit.get() == null && jobs.getAllJobs().isEmpty());
+    send(session, SECOND, "the end");
+    MessageConsumer second = session.createConsumer(session.createTopic(SECOND), FROM_BEGINNING);
+    assertThat(receiveAll(replay(FROM_BEGINNING)))
+        .hasSize(11)
+        .startsWith(numbered(1, 10))
+        .endsWith("tick");
+    assertThat(receive(second, 12)).startsWith(numbered(1, 10)).endsWith("tick", "the end");
   }
 
   @ParameterizedTest
