@@ -85,6 +85,22 @@ final class ComparisonTest {
         .findings().stream().map(Finding::fault).toList();
   }
 
+  @Test
+  void afterARetryAndARestartOnlyPrioritiesAreCompared() {
+    Ledger ledger = new Ledger();
+    ledger.consumed = ledger.shuffled = ledger.retried = true;
+    ledger.restarted(false, new BitSet());
+    Order order = new Order(new Destination("prioritized.queue"), ledger, true, false);
+    Stream.of(message(2, 4, 1), message(1, 4, 1), message(3, 9, 1)).forEach(order::add);
+    Outcome outcome = new Outcome();
+
+    order.report(Stream.empty(), outcome);
+
+    assertThat(outcome.producerInversions).isEqualTo(Outcome.NOT_COMPARED);
+    assertThat(outcome.groupInversions).isEqualTo(Outcome.NOT_COMPARED);
+    assertThat(outcome.priorityInversions).isEqualTo(2);
+  }
+
   private static Map<Integer, List<Outcome>> run(Consumer<Outcome> flaw) {
     Outcome outcome = new Outcome();
     outcome.completed = true;

@@ -164,7 +164,7 @@ final class JmxClient {
 
   /** Returns the persistent ones of the rejected messages. The broker discards the others. */
   private BitSet reject() throws JMSException {
-    ledger.consumed = ledger.shuffled = true;
+    ledger.consumed = ledger.shuffled = ledger.retried = true;
     BitSet all = clients.scenario.select(message -> true);
     int count = Math.min(Math.min(work.maximum(), 2000), ledger.owed(all).cardinality());
     Receiver receiver = clients.open(work.queue(), Ack.TRANSACTED);

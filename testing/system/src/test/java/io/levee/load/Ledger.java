@@ -23,6 +23,9 @@ final class Ledger {
   /** Whether selectors, competing consumers or a retry have made the order depend on timing. */
   volatile boolean shuffled;
 
+  /** Whether a retry has stored some messages behind later ones. A restart does not undo that. */
+  volatile boolean retried;
+
   /** Whether the expiry scan can have paged messages in before the last fill was complete. */
   volatile boolean scannedEarly;
 

@@ -23,9 +23,13 @@ final class Order {
 
   /** Must be created before the consumer changes {@code ledger}. */
   Order(Destination destination, Ledger ledger, boolean alone, boolean duringFill) {
-    byProducer = alone && !ledger.shuffled;
-    byGroup = !duringFill && !ledger.consumed;
-    byPriority = byProducer && byGroup && destination.isPrioritized();
+    boolean undisturbed = alone && !ledger.shuffled;
+    boolean untouched = !duringFill && !ledger.consumed;
+    // Which messages a retry moves depends on what the expiry scan had paged in.
+    boolean reordered = ledger.retried && destination.isPrioritized();
+    byProducer = undisturbed && !reordered;
+    byGroup = untouched && !reordered;
+    byPriority = undisturbed && untouched && destination.isPrioritized();
     tolerance = ledger.scannedEarly && !destination.isTopic() ? PAGED_IN_EARLY : 0;
   }
 
