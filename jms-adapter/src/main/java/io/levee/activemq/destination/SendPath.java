@@ -32,10 +32,13 @@ import org.apache.activemq.broker.SuppressReplyException;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.command.ConsumerId;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.ProducerId;
 import org.apache.activemq.command.TransactionId;
+import org.apache.activemq.transaction.Synchronization;
+import org.apache.activemq.transaction.Transaction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -215,6 +218,9 @@ public final class SendPath {
     synchronized (job) {
       if (job.wasStoredIn(store.id())) {
         announceDuplicate(context, message);
+        if (store.getDestination().isTopic() && context != null && context.isInTransaction()) {
+          withholdFromSubscribers(context.getTransaction(), message);
+        }
         return;
       }
       try {
@@ -228,6 +234,20 @@ public final class SendPath {
         throw e;
       }
     }
+  }
+
+  /**
+   * Unlike a queue, a topic dispatches a message that its store has refused as a duplicate. So this
+   * addresses it to no consumer, just before the dispatch, when all copies of it have been made.
+   */
+  private static void withholdFromSubscribers(Transaction transaction, Message message) {
+    transaction.addSynchronization(
+        new Synchronization() {
+          @Override
+          public void afterCommit() {
+            message.setTargetConsumerId(new ConsumerId("levee:0:0"));
+          }
+        });
   }
 
   /** A dead letter replaces its original, so it may use the disk reserve. */

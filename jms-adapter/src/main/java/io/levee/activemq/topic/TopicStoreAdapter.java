@@ -272,12 +272,15 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
    * refused a resend. A message that was sent twice and stored twice is ahead of the pages.
    */
   private boolean dropsOnlyACopy(MessageAck ack, Bytes name, MessageId id, long sequence) {
+    if (ack == null || ack.getConsumerId() != null) {
+      return false;
+    }
+    boolean refused = Long.valueOf(SEQUENCE_OF_DUPLICATE).equals(id.getFutureOrSequenceLong());
+    if (ack.isUnmatchedAck()) {
+      return refused; // a job that fires again matches no subscription
+    }
     SubscriptionCursor cursor = cursors.get(name);
-    return ack != null
-        && ack.isPoisonAck()
-        && ack.getConsumerId() == null
-        && (Long.valueOf(SEQUENCE_OF_DUPLICATE).equals(id.getFutureOrSequenceLong())
-            || (cursor != null && cursor.hasPassed(sequence)));
+    return ack.isPoisonAck() && (refused || (cursor != null && cursor.hasPassed(sequence)));
   }
 
   @Override

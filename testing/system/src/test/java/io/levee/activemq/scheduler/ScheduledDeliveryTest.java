@@ -3,6 +3,7 @@ package io.levee.activemq.scheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.PowerCutCase;
+import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -15,8 +16,10 @@ import jakarta.jms.TextMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.activemq.ActiveMQConnection;
+import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.virtual.VirtualDestination;
@@ -26,6 +29,7 @@ import org.apache.activemq.broker.scheduler.JobScheduler;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
+import org.apache.activemq.store.TopicMessageStore;
 import org.apache.activemq.usage.MemoryUsage;
 import org.apache.activemq.util.ByteSequence;
 import org.junit.jupiter.api.BeforeEach;
@@ -168,6 +172,57 @@ final class ScheduledDeliveryTest extends PowerCutCase {
     assertThat(receive(A, 3)).isEqualTo(texts);
     assertThat(receive(B, 3)).isEqualTo(texts);
     until(() -> jobs() == 0);
+  }
+
+  /** Each run fires twice, as after a kill. The runs of a repeating job get new message ids. */
+  @ParameterizedTest
+  @CsvSource({"VirtualTopic.t, 1", "VirtualTopic.t, 2", "plain, 1", "plain, 2"})
+  void aJobThatFiresAgainReachesEachDurableSubscriberOnce(String name, int runs) throws Exception {
+    startWithQueues();
+    ActiveMQTopic topic = new ActiveMQTopic(name);
+    ActiveMQConnectionFactory factory = new ActiveMQConnectionFactory(address());
+    factory.setClientID("subscriber");
+    try (Connection connection = factory.createConnection()) {
+      connection.start();
+      Session subscriber = connection.createSession(Session.AUTO_ACKNOWLEDGE);
+      MessageConsumer online = subscriber.createDurableSubscriber(topic, "online");
+      subscriber.createDurableSubscriber(topic, "offline").close();
+      AtomicInteger firings = new AtomicInteger();
+      JobScheduler scheduler = broker.getJobSchedulerStore().getJobScheduler("JMS");
+      scheduler.addListener(
+          (id, payload) -> {
+            if (firings.incrementAndGet() % 2 == 1) {
+              throw new IllegalStateException("after the message's commit");
+            }
+          });
+      Session session = session();
+      MessageProducer producer = session.createProducer(topic);
+      Message tick = session.createTextMessage("tick");
+      tick.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_PERIOD, 10);
+      tick.setIntProperty(ScheduledMessage.AMQ_SCHEDULED_REPEAT, runs - 1);
+
+      schedule(producer, tick, 1);
+      until(() -> firings.get() == 2 * runs && jobs() == 0);
+      producer.send(session.createTextMessage("last"));
+
+      // The store, too, must still have them all for a subscriber that was offline.
+      TopicMessageStore store = (TopicMessageStore) broker.getDestination(topic).getMessageStore();
+      assertThat(store.getMessageCount("subscriber", "offline")).isEqualTo(runs + 1);
+      for (MessageConsumer consumer :
+          List.of(online, subscriber.createDurableSubscriber(topic, "offline"))) {
+        for (int i = 0; i <= runs; i++) {
+          assertThat(((TextMessage) consumer.receive(60_000)).getText())
+              .isEqualTo(i < runs ? "tick" : "last");
+        }
+      }
+      assertThat(
+              broker
+                  .getDestination(topic)
+                  .getDestinationStatistics()
+                  .getDuplicateFromStore()
+                  .getCount())
+          .isZero();
+    }
   }
 
   @Test
