@@ -10,6 +10,7 @@ import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.memory.TopicMemory;
 import io.levee.activemq.reflect.CursorMembers;
 import io.levee.activemq.reflect.PrivateMembers;
+import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.schema.NoLocalNote;
 import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.activemq.transaction.BrokerTransaction;
@@ -277,7 +278,8 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     }
     boolean refused = Long.valueOf(SEQUENCE_OF_DUPLICATE).equals(id.getFutureOrSequenceLong());
     if (ack.isUnmatchedAck()) {
-      return refused; // a job that fires again matches no subscription
+      // A job that fires again matches no subscription. A resend matches as its original does.
+      return refused && FiredJob.current().isPresent();
     }
     SubscriptionCursor cursor = cursors.get(name);
     return ack.isPoisonAck() && (refused || (cursor != null && cursor.hasPassed(sequence)));
