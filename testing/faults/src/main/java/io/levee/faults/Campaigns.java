@@ -240,10 +240,10 @@ public final class Campaigns {
 
   /** Takeovers on NFS and SMB. */
   private void sharedStorage() {
-    inLab(row("shared-storage", 12, "takeovers on NFS or SMB", SharedPair::new), SharedPair::age)
+    inLab(row("shared-storage", 13, "takeovers on NFS or SMB", SharedPair::new), SharedPair::age)
         .faults(HostFault.values())
         .shuffled()
-        .series(12, 1, 1)
+        .series(13, 1, 1)
         .options(SharedPair.OWNER)
         .checks((run, pair) -> pair.checkAndDrain());
     inLab(row("shared-rate", 5, "Levee's and KahaDB's sends there", SendRates::new), run -> {})

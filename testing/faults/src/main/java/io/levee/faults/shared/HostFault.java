@@ -17,6 +17,11 @@ public enum HostFault implements Fault<SharedPair> {
   PAUSE_MIDDLE,
   PAUSE_LATE,
   PAUSE_AFTER,
+  /**
+   * An owner without work resumes after the takeover, and its files are still open. In the other
+   * cases, a revoked file, a checkpoint or a roll mostly fails before the epoch is checked.
+   */
+  PAUSE_IDLE,
   CUT_BEFORE,
   CUT_EARLY,
   CUT_MIDDLE,

@@ -14,6 +14,7 @@ import io.levee.faults.history.Finding;
 import io.levee.faults.history.History;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -168,6 +169,11 @@ public final class SharedPair implements Topology {
     run.tally().add("commits", "confirmed", active == null ? 0 : active.commits());
     active = successor;
     activeHost = otherHost();
+  }
+
+  /** Looks up an uncached name on the active host, so that its client recovers its session. */
+  void contactServer() throws IOException {
+    Files.deleteIfExists(home(activeHost).resolve("absent-" + reads));
   }
 
   ExportWatcher watchExport() throws IOException {

@@ -24,6 +24,9 @@ final class Takeover {
   /** How long a returned owner gets to act before the takeover goes on. It decides no verdict. */
   private static final Duration HEAD_START = Duration.ofSeconds(60);
 
+  /** Longer than the owners' housekeeping interval. */
+  private static final Duration QUIET = Duration.ofSeconds(2);
+
   private final HostFault fault;
   private final Run run;
   private final SharedPair pair;
@@ -92,10 +95,40 @@ final class Takeover {
         pair.work(standby, PROOF);
         bringBack();
       }
+      case PAUSE_IDLE -> resumeWithOpenFiles();
       default -> returnDuringOpening();
     }
     run.reaches(LIMIT, () -> standby.hasOpened() || standby.hasEnded());
     standby.require(standby.hasOpened(), "did not open the store");
+  }
+
+  /** The host returns before the files are moved, because its client reopens them by name. */
+  private void resumeWithOpenFiles() throws Exception {
+    quiesce();
+    isolate();
+    try (ExportWatcher watcher = watchLeaseEnd()) {
+      pair.watchOpening(watcher, standby, 1);
+      shell.reconnect(pair.activeHost);
+      pair.contactServer();
+      shell.resume(standby);
+      pair.openingChanges = 1 + pair.watchOpening(watcher, standby, Integer.MAX_VALUE).size();
+    }
+    pair.work(standby, PROOF);
+    former.pace(BUSY_MILLIS);
+    shell.resume(former);
+  }
+
+  /** Stops the former owner's writers, and waits until its background work has ended too. */
+  private void quiesce() throws Exception {
+    former.pace(Duration.ofDays(1).toMillis());
+    former.require(run.reaches(LIMIT, this::isExportQuiet), "writes without work");
+  }
+
+  /** Uses a new watcher, because each reports only the first write to a file. */
+  private boolean isExportQuiet() throws IOException, InterruptedException {
+    try (ExportWatcher watcher = pair.watchExport()) {
+      return watcher.poll(QUIET).isEmpty();
+    }
   }
 
   private void returnDuringOpening() throws Exception {
