@@ -39,6 +39,11 @@ final class Owner implements AutoCloseable {
     submit("run", millis);
   }
 
+  /** Stops the writers until the next {@link #pace}. */
+  void stopWriters() {
+    submit("pause");
+  }
+
   private void submit(Object... words) {
     refusal = refusal(); // the child forgets it at each new pace
     unanswered.add(words[0].toString());

@@ -120,7 +120,7 @@ final class Takeover {
 
   /** Stops the former owner's writers, and waits until its background work has ended too. */
   private void quiesce() throws Exception {
-    former.pace(Duration.ofDays(1).toMillis());
+    former.stopWriters();
     former.require(run.reaches(LIMIT, this::isExportQuiet), "writes without work");
   }
 
