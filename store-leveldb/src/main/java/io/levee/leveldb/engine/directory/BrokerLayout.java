@@ -27,6 +27,14 @@ public final class BrokerLayout {
   /** The file that identifies a Spring service, which has this layout but no broker. */
   public static final String SERVICE_FILE = "node-id";
 
+  /**
+   * The file that keeps brokers from a store that was rolled back. It holds the KahaDB directory.
+   */
+  public static final String ROLLED_BACK_FILE = "rolled-back";
+
+  /** The file in a rollback's KahaDB directory that holds the id of the exported store. */
+  public static final String EXPORTED_FROM_FILE = "exported-from-levee";
+
   /** The name of an incomplete migration's store while the broker deletes it. */
   public static final String PARTIAL_STORE = STORE + ".partial";
 
