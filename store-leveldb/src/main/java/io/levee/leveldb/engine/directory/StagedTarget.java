@@ -38,6 +38,9 @@ public final class StagedTarget implements Closeable {
   /** Null before staging and after the commit. */
   private Path staging;
 
+  /** Null if the output is no copy. */
+  private Path source;
+
   private StagedTarget(Path path) {
     this.path = path;
   }
@@ -53,15 +56,27 @@ public final class StagedTarget implements Closeable {
     return new StagedTarget(TargetChecks.resolve(path));
   }
 
+  /** Keeps the output from being more open than {@code original}. Call it before any creation. */
+  public StagedTarget copyOf(Path original) {
+    source = original;
+    return this;
+  }
+
   /** The real path of the target. */
   public Path path() {
     return path;
   }
 
-  /** Creates the target as a directory, with its parents, if it is missing. */
+  /** Creates the target as a private directory, with its parents, if it is missing. */
   public Path createDirectories() throws IOException {
     createDirectories(path);
-    return path;
+    return restrict(path);
+  }
+
+  private Path restrict(Path directory) throws IOException {
+    return source == null
+        ? PrivateFiles.createDirectories(directory)
+        : PrivateFiles.createCopyDirectories(directory, source);
   }
 
   private void createDirectories(Path directory) throws IOException {
@@ -86,7 +101,8 @@ public final class StagedTarget implements Closeable {
    */
   public Path stageStore(String marker) throws IOException {
     TargetChecks.requireEmpty(path, Set.of());
-    staging = Files.createDirectory(createDirectories().resolve(marker));
+    PrivateFiles.requirePrivate(createDirectories());
+    staging = Files.createDirectory(path.resolve(marker));
     TargetChecks.requireEmpty(path, Set.of(marker)); // another command may have been faster
     installed.add(path.resolve("levee.native")); // a loaded library is not staged
     DurableFiles.sync(path);
@@ -106,7 +122,10 @@ public final class StagedTarget implements Closeable {
   public void stageBeside(boolean directory) throws IOException {
     TargetChecks.requireReplaceable(path, directory);
     try {
-      staging = directory ? Files.createDirectory(partial()) : Files.createFile(partial());
+      staging = directory ? Files.createDirectory(partial()) : PrivateFiles.createFile(partial());
+      if (directory) {
+        restrict(staging);
+      }
     } catch (FileAlreadyExistsException e) {
       throw new IOException(
           partial()
@@ -161,6 +180,7 @@ public final class StagedTarget implements Closeable {
       // An operator may have prepared the empty target to restrict who can read the messages.
       if (path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
         Set<PosixFilePermission> wanted = Files.getPosixFilePermissions(path);
+        wanted.retainAll(Files.getPosixFilePermissions(staging));
         if (!FileSystemSupport.trySetPermissions(staging, wanted)
             && !wanted.equals(Files.getPosixFilePermissions(staging))) {
           throw new IOException(

@@ -1,0 +1,183 @@
+package io.levee.leveldb.engine.directory;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates the directories and files that hold messages, so that other users cannot read them.
+ *
+ * <p>A directory's mode guards all that is in it, because the index libraries choose the modes of
+ * their own files. The group keeps what the umask gives it. A directory with content is never
+ * changed. Where there are no modes, as on Windows, the parent's access control list applies.
+ */
+public final class PrivateFiles {
+
+  private static final Logger log = LoggerFactory.getLogger(PrivateFiles.class);
+
+  private static final int GROUP = 0070;
+  private static final int GROUP_READ = 0040;
+  private static final int GROUP_ENTER = 0010;
+  private static final int OTHERS = 0007;
+  private static final int OTHERS_READ = 0004;
+  private static final int OTHERS_ENTER = 0001;
+
+  private PrivateFiles() {}
+
+  /**
+   * Creates {@code directory} and its parents, or takes an empty one, and closes it to other users.
+   * One that belongs to another user, such as a mount point, stays as it is, so keep messages in a
+   * private directory below it.
+   */
+  public static Path createDirectories(Path directory) throws IOException {
+    if (claim(directory)) {
+      withdraw(directory, OTHERS);
+    }
+    return directory;
+  }
+
+  /**
+   * As {@link #createDirectories}, for a copy of {@code source}: a store, a broker's directory, a
+   * backup, an archive or a file. Only the group that can read the source keeps any access.
+   */
+  public static Path createCopyDirectories(Path directory, Path source) throws IOException {
+    if (claim(directory)) {
+      Path original = BrokerLayout.storeIn(source).toRealPath();
+      OptionalInt group = readingGroup(original);
+      boolean shared = group.isPresent() && trySet(directory, "unix:gid", group.getAsInt());
+      int granted = shared ? groupRights(original) : 0;
+      withdraw(directory, OTHERS | (GROUP & ~granted));
+    }
+    return directory;
+  }
+
+  /** Creates a file, which must not exist, that only its owner can read. */
+  public static Path createFile(Path file) throws IOException {
+    return Files.createFile(file, mode(file, "rw-------"));
+  }
+
+  /** Creates one directory, which must not exist. */
+  static Path createDirectory(Path directory) throws IOException {
+    return Files.createDirectory(directory, mode(directory, "rwxrwx---"));
+  }
+
+  /**
+   * Closes the directory of a new store to other users. Refuses it if that fails although a
+   * subdirectory would be private. Where the mount decides all modes, no choice of path helps.
+   */
+  static void requirePrivate(Path directory) throws IOException {
+    if (!hasModes(directory)) {
+      return;
+    }
+    withdraw(directory, OTHERS);
+    for (Path at = directory.toRealPath(); at != null; at = at.getParent()) {
+      if ((mode(at) & OTHERS_ENTER) == 0) {
+        return;
+      }
+    }
+    Path probe = Files.createTempDirectory(directory, "levee.probe.");
+    boolean modesWork = (mode(probe) & OTHERS) == 0;
+    Files.delete(probe);
+    if (modesWork) {
+      throw TargetChecks.refusal(
+          ("Every user could read a new store in %1$s, and only its owner %2$s can change that."
+                  + " Use a new directory inside it, or run as %2$s: chmod o-rwx %1$s")
+              .formatted(directory, Files.getOwner(directory).getName()));
+    }
+    log.warn(
+        "Every user can read the new store in {}, because its mount ignores file modes. Restrict the mount, for example with dir_mode=0770.",
+        directory);
+  }
+
+  /** Creates the directory if it is missing. Returns whether it is empty and has a mode. */
+  private static boolean claim(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      Path parent = directory.toAbsolutePath().getParent();
+      if (parent != null && !Files.isDirectory(parent)) {
+        Files.createDirectories(parent);
+      }
+      try {
+        createDirectory(directory);
+      } catch (FileAlreadyExistsException e) {
+        if (!Files.isDirectory(directory)) { // otherwise another process has just created it
+          throw e;
+        }
+      }
+    }
+    return hasModes(directory) && TargetChecks.entries(directory).isEmpty();
+  }
+
+  /** The group of {@code source}, if its members can reach and read it. */
+  private static OptionalInt readingGroup(Path source) throws IOException {
+    if (!hasModes(source)) {
+      return OptionalInt.empty();
+    }
+    int group = (int) Files.getAttribute(source, "unix:gid");
+    // The umask of its writer may have made the content more private than the directory.
+    Path sample =
+        Stream.ofNullable(source.toFile().list())
+            .flatMap(Stream::of)
+            .filter(
+                n -> n.equals(DirectoryLock.FILE) || ArchiveDirectory.STORE.matcher(n).matches())
+            .sorted()
+            .findFirst()
+            .map(source::resolve)
+            .orElse(source);
+    boolean readable = allows(sample, group, GROUP_READ, OTHERS_READ);
+    for (Path at = sample.getParent(); at != null; at = at.getParent()) {
+      readable &= allows(at, group, GROUP_ENTER, OTHERS_ENTER);
+    }
+    return readable ? OptionalInt.of(group) : OptionalInt.empty();
+  }
+
+  private static boolean allows(Path path, int group, int asGroup, int asOther) throws IOException {
+    return (mode(path) & (Files.getAttribute(path, "unix:gid").equals(group) ? asGroup : asOther))
+        != 0;
+  }
+
+  private static int groupRights(Path source) throws IOException {
+    return (mode(source) & GROUP) | GROUP_ENTER; // a file has no right to enter
+  }
+
+  /** Works on the number, because a set of permissions would clear the set-group-ID bit. */
+  private static void withdraw(Path directory, int rights) throws IOException {
+    trySet(directory, "unix:mode", mode(directory) & ~rights);
+  }
+
+  /** Returns false if this user, or the mount, does not allow the change. */
+  private static boolean trySet(Path path, String attribute, int value) throws IOException {
+    try {
+      if (!Files.getAttribute(path, attribute).equals(value)) {
+        Files.setAttribute(path, attribute, value);
+      }
+      return true;
+    } catch (FileSystemException e) {
+      log.debug("Cannot set {} of {}", attribute, path, e);
+      return false;
+    }
+  }
+
+  private static int mode(Path path) throws IOException {
+    return (int) Files.getAttribute(path, "unix:mode");
+  }
+
+  private static FileAttribute<?>[] mode(Path path, String permissions) {
+    return hasModes(path)
+        ? new FileAttribute<?>[] {
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
+        }
+        : new FileAttribute<?>[0];
+  }
+
+  private static boolean hasModes(Path path) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("unix");
+  }
+}
