@@ -16,6 +16,7 @@ import io.levee.cli.transfer.format.Layout;
 import io.levee.cli.transfer.format.RecordWriter;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.kahadb.KahaDbExport;
+import io.levee.cli.transfer.kahadb.Retirement;
 import io.levee.cli.transfer.scan.ExportSource;
 import io.levee.cli.transfer.scan.InDoubt;
 import io.levee.engine.EngineException;
@@ -30,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,7 +45,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "export",
     description = {
-      "Writes a running or stopped store, or a backup, as JSON Lines or as a KahaDB directory. Does not change the source.",
+      "Writes a running or stopped store, or a backup, as JSON Lines or as a KahaDB directory. Changes no message.",
+      "--kahadb retires a stopped broker's store, so that no broker delivers its messages again.",
       "From an archive it writes the messages of a range of time, including consumed ones."
     },
     mixinStandardHelpOptions = true,
@@ -58,7 +61,7 @@ import picocli.CommandLine.Spec;
       "Exit status:",
       "  0  the export is complete",
       "  2  invalid command line",
-      "  3  the export failed, and left no file or directory; also --kahadb of a running store"
+      "  3  the export failed or was refused, left no file or directory, and retired nothing"
     })
 public final class ExportCommand implements Callable<Integer> {
 
@@ -109,8 +112,19 @@ public final class ExportCommand implements Callable<Integer> {
   @Option(
       names = "--snapshot",
       description =
-          "With --kahadb: accept a running store, although the result lacks later messages.")
+          "With --kahadb: accept a running store, although the result lacks later messages. Implies --trial.")
   private boolean snapshot;
+
+  @Option(
+      names = "--trial",
+      description = "With --kahadb: write a copy for a test, and do not retire the store.")
+  private boolean trial;
+
+  @Option(
+      names = "--allow-incomplete",
+      description =
+          "With --kahadb: go on although log topics, an application's data or other destinations are left out.")
+  private boolean allowIncomplete;
 
   @Mixin private ArchiveSelection archive;
 
@@ -123,11 +137,11 @@ public final class ExportCommand implements Callable<Integer> {
     if (kahaDb != null && file != null) {
       throw new ParameterException(spec.commandLine(), "Give either FILE or --kahadb, not both");
     }
-    if (kahaDb == null && !prioritizedTopics.isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "--prioritized-topic needs --kahadb");
-    }
-    if (kahaDb == null && snapshot) {
-      throw new ParameterException(spec.commandLine(), "--snapshot needs --kahadb");
+    for (String option :
+        List.of("--prioritized-topic", "--snapshot", "--trial", "--allow-incomplete")) {
+      if (kahaDb == null && spec.commandLine().getParseResult().hasMatchedOption(option)) {
+        throw new ParameterException(spec.commandLine(), option + " needs --kahadb");
+      }
     }
     Totals totals = new Totals();
     StorePlace place = StorePlace.in(directory, output::warn);
@@ -142,11 +156,13 @@ public final class ExportCommand implements Callable<Integer> {
               + " already exists, so this edit may have been undone, and another export would duplicate its messages. Run only the printed resend or import, which repeats nothing that it has done.");
     }
     Path target;
+    Optional<Retirement> retirement;
     Inspection inspection = open(place);
     try (inspection;
         ExportSource source = ExportSource.open(inspection, destinations, inDoubt, totals);
         ProgressBar progress = output.progressBar()) {
-      target = export(source, inspection, piped, totals, progress);
+      retirement = retirement(inspection, totals);
+      target = export(source, inspection, retirement, piped, totals, progress);
     }
     inspection.warnings().forEach(totals::warn);
     if (!archive.isOfEdit()) {
@@ -155,7 +171,8 @@ public final class ExportCommand implements Callable<Integer> {
     if (piped) { // standard output carries the records
       spec.commandLine().setOut(spec.commandLine().getErr());
     }
-    TransferReport report = TransferReport.of(place.path(), inspection.snapshot(), target, totals);
+    TransferReport report =
+        TransferReport.of(place.path(), inspection.snapshot(), target, retirement, totals);
     report.warnings().forEach(output::warn);
     output.print(report, out -> print(report, piped, out));
     return Exit.DONE;
@@ -179,10 +196,44 @@ public final class ExportCommand implements Callable<Integer> {
                         .formatted(place.path())));
   }
 
+  /** Empty unless this is a rollback: a KahaDB that replaces the stopped store of a broker. */
+  private Optional<Retirement> retirement(Inspection inspection, Totals totals) throws IOException {
+    if (kahaDb == null
+        || trial
+        || snapshot
+        || inspection.snapshot().isPresent()
+        || !inspection.isBrokers()) {
+      return Optional.empty();
+    }
+    Path store = inspection.place().path();
+    if (inspection.place().isOfNode()) {
+      throw new IOException(
+          store
+              + " belongs to a node of a cluster. It may lack messages, and the other nodes would"
+              + " deliver them again. Run 'levee cluster detach' first, or add --trial for a copy"
+              + " that retires nothing.");
+    }
+    if (!destinations.isEmpty() && !allowIncomplete) {
+      throw new IOException(
+          "--kahadb retires the whole store, but --destination exports only a part. Add --trial"
+              + " for a copy that retires nothing, or --allow-incomplete to roll back without the"
+              + " other destinations.");
+    }
+    Retirement retirement = Retirement.of(store);
+    retirement
+        .earlier()
+        .map(
+            "The store was already rolled back to %s. If a broker has used that directory, this copy is outdated."
+                ::formatted)
+        .ifPresent(totals::warn);
+    return Optional.of(retirement);
+  }
+
   @SuppressWarnings("try") // only closed
   private Path export(
       ExportSource source,
       Inspection inspection,
+      Optional<Retirement> retirement,
       boolean piped,
       Totals totals,
       ProgressListener progress)
@@ -225,11 +276,16 @@ public final class ExportCommand implements Callable<Integer> {
         }
       } else {
         try (Closeable syncs = WriteBack.of(inspection, staged.partial())) {
-          new KahaDbExport(source, prioritizedTopics, totals, progress).run(staged.partial());
+          new KahaDbExport(source, prioritizedTopics, allowIncomplete, totals, progress)
+              .run(staged.partial());
         }
       }
       progress.progress("Syncing", 0, 0);
-      staged.commit();
+      if (retirement.isPresent()) {
+        retirement.get().before(staged::commit, staged.path());
+      } else {
+        staged.commit();
+      }
     } catch (IOException e) {
       throw new IOException(
           "Cannot export to " + (json ? file : kahaDb) + ": " + e.getMessage(), e);
@@ -253,7 +309,7 @@ public final class ExportCommand implements Callable<Integer> {
   private void print(TransferReport report, boolean piped, PrintWriter out) {
     String target = Printable.of(report.target());
     out.println("Exported " + report.summary() + (piped ? "." : " to " + target));
-    if (kahaDb != null && report.snapshot() == null) {
+    if (report.retired() != null) {
       out.println("In activemq.xml, replace Levee's bean in <persistenceAdapter> with:");
       out.println("  <kahaDB directory=\"" + attribute(target) + "\"/>");
       out.println("KahaDB keeps scheduled jobs in a directory of their own. On <broker>, set:");
@@ -264,7 +320,10 @@ public final class ExportCommand implements Callable<Integer> {
               + attribute(Printable.of(Path.of(report.target(), KahaDbExport.SCHEDULER).toString()))
               + "\"");
       out.println(
-          "Do not start a broker on the Levee store again: it would deliver the same messages.");
+          "Retired the Levee store: no broker starts on it. To give this rollback up, delete "
+              + Printable.of(report.retired()));
+    } else if (kahaDb != null) {
+      out.println("No store was retired, so the source can deliver the same messages.");
     }
   }
 

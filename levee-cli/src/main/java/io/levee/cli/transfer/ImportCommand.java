@@ -115,7 +115,8 @@ public final class ImportCommand implements Callable<Integer> {
     if (duplicates > 0) {
       totals.warn("Skipped " + Plural.of(duplicates, "record") + " that the store already had.");
     }
-    TransferReport report = TransferReport.of(file, Optional.empty(), store, totals);
+    TransferReport report =
+        TransferReport.of(file, Optional.empty(), store, Optional.empty(), totals);
     report.warnings().forEach(output::warn);
     output.print(
         report,

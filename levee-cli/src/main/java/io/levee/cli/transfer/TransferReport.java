@@ -6,6 +6,7 @@ import io.levee.cli.admin.SnapshotInfo;
 import io.levee.cli.console.Plural;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.format.Totals.Unit;
+import io.levee.cli.transfer.kahadb.Retirement;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +15,7 @@ record TransferReport(
     String source,
     @JsonInclude(JsonInclude.Include.NON_NULL) SnapshotInfo snapshot,
     String target,
+    @JsonInclude(JsonInclude.Include.NON_NULL) String retired,
     long destinations,
     long messages,
     @JsonIgnore long delayedJobs,
@@ -24,11 +26,16 @@ record TransferReport(
     List<String> warnings) {
 
   static TransferReport of(
-      Object source, Optional<SnapshotInfo> snapshot, Object target, Totals totals) {
+      Object source,
+      Optional<SnapshotInfo> snapshot,
+      Object target,
+      Optional<Retirement> retirement,
+      Totals totals) {
     return new TransferReport(
         source.toString(),
         snapshot.orElse(null),
         target.toString(),
+        retirement.map(done -> done.marker().toString()).orElse(null),
         totals.of(Unit.DESTINATIONS),
         totals.of(Unit.MESSAGES),
         totals.of(Unit.DELAYED_JOBS),

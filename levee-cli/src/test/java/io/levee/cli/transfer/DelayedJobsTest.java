@@ -449,7 +449,9 @@ final class DelayedJobsTest {
   void kahaDbCountsTheJobsOfAQueueThatItLeavesOut() {
     fillWithEachKind();
 
-    assertThat(succeed("export", source(), "--kahadb", root.resolve("kahadb")).err())
+    assertThat(
+            succeed("export", source(), "--kahadb", root.resolve("kahadb"), "--allow-incomplete")
+                .err())
         .anyMatch(line -> line.contains("queue://work") && line.contains("left out 3 messages"));
   }
 

@@ -155,7 +155,14 @@ final class EmbeddedRoundTripTest {
       assertThat(store.collections().get("state", BINARY)).contains(Bytes.utf8("value"));
       assertThat(store.collections().find("empty")).isPresent();
     }
-    assertThat(succeed("export", root.resolve("source"), "--kahadb", root.resolve("kahadb")).err())
+    assertThat(
+            succeed(
+                    "export",
+                    root.resolve("source"),
+                    "--kahadb",
+                    root.resolve("kahadb"),
+                    "--allow-incomplete")
+                .err())
         .anyMatch(
             line ->
                 line.contains("queue://work, which a broker did not create: left out 2 messages"))

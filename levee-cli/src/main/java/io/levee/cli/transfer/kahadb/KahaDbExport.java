@@ -10,11 +10,14 @@ import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.format.Totals.Unit;
 import io.levee.cli.transfer.scan.ExportSource;
 import io.levee.cli.transfer.scan.SubscriptionScan;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.store.DestinationInfo;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -48,6 +51,10 @@ public final class KahaDbExport {
   private final ProducerId exporter =
       new ProducerId("ID:levee-export-" + UUID.randomUUID() + ":1:1");
   private final long expected;
+  private final boolean allowIncomplete;
+
+  /** What would be left out without permission. */
+  private final List<String> refused = new ArrayList<>();
 
   /**
    * {@code prioritizedTopics} are names or wildcards; queues record their priorities themselves.
@@ -55,6 +62,7 @@ public final class KahaDbExport {
   public KahaDbExport(
       ExportSource source,
       List<String> prioritizedTopics,
+      boolean allowIncomplete,
       Totals totals,
       ProgressListener progress) {
     this.source = source;
@@ -65,6 +73,7 @@ public final class KahaDbExport {
                 name -> ActiveMQDestination.createDestination(name, ActiveMQDestination.TOPIC_TYPE))
             .map(DestinationFilter::parseFilter)
             .toList();
+    this.allowIncomplete = allowIncomplete;
     this.totals = totals;
     this.progress = progress;
     this.expected = source.destinations().stream().mapToLong(DestinationInfo::messageCount).sum();
@@ -72,20 +81,13 @@ public final class KahaDbExport {
 
   /** Writes into the empty {@code directory}. The caller syncs it. */
   public void run(Path directory) throws Exception {
-    for (DestinationInfo info : source.destinations()) {
-      if (JmsCodec.isBrokers(info) && source.hasDelays(info)) {
-        throw delaysUnsupported(info);
-      }
-    }
+    survey();
+    requireComplete();
     try (KahaDbWriter kahaDb = new KahaDbWriter(directory)) {
       for (DestinationInfo info : source.destinations()) {
         if (JmsCodec.isBrokers(info)) {
           copy(info, kahaDb.adapter());
-        } else {
-          leftOut(
-              info.destination() + ", which a broker did not create",
-              info.messageCount() + info.delayedCount(),
-              "message");
+          requireComplete();
         }
       }
       source.forEachJob(
@@ -97,6 +99,24 @@ public final class KahaDbExport {
       kahaDb.awaitWrites();
     } catch (IOException e) {
       throw KahaDbWriter.explain(e, directory);
+    }
+    Files.writeString(directory.resolve(BrokerLayout.EXPORTED_FROM_FILE), source.storeId() + "\n");
+  }
+
+  /** Finds what KahaDB cannot hold, as far as that needs no scan of the messages. */
+  private void survey() throws IOException {
+    for (DestinationInfo info : source.destinations()) {
+      if (!JmsCodec.isBrokers(info)) {
+        leftOut(
+            info.destination() + ", which a broker did not create",
+            info.messageCount() + info.delayedCount(),
+            "message");
+      } else if (source.hasDelays(info)) {
+        throw delaysUnsupported(info);
+      }
+      if (source.store().retained(info.destination()).isPresent()) {
+        leftOut("the retained value of " + info.destination(), 1, "message");
+      }
     }
     source
         .logTopics()
@@ -124,9 +144,21 @@ public final class KahaDbExport {
   }
 
   private void leftOut(String what, long count, String unit) {
+    if (count > 0 && !allowIncomplete) {
+      refused.add(what + " (" + Plural.of(count, unit) + ")");
+    }
     totals.warn(
         "KahaDB cannot hold %s: left out %s. An export to a file includes it."
             .formatted(what, Plural.of(count, unit)));
+  }
+
+  private void requireComplete() throws IOException {
+    if (!refused.isEmpty()) {
+      throw new IOException(
+          ("KahaDB cannot hold %s. Save that with an export to a file, then add --allow-incomplete"
+                  + " to leave it out.")
+              .formatted(String.join("; ", refused)));
+    }
   }
 
   private void copy(DestinationInfo info, PersistenceAdapter adapter) throws Exception {
@@ -173,9 +205,6 @@ public final class KahaDbExport {
     }
     if (foreign > 0) {
       leftOut("what an application stored in " + info.destination(), foreign, "message");
-    }
-    if (source.store().retained(info.destination()).isPresent()) {
-      leftOut("the retained value of " + info.destination(), 1, "message");
     }
     totals.add(Unit.DESTINATIONS);
   }

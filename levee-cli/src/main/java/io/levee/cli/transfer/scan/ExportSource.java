@@ -17,6 +17,8 @@ import io.levee.engine.Engine;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.archive.select.SelectedMessages;
+import io.levee.leveldb.key.FormatRecord;
+import io.levee.leveldb.key.Keys;
 import io.levee.store.Bytes;
 import io.levee.store.CollectionInfo;
 import io.levee.store.DestinationInfo;
@@ -31,6 +33,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.activemq.command.ActiveMQDestination;
 
@@ -163,6 +166,12 @@ public final class ExportSource implements AutoCloseable {
   /** The subscriptions from which the selected edit took a topic's message; otherwise none. */
   public List<Bytes> pendingFor(Position position) {
     return selection.map(it -> it.subscriptionsOf(position)).orElse(List.of());
+  }
+
+  /** The id that the store's backups and archives have too. */
+  public UUID storeId() {
+    byte[] key = Keys.store(FormatRecord.NAME);
+    return FormatRecord.fromBytes(key, engine.get(key).orElseThrow()).storeId();
   }
 
   public MessageStore store() {

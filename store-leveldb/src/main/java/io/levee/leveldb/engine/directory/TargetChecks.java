@@ -58,7 +58,10 @@ public final class TargetChecks {
 
   private static boolean isReserved(Path path) throws IOException {
     return switch (path.getFileName().toString()) {
-      case BrokerLayout.LOCK_FILE, BrokerLayout.PARTIAL_STORE, BrokerLayout.NODE_FILE ->
+      case BrokerLayout.LOCK_FILE,
+          BrokerLayout.PARTIAL_STORE,
+          BrokerLayout.NODE_FILE,
+          BrokerLayout.ROLLED_BACK_FILE ->
           StoreDirectory.holdsStore(path.resolveSibling(BrokerLayout.STORE));
       case "raft", "incoming", "installed" ->
           Files.exists(path.resolveSibling(BrokerLayout.NODE_FILE));

@@ -60,14 +60,14 @@ final class BrokerInspectionTest extends InspectionCase {
     assertStale("export DIR FILE", backup, "the backup of " + takenAt);
 
     Levee.Result stopped = succeed("export DIR --kahadb FILE", store);
-    assertThat(stopped.text()).contains("<kahaDB", "Do not start");
+    assertThat(stopped.text()).contains("<kahaDB", "Retired");
     assertThat(stopped.err()).noneMatch(line -> line.contains("are missing"));
   }
 
   private void assertStale(String line, Path directory, String words) throws IOException {
     Levee.Result result = succeed(line, directory);
     assertThat(result.err()).anyMatch(it -> it.contains(words) && it.contains("are missing"));
-    assertThat(result.text()).contains("1 message").doesNotContain("<kahaDB", "Do not start");
+    assertThat(result.text()).contains("1 message").doesNotContain("<kahaDB", "Retired");
     Files.move(file, Files.createTempDirectory(root, "done").resolve("export"));
   }
 }

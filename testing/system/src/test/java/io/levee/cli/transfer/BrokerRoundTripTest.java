@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.levee.activemq.schema.codec.DetachedContent;
 import io.levee.cli.Levee.Result;
 import io.levee.cli.admin.StorePlace;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
@@ -174,10 +175,11 @@ final class BrokerRoundTripTest {
   @Test
   void kahaDbToLeveeToKahaDbAndToLeveeAgain() throws Exception {
     Path back = root.resolve("back");
-    List<String> before = Transfers.files(levee);
+    List<String> before = Transfers.files(levee.resolve("store"));
     Result result = succeed("export", levee, "--kahadb", back, "--prioritized-topic", URGENT);
 
-    assertThat(Transfers.files(levee)).isEqualTo(before);
+    assertThat(Transfers.files(levee.resolve("store"))).isEqualTo(before);
+    Files.delete(levee.resolve(BrokerLayout.ROLLED_BACK_FILE)); // other tests share the store
     assertThat(result.text())
         .contains(
             "Exported 300 messages",
@@ -188,7 +190,7 @@ final class BrokerRoundTripTest {
 
     // A migration refuses a source that has other stores beside it.
     Path second = Files.createDirectory(root.resolve("apart")).resolve("second");
-    succeed("export", levee, "--kahadb", second, "--prioritized-topic", URGENT);
+    succeed("export", levee, "--kahadb", second, "--trial", "--prioritized-topic", URGENT);
     assertSameAsReference(TransferClient.migrating(second, root.resolve("levee-again")));
     assertThat(Transfers.fail("export", levee, "--kahadb", second))
         .contains("from before the migration");
@@ -259,7 +261,7 @@ final class BrokerRoundTripTest {
         copy);
 
     Path back = root.resolve("logged-back");
-    assertThat(succeed("export", copy, "--kahadb", back).err())
+    assertThat(succeed("export", copy, "--kahadb", back, "--trial", "--allow-incomplete").err())
         .contains(
             "KahaDB cannot hold log topic topic://news: left out 20 messages. An export to a file includes it.");
     for (Callable<TransferClient> start :

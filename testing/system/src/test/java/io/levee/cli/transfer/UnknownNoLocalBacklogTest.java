@@ -48,7 +48,7 @@ final class UnknownNoLocalBacklogTest {
   void theBacklogSurvivesExportsBeforeAndAfterTheFirstConsumer() throws Exception {
     Path migrated = root.resolve("migrated");
     succeed("import", write(root, UNKNOWN, MESSAGE), migrated);
-    assertThat(succeed("export", migrated, "--kahadb", root.resolve("early")).err())
+    assertThat(succeed("export", migrated, "--kahadb", root.resolve("early"), "--trial").err())
         .anyMatch(line -> line.contains("client:1:all") && line.contains("connect that consumer"));
 
     Path store = copyOf(migrated);
