@@ -40,8 +40,9 @@ import javax.sql.XADataSource;
  * Narayana with a file-based transaction log and crash recovery, over registered stores and
  * databases. It opens no socket. Thread-safe; a transaction belongs to the thread that began it.
  *
- * <p>Start the first instance before any other use of Narayana, and close each before its stores.
- * Several can run in one process, each with its own log, node identifier and transactions.
+ * <p>A process has one Narayana, so this class refuses to start if the application has configured
+ * or used it; see {@code io.levee.dtx.narayana} for that case. Close each instance before its
+ * stores. Several can run in one process, each with its own log, node identifier and transactions.
  * Narayana's static transaction manager belongs to the oldest.
  *
  * <p>Spring's {@code JtaTransactionManager} joins {@link #transact} and each job of {@link
@@ -205,7 +206,8 @@ public final class Narayana implements AutoCloseable {
      * is logged, shows in {@link Narayana#recoveryStatus}, and is recovered when it returns.
      *
      * @throws IOException if the log directory cannot be created
-     * @throws IllegalStateException if a running instance has this log or node identifier
+     * @throws IllegalStateException if a running instance has this log or node identifier, or the
+     *     application has a Narayana of its own
      */
     public Narayana start() throws IOException {
       Files.createDirectories(log);

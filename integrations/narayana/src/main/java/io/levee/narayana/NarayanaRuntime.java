@@ -64,6 +64,15 @@ final class NarayanaRuntime {
                 .formatted(other.directory, other.node));
       }
     }
+    OwnershipCheck.require(!RUNNING.isEmpty());
+    try {
+      return join(directory, node, pools);
+    } finally {
+      OwnershipCheck.recordOwnSettings();
+    }
+  }
+
+  private static NarayanaRuntime join(Path directory, String node, Collection<DatabasePool> pools) {
     if (RUNNING.isEmpty()) {
       configure(node);
     }
@@ -273,6 +282,9 @@ final class NarayanaRuntime {
       }
     } finally {
       runtime.log.close();
+      if (!RUNNING.isEmpty()) {
+        OwnershipCheck.recordOwnSettings();
+      }
     }
   }
 }

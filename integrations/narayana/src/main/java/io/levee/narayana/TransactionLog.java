@@ -18,6 +18,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -34,6 +35,9 @@ final class TransactionLog {
               ObjectStoreAPI.class.getClassLoader(),
               new Class<?>[] {ObjectStoreAPI.class},
               (proxy, method, arguments) -> forward(method, arguments));
+
+  /** The names of Narayana's object stores. The one for transactions has none. */
+  static final List<String> OBJECT_STORES = Arrays.asList(null, "communicationStore", "stateStore");
 
   /** Where Narayana's default object store keeps its entries. */
   private static final String ENTRIES = "ShadowNoFileLockStore/defaultStore";
@@ -60,7 +64,7 @@ final class TransactionLog {
 
   private static void configure(Path directory) {
     // Set all three object stores, or Narayana writes some files to the working directory.
-    for (String store : new String[] {null, "communicationStore", "stateStore"}) {
+    for (String store : OBJECT_STORES) {
       BeanPopulator.getNamedInstance(ObjectStoreEnvironmentBean.class, store)
           .setObjectStoreDir(directory.toString());
     }

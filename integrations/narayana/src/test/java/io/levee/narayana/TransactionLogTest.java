@@ -20,7 +20,7 @@ final class TransactionLogTest {
   @Test
   void anEntryIsReplacedAtomically(@TempDir Path log) throws Exception {
     Uid id = new Uid();
-    TransactionLog opened = TransactionLog.open(log);
+    Narayana opened = Narayana.builder(log, "log-test").start();
     try {
       write(id, "first");
       try (Stream<Path> files = Files.walk(log);
