@@ -12,6 +12,7 @@ import io.levee.cli.client.ResendCommand;
 import io.levee.cli.client.SendCommand;
 import io.levee.cli.cluster.ClusterCommand;
 import io.levee.cli.console.Exit;
+import io.levee.cli.console.Printable;
 import io.levee.cli.convert.ConvertCommand;
 import io.levee.cli.demo.DemoCommand;
 import io.levee.cli.edit.DeleteCommand;
@@ -97,7 +98,7 @@ public final class Main extends RootCommand {
           "levee: Out of memory. Raise the heap limit, for example LEVEE_JAVA_OPTS=-Xmx4g.");
       return Exit.FAILED;
     } catch (Error e) {
-      err.println("levee: " + e);
+      err.println(Printable.of("levee: " + e));
       return Exit.FAILED;
     }
   }
@@ -129,6 +130,7 @@ public final class Main extends RootCommand {
           .forEach(takesNames -> takesNames.setUnmatchedOptionsArePositionalParams(true));
     }
     return levee
+        .setExpandAtFiles(false) // a queue's name can begin with @
         .registerConverter(Path.class, DecodedArguments::path)
         .setExecutionStrategy(root::execute)
         .setParameterExceptionHandler(Main::explain)
@@ -139,7 +141,7 @@ public final class Main extends RootCommand {
   private static int explain(ParameterException e, String[] args) {
     CommandLine command = e.getCommandLine();
     String name = command.getCommandSpec().qualifiedName();
-    String problem = firstLine(e).replaceFirst("\\.$", "");
+    String problem = Printable.of(String.valueOf(e.getMessage())).replaceFirst("\\.$", "");
     command
         .getErr()
         .printf("%s: %s.%s Run '%s --help' for usage.%n", name, problem, suggestion(e), name);
@@ -150,10 +152,6 @@ public final class Main extends RootCommand {
     List<String> similar =
         e instanceof UnmatchedArgumentException unknown ? unknown.getSuggestions() : List.of();
     return similar.isEmpty() ? "" : " Did you mean " + String.join(" or ", similar) + "?";
-  }
-
-  private static String firstLine(Exception e) {
-    return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
   }
 
   /** The version in the jar's manifest. */

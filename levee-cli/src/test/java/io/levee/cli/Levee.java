@@ -1,8 +1,15 @@
 package io.levee.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import java.util.concurrent.Callable;
 
 /** Runs the command in this process and keeps what it prints. */
 public final class Levee {
@@ -47,5 +54,34 @@ public final class Levee {
             .setErr(new PrintWriter(err, true))
             .execute(texts);
     return new Result(status, out.toString().lines().toList(), err.toString().lines().toList());
+  }
+
+  /** Runs at a terminal. {@code operator} is called when the command waits for its answer. */
+  public static Result answering(Callable<String> operator, Object... args) {
+    InputStream before = System.in;
+    System.setProperty("levee.answers", "true");
+    System.setIn(
+        new InputStream() {
+          private InputStream answer;
+
+          @Override
+          public int read() throws IOException {
+            if (answer == null) {
+              answer = new ByteArrayInputStream(assertDoesNotThrow(operator::call).getBytes(UTF_8));
+            }
+            return answer.read();
+          }
+
+          @Override
+          public int read(byte[] into, int offset, int length) throws IOException {
+            return super.read(into, offset, length);
+          }
+        });
+    try {
+      return run(args);
+    } finally {
+      System.clearProperty("levee.answers");
+      System.setIn(before);
+    }
   }
 }

@@ -55,6 +55,8 @@ final class WrongInputTest {
         new Object[] {"broker --memory-limit 0", "'--memory-limit'"},
         new Object[] {"broker --store-limit 0kb", "'0kb' is too small"},
         new Object[] {"send --queue=", "'--queue'"},
+        new Object[] {"stats --a\u001b[2J\nb", "--a\\u001b[2J\\u000ab"},
+        new Object[] {"receive --topic t --subscription s", "--yes"},
         new Object[] {"receive --topic=", "'--topic'"},
         new Object[] {"receive --topic t --subscription=", "'--subscription'"},
         new Object[] {"receive --queue q --ack never", "never"},
@@ -96,7 +98,8 @@ final class WrongInputTest {
   void aBrokerThatIsNotThereIsNamed() {
     String url = "tcp://127.0.0.1:" + Ports.free();
     assertOneLine(Levee.run("send", "--url", url, "--queue", "q"), Exit.FAILED, url, "refused");
-    assertOneLine(Levee.run("receive", "--url", url, "--queue", "q"), Exit.FAILED, url, "refused");
+    assertOneLine(
+        Levee.run("receive", "--yes", "--url", url, "--queue", "q"), Exit.FAILED, url, "refused");
   }
 
   @Test

@@ -57,6 +57,7 @@ final class Main {
 
   static int run(String... arguments) {
     return new CommandLine(new Main())
+        .setExpandAtFiles(false)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setExecutionExceptionHandler(Main::report)
         .execute(arguments);

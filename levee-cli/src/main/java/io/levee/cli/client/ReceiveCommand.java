@@ -6,6 +6,7 @@ import io.levee.cli.console.PartialFailureException;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.ProgressDisplay;
 import io.levee.cli.console.Stopwatch;
+import io.levee.cli.console.YesOption;
 import io.levee.cli.option.Counts;
 import io.levee.cli.option.NameConverter;
 import jakarta.jms.Connection;
@@ -14,6 +15,7 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import jakarta.jms.Topic;
+import java.io.IOException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -32,19 +34,19 @@ import picocli.CommandLine.Spec;
     name = "receive",
     description = {
       "Consumes messages from a queue or JMS topic and counts them.",
-      "The messages are acknowledged and their contents discarded."
+      "The messages are removed without being shown. To see them, use 'levee browse'."
     },
     mixinStandardHelpOptions = true,
     footer = {
       "",
       "Example:",
-      "  levee receive --queue orders --count 10000 --consumers 4",
+      "  levee receive --queue orders --count 10000 --consumers 4 --yes",
       "",
       "Exit status:",
       "  0  --count messages were consumed, or all that there were",
       "  1  fewer than --count arrived, or the broker went away or refused",
       "  2  invalid command line",
-      "  3  no broker was reached"
+      "  3  cancelled, or no broker was reached"
     })
 public final class ReceiveCommand implements Callable<Integer> {
 
@@ -97,6 +99,8 @@ public final class ReceiveCommand implements Callable<Integer> {
       description = "Consume the topic through this durable subscription.")
   private String subscription;
 
+  @Mixin private YesOption yes;
+
   @Mixin private Output output;
 
   @Spec private CommandSpec spec;
@@ -108,6 +112,10 @@ public final class ReceiveCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     requireSensible();
+    if (!isConfirmed()) {
+      output.warn("Cancelled. No message was removed.");
+      return Exit.FAILED;
+    }
     wanted.set(count == null ? Long.MAX_VALUE : count);
     Stopwatch watch = new Stopwatch();
     try {
@@ -153,6 +161,25 @@ public final class ReceiveCommand implements Callable<Integer> {
           spec.commandLine(),
           "A durable subscription allows one consumer, but --consumers is " + consumers);
     }
+  }
+
+  /** A plain subscriber of a topic gets its own copies, and so takes no message from others. */
+  private boolean isConfirmed() throws IOException {
+    if (target.destination().isTopic()
+        && !target.destination().isComposite()
+        && subscription == null) {
+      return true;
+    }
+    String plan =
+        "This removes %s from %s%s without showing them. 'levee browse' only shows them."
+            .formatted(
+                count == null
+                    ? "all messages, including new arrivals,"
+                    : "up to " + Plural.of(count, "message"),
+                subscription == null ? "" : "subscription " + subscription + " of ",
+                target.destination().getQualifiedName());
+    yes.requireAnswerable(plan + " To remove them, pass --yes");
+    return yes.confirms(plan);
   }
 
   private String progress() {

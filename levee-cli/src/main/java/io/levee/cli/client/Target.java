@@ -1,6 +1,8 @@
 package io.levee.cli.client;
 
 import io.levee.cli.option.DestinationNames;
+import java.util.Map;
+import java.util.Optional;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -11,13 +13,22 @@ import picocli.CommandLine.Option;
 /** The options that name a broker and one of its destinations. */
 public final class Target {
 
+  /** Other users can read a process's arguments, but not its environment. */
+  private static final Map<String, String> TLS_PROPERTIES =
+      Map.of(
+          "LEVEE_BROKER_TRUST_STORE", "javax.net.ssl.trustStore",
+          "LEVEE_BROKER_TRUST_STORE_PASSWORD", "javax.net.ssl.trustStorePassword",
+          "LEVEE_BROKER_KEY_STORE", "javax.net.ssl.keyStore",
+          "LEVEE_BROKER_KEY_STORE_PASSWORD", "javax.net.ssl.keyStorePassword");
+
   @Option(
       names = "--url",
       defaultValue = "tcp://127.0.0.1:61616",
       description =
           "Broker URL or HOST:PORT (default: ${DEFAULT-VALUE}). To log in, set LEVEE_BROKER_USER and"
-              + " LEVEE_BROKER_PASSWORD. For ssl://, set javax.net.ssl.trustStore and"
-              + " javax.net.ssl.trustStorePassword in LEVEE_JAVA_OPTS.")
+              + " LEVEE_BROKER_PASSWORD. For ssl://, set LEVEE_BROKER_TRUST_STORE and"
+              + " LEVEE_BROKER_TRUST_STORE_PASSWORD, and for a client certificate"
+              + " LEVEE_BROKER_KEY_STORE and LEVEE_BROKER_KEY_STORE_PASSWORD.")
   private String url;
 
   @ArgGroup(multiplicity = "1")
@@ -59,6 +70,10 @@ public final class Target {
 
   /** Connections whose sends and acknowledgements return when the broker has confirmed them. */
   ActiveMQConnectionFactory connections() {
+    TLS_PROPERTIES.forEach(
+        (variable, property) ->
+            Optional.ofNullable(System.getenv(variable))
+                .ifPresent(value -> System.setProperty(property, value)));
     ActiveMQConnectionFactory factory;
     try {
       factory = confirmed(url.matches("[\\w.-]+:\\d+") ? "tcp://" + url : url);

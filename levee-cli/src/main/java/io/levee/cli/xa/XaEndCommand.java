@@ -52,8 +52,8 @@ abstract class XaEndCommand implements Callable<Integer> {
   @Override
   public final Integer call() throws Exception {
     chosen.requireSensible(spec);
-    requireWord(spec);
-    StorePlace place = StorePlace.in(chosen.directory(), spec.commandLine().getErr()::println);
+    requireWord();
+    StorePlace place = StorePlace.in(chosen.directory(), output::warn);
     Optional<Inspection> running = online.openIfRunning(place);
     if (running.isPresent()) {
       return endOnline(running.get());
@@ -120,7 +120,7 @@ abstract class XaEndCommand implements Callable<Integer> {
   }
 
   /** Refuses a command line without the operator's word where nobody can be asked for it. */
-  void requireWord(CommandSpec command) {}
+  void requireWord() {}
 
   /** Whether the operator wants it; asks when that is not known. */
   boolean hasWord(String question, PrintWriter err) throws IOException {

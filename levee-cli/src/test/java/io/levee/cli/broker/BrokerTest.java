@@ -86,13 +86,31 @@ final class BrokerTest {
 
   private static Levee.Result receive(String url, String ack, int count) {
     return Levee.run(
-        "receive", "--url", url, "--queue", "q", "--ack", ack, "--count", count, "--idle", 60);
+        "receive", "--yes", "--url", url, "--queue", "q", "--ack", ack, "--count", count, "--idle",
+        60);
   }
 
   private JsonNode stats() throws IOException {
     Levee.Result result = Levee.run("stats", directory, "--json");
     assertThat(result.status()).isEqualTo(Exit.DONE);
     return new ObjectMapper().readTree(result.text());
+  }
+
+  @Test
+  void receiveRemovesNothingWithoutConsent() throws Exception {
+    String url = startInProcess().address();
+    assertDone(Levee.run("send", "--url", url, "--queue", "q", "--count", 3), "sent 3 ");
+    Object[] two = {"receive", "--url", url, "--queue", "q", "--count", 2, "--idle", 60};
+
+    Levee.Result unasked = Levee.run(two);
+    Levee.Result cancelled = Levee.answering(() -> "no", two);
+
+    assertThat(unasked.status()).isEqualTo(Exit.USAGE);
+    assertThat(unasked.err()).singleElement().asString().contains("--yes", "levee browse");
+    assertThat(cancelled.status()).isEqualTo(Exit.FAILED);
+    assertThat(cancelled.err().get(0)).contains("up to 2 messages from queue://q");
+    assertThat(Levee.answering(() -> "yes", two).lastLine()).startsWith("received 2 ");
+    assertDone(receive(url, "auto", 1), "received 1 ");
   }
 
   @Test
@@ -116,7 +134,7 @@ final class BrokerTest {
     String url = startInProcess().address();
     assertDone(Levee.run("send", "--url", url, "--queue", "q", "--count", 3), "sent 3 in ");
     Levee.Result result =
-        Levee.run("receive", "--url", url, "--queue", "q", "--count", 4, "--idle", 5);
+        Levee.run("receive", "--yes", "--url", url, "--queue", "q", "--count", 4, "--idle", 5);
     assertThat(result.lastLine()).startsWith("received 3 in ");
     assertThat(result.status()).isEqualTo(Exit.BAD);
   }
@@ -148,7 +166,8 @@ final class BrokerTest {
   void aStoppedStoreShowsWhatWaitsInIt() throws IOException {
     try (ForkedJvm broker = start()) {
       String url = url(broker);
-      Levee.run("receive", "--url", url, "--topic", "t", "--subscription", "s", "--idle", 1);
+      Levee.run(
+          "receive", "--yes", "--url", url, "--topic", "t", "--subscription", "s", "--idle", 1);
       Levee.run("send", "--url", url, "--topic", "t", "--count", 5);
       Levee.run("send", "--url", url, "--queue", "q", "--count", 20, "--transacted", 7);
       terminate(broker);
@@ -199,7 +218,8 @@ final class BrokerTest {
         slave.awaitLine("levee broker on standby: " + directory + " is locked by another broker");
         // Longer than the slave takes from one try to the next.
         assertDone(
-            Levee.run("receive", "--url", url, "--queue", "q", "--idle", 3), "received 0 in ");
+            Levee.run("receive", "--yes", "--url", url, "--queue", "q", "--idle", 3),
+            "received 0 in ");
         assertDone(Levee.run("send", "--url", url, "--queue", "q", "--count", 10), "sent 10 in ");
         master.kill();
         assertDone(receive(url(slave), "transacted", 10), "received 10 in ");

@@ -64,7 +64,9 @@ final class PartialFailureTest {
     try (ForkedJvm broker = broker()) {
       String url = url(broker);
       Levee.run("send", "--url", url, "--queue", "q", "--count", 5);
-      String[] receive = {"receive", "--url", url, "--queue=q", "--ack=individual", "--idle=60"};
+      String[] receive = {
+        "receive", "--yes", "--url", url, "--queue=q", "--ack=individual", "--idle=60"
+      };
       try (ForkedJvm receiver = ForkedJvm.start(Main.class, receive)) {
         receiver.awaitLine("5 received");
         broker.kill();

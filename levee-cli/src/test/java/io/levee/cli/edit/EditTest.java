@@ -23,6 +23,7 @@ import io.levee.store.topic.TopicOptions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -191,5 +192,15 @@ final class EditTest {
       System.setIn(in);
     }
     assertThat(json("stats DIR").findValues("deadLettersByOrigin")).isEmpty();
+  }
+
+  @Test
+  void anArgumentThatBeginsWithAnAtSignIsText(@TempDir Path elsewhere) throws IOException {
+    String name = "@" + Files.writeString(elsewhere.resolve("retry"), "orders");
+    new BranchStore(directory).open(store -> store.declare(Destination.queue(name)));
+
+    assertThat(Levee.run("purge", directory, name, "--yes").text())
+        .isEqualTo("Deleted 0 messages from queue://" + name + ".");
+    assertThat(bodies("orders")).containsExactly("a", "b", "c");
   }
 }

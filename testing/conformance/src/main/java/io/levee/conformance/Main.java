@@ -93,6 +93,7 @@ final class Main implements Callable<Integer> {
   /** Returns the exit status. */
   static int run(String... args) {
     return new CommandLine(new Main())
+        .setExpandAtFiles(false)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setExitCodeExceptionMapper(failure -> 3)
         .execute(args);

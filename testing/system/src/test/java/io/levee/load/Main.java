@@ -72,7 +72,7 @@ final class Main implements Callable<Integer> {
         .putIfAbsent(
             "log4j2.loggerContextFactory",
             "org.apache.logging.log4j.simple.SimpleLoggerContextFactory");
-    System.exit(new CommandLine(new Main()).execute(arguments));
+    System.exit(new CommandLine(new Main()).setExpandAtFiles(false).execute(arguments));
   }
 
   @Override

@@ -58,7 +58,7 @@ final class Main implements Callable<Integer> {
   public static void main(String[] arguments) {
     System.getProperties()
         .putIfAbsent("log4j2.configurationFile", "log4j2-differential.properties");
-    System.exit(new CommandLine(new Main()).execute(arguments));
+    System.exit(new CommandLine(new Main()).setExpandAtFiles(false).execute(arguments));
   }
 
   @Override

@@ -128,7 +128,7 @@ final class SendInputTest {
     assertThat(sent.get("destination").asText()).isEqualTo("queue://" + queue);
     assertThat(sent.get("messages").asLong()).isEqualTo(7);
 
-    JsonNode received = json(run("receive", "--count", 7, "--idle", 60, "--json"));
+    JsonNode received = json(run("receive", "--yes", "--count", 7, "--idle", 60, "--json"));
     assertThat(received.get("messages").asLong()).isEqualTo(7);
     assertThat(received.get("complete").asBoolean()).isTrue();
   }
