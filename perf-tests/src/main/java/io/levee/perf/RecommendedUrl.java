@@ -23,6 +23,8 @@ final class RecommendedUrl {
   static String of(List<String> addresses) {
     return addresses.stream()
         .map(address -> address + (address.startsWith("ssl:") ? TLS_OPTIONS : OPTIONS))
-        .collect(Collectors.joining(",", "failover:(", ")?maxReconnectDelay=100"));
+        .collect(
+            Collectors.joining(
+                ",", "failover:(", ")?maxReconnectDelay=100&jms.sendTimeout=120000"));
   }
 }
