@@ -25,6 +25,7 @@ import java.util.regex.Pattern;
  * @param index the name of the store's index; empty if it is unknown
  * @param broker present if the store is a broker's; the broker's name, which may be empty
  * @param pieces in key order
+ * @param rescue present if the backup may lack commits that were confirmed before it began
  */
 public record BackupManifest(
     UUID storeId,
@@ -32,16 +33,39 @@ public record BackupManifest(
     Instant createdAt,
     String index,
     Optional<String> broker,
-    List<PieceId> pieces) {
+    List<PieceId> pieces,
+    Optional<Rescue> rescue) {
 
   private static final String MAGIC = "levee-backup ";
   private static final String VERSION = MAGIC + "1\n";
+
+  /** Has the line "rescue". An older release refuses it, and so cannot take it for complete. */
+  private static final String RESCUE_VERSION = MAGIC + "2\n";
+
+  private static final String UNKNOWN = "unknown";
   private static final String CHECKSUM = "sha256 ";
   private static final Pattern HEADER =
       Pattern.compile(
-          "store (\\S+)\ncommit (\\d+)\ncreated (\\S+)\nindex (\\w*)\n(?:broker (\\S*)\n)?");
+          "store (\\S+)\ncommit (\\d+)\ncreated (\\S+)\nindex (\\w*)\n(?:broker (\\S*)\n)?"
+              + "(?:rescue (\\S+)\n)?");
   private static final Pattern PIECE =
       Pattern.compile("piece (" + ContentAddressedPiece.NAME + ") (\\d+)");
+
+  /** The manifest of a complete backup. */
+  public BackupManifest(
+      UUID storeId,
+      long commitNumber,
+      Instant createdAt,
+      String index,
+      Optional<String> broker,
+      List<PieceId> pieces) {
+    this(storeId, commitNumber, createdAt, index, broker, pieces, Optional.empty());
+  }
+
+  /** What every reader of a rescue must be told. */
+  public Optional<String> warning() {
+    return rescue.map(each -> each.warning(createdAt));
+  }
 
   /** The bytes of all pieces. */
   public long bytes() {
@@ -49,11 +73,14 @@ public record BackupManifest(
   }
 
   public byte[] encode() {
-    StringBuilder text = new StringBuilder(VERSION);
+    StringBuilder text = new StringBuilder(rescue.isPresent() ? RESCUE_VERSION : VERSION);
     text.append("store ").append(storeId).append("\ncommit ").append(commitNumber);
     text.append("\ncreated ").append(createdAt).append("\nindex ").append(index).append('\n');
     broker.ifPresent(
         name -> text.append("broker ").append(URLEncoder.encode(name, UTF_8)).append('\n'));
+    rescue
+        .map(each -> each.caughtUpAt().map(Instant::toString).orElse(UNKNOWN))
+        .ifPresent(time -> text.append("rescue ").append(time).append('\n'));
     for (PieceId piece : pieces) {
       text.append("piece ").append(piece.name()).append(' ').append(piece.length()).append('\n');
     }
@@ -70,7 +97,7 @@ public record BackupManifest(
     if (!text.equals(body + checksumLine(body)) || !body.startsWith(MAGIC)) {
       throw damaged(file, null);
     }
-    if (!body.startsWith(VERSION)) {
+    if (!body.startsWith(VERSION) && !body.startsWith(RESCUE_VERSION)) {
       throw new EngineException(
           Code.DIRECTORY, file + " was written by a newer release of Levee. Use that release.");
     }
@@ -85,10 +112,15 @@ public record BackupManifest(
           Instant.parse(header.group(3)),
           header.group(4),
           Optional.ofNullable(header.group(5)).map(name -> URLDecoder.decode(name, UTF_8)),
-          body.substring(header.end()).lines().map(line -> piece(line, file)).toList());
+          body.substring(header.end()).lines().map(line -> piece(line, file)).toList(),
+          Optional.ofNullable(header.group(6)).map(BackupManifest::rescueOf));
     } catch (IllegalArgumentException | DateTimeParseException e) {
       throw damaged(file, e);
     }
+  }
+
+  private static Rescue rescueOf(String time) {
+    return new Rescue(time.equals(UNKNOWN) ? Optional.empty() : Optional.of(Instant.parse(time)));
   }
 
   private static PieceId piece(String line, Path file) {

@@ -62,10 +62,10 @@ final class SessionServer {
   }
 
   /** Whether the request asks for a session. A sender reports why it cannot be read. */
-  static boolean isRequested(Spool spool) {
+  static boolean isRequested(Spool spool, String request) {
     try {
-      byte[] start = read(spool.request(), Spool.SESSION.length() + 1);
-      return new String(start, ISO_8859_1).equals(Spool.SESSION);
+      byte[] start = read(spool.request(), request.length() + 1);
+      return new String(start, ISO_8859_1).equals(request);
     } catch (IOException e) {
       log.debug("Cannot read {}", spool.request(), e);
       return false;

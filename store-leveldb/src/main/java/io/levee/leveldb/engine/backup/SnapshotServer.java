@@ -32,6 +32,7 @@ public final class SnapshotServer {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final Map<String, CompletableFuture<Void>> senders = new HashMap<>();
   private final SenderSlots slots = new SenderSlots();
+  private final CatchUp catchUp = new CatchUp();
   private volatile boolean stopping;
 
   /**
@@ -58,6 +59,10 @@ public final class SnapshotServer {
     this.sessions = sessions;
     this.timeout = timeout;
     thread.setDaemon(true);
+  }
+
+  public CatchUp catchUp() {
+    return catchUp;
   }
 
   /** Deletes what an earlier opening left, and begins to answer. */
@@ -125,7 +130,10 @@ public final class SnapshotServer {
 
   private void answer(Spool spool) {
     try {
-      if (sessions.isPresent() && SessionServer.isRequested(spool)) {
+      if (SessionServer.isRequested(spool, Spool.CATCH_UP)) {
+        catchUp.answer(spool);
+        cleanUp(spool, true, () -> false);
+      } else if (sessions.isPresent() && SessionServer.isRequested(spool, Spool.SESSION)) {
         SessionServer session =
             new SessionServer(directory, spool, snapshot, sessions.get(), timeout, () -> stopping);
         cleanUp(spool, session.run(slots), () -> !ClientLock.isHeld(spool.request()));

@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
  *   levee.backup        empty; tells the server to look for requests
  *   levee.backup.ID     the request: the pieces that the client has, one name per line.
  *                       An inspection has the line "inspection" instead, and locks the file.
- *                       A session adds the line "session".
+ *                       A session adds the line "session". A {@link CatchUp} has only "catch-up".
  *                       Either side ends the transfer by deleting it.
  *   levee.backup.ID.N   part N of the answer, from 0; the client deletes it when it has read it
  *   levee.backup.ID.call.N   a session's {@linkplain SessionFrame call} that part N answers
@@ -35,6 +35,7 @@ import java.util.regex.Pattern;
  *   frame = 'B', expected bytes u64 | 'C', name, length u32, piece | 'U', name, length u32
  *         | 'E', pieces u64         | 'F', error code, message
  *         | 'R', disk reserve u64 (only to an inspection)
+ *         | 'K', why it failed, in UTF-8, or nothing (the whole answer to a catch-up)
  * </pre>
  *
  * <p>Each file is written under another name and renamed. None is synced or contains a path.
@@ -46,6 +47,9 @@ record Spool(Path directory, String id) {
 
   /** The request for a session. A release without sessions takes it for an inspection. */
   static final String SESSION = Purpose.INSPECTION.word() + "\nsession";
+
+  /** The request for a {@link CatchUp}. A release without it starts to send a backup. */
+  static final String CATCH_UP = "catch-up";
 
   /** Bounds the server's heap. Pieces beyond it are sent although the client has them. */
   static final int MAX_KNOWN_PIECES = 200_000;
@@ -59,6 +63,7 @@ record Spool(Path directory, String id) {
   static final byte UNCHANGED = 'U';
   static final byte END = 'E';
   static final byte FAILURE = 'F';
+  static final byte CAUGHT_UP = 'K';
 
   private static final long MIN_PAUSE_NANOS = 100_000;
   private static final long MAX_PAUSE_NANOS = 3_000_000;
