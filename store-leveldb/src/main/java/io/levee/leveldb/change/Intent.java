@@ -77,8 +77,16 @@ public sealed interface Intent {
   /** Remove a destination. */
   record Remove(Destination destination) implements Intent {}
 
-  /** Drop all messages of a destination; {@code counted} receives how many there were. */
-  record Purge(Destination destination, LongConsumer counted) implements Intent {}
+  /**
+   * Drop all messages of a destination; {@code counted} receives how many there were. With a {@code
+   * lastSequence}, do nothing if it has a later message or a delayed job, or a branch needs it.
+   */
+  record Purge(Destination destination, OptionalLong lastSequence, LongConsumer counted)
+      implements Intent {
+    public Purge(Destination destination, LongConsumer counted) {
+      this(destination, OptionalLong.empty(), counted);
+    }
+  }
 
   /** Store a message. */
   record Enqueue(Destination destination, Message message, OnDuplicate onDuplicate)
