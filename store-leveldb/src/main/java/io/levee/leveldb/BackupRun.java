@@ -6,6 +6,7 @@ import io.levee.leveldb.engine.backup.BackupManifest;
 import io.levee.leveldb.engine.backup.BackupWriter;
 import io.levee.leveldb.engine.backup.ContentAddressedPiece;
 import io.levee.leveldb.engine.backup.PieceId;
+import io.levee.leveldb.engine.backup.Rescue;
 import io.levee.leveldb.engine.backup.Snapshot;
 import io.levee.leveldb.engine.backup.SourceDirectory;
 import io.levee.leveldb.engine.directory.BrokerLayout;
@@ -25,6 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Writes one snapshot into a backup directory, if it is intact and may replace what is there. */
 final class BackupRun implements Snapshot.Receiver {
@@ -60,7 +62,12 @@ final class BackupRun implements Snapshot.Receiver {
    * @param directory as the caller named it; empty for a store on an engine of the caller's
    * @param warnings what opening it found
    */
-  record Source(Snapshot snapshot, Optional<Path> directory, List<String> warnings) {}
+  record Source(
+      Snapshot snapshot, Optional<Path> directory, List<String> warnings, Optional<Rescue> rescue) {
+    Source(Snapshot snapshot, Optional<Path> directory, List<String> warnings) {
+      this(snapshot, directory, warnings, Optional.empty());
+    }
+  }
 
   static BackupInfo run(Source source, Path destination, Instant now, ProgressListener progress)
       throws IOException {
@@ -84,7 +91,13 @@ final class BackupRun implements Snapshot.Receiver {
       run.copy(source.snapshot(), writer.verifyPieces(progress, warnings));
       BackupManifest manifest =
           new BackupManifest(
-              run.format.storeId(), run.head.commitNumber(), now, index, broker, run.pieces);
+              run.format.storeId(),
+              run.head.commitNumber(),
+              now,
+              index,
+              broker,
+              run.pieces,
+              source.rescue());
       writer.commit(manifest);
       return info(manifest, run.copiedBytes, warnings);
     }
@@ -97,7 +110,7 @@ final class BackupRun implements Snapshot.Receiver {
         manifest.createdAt(),
         manifest.bytes(),
         copiedBytes,
-        warnings);
+        Stream.concat(manifest.warning().stream(), warnings.stream()).toList());
   }
 
   /** Says that it is the store that is damaged, and not the backup. */

@@ -13,6 +13,7 @@ import io.levee.engine.ScanVisitor;
 import io.levee.engine.WritePipeline;
 import io.levee.engine.WritePipeline.PendingWrite;
 import io.levee.leveldb.engine.Opening.Held;
+import io.levee.leveldb.engine.backup.CatchUp;
 import io.levee.leveldb.engine.backup.EditEndpoint;
 import io.levee.leveldb.engine.backup.LocalSnapshot;
 import io.levee.leveldb.engine.backup.SessionSource;
@@ -356,6 +357,9 @@ public final class LevelDbEngine implements RawEngine {
     }
     if (type == EditEndpoint.class) {
       return Optional.of(type.cast(edits));
+    }
+    if (type == CatchUp.class) {
+      return Optional.of(type.cast(backups.catchUp()));
     }
     if (type == LogHistory.class) {
       return retained.map(this::history).map(type::cast);
