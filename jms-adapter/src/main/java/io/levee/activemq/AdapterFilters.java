@@ -12,6 +12,7 @@ import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.replication.LeaderFence;
 import io.levee.activemq.scheduler.JobsAfterStart;
+import io.levee.activemq.topic.DurableAuditSize;
 import io.levee.activemq.transaction.ScheduledSends;
 import io.levee.activemq.xa.InDoubtRemovalGuard;
 import java.time.Duration;
@@ -88,6 +89,7 @@ final class AdapterFilters {
       chain = new JobsAfterStart(chain);
       chain = new ScheduledSends(chain, handle);
     }
+    chain = new DurableAuditSize(chain);
     chain = new UnknownNoLocal(chain, handle::current);
     chain = new InDoubtRemovalGuard(chain, handle);
     return new TransactionFilter(chain, handle, clients, strictXaSends);
