@@ -18,6 +18,7 @@ import io.levee.faults.cluster.snapshot.CopyFault;
 import io.levee.faults.cluster.swarm.AgedCluster;
 import io.levee.faults.cluster.swarm.DiskFault;
 import io.levee.faults.cluster.swarm.SharedArchive;
+import io.levee.faults.embedded.AimedCut;
 import io.levee.faults.embedded.ArchivedStore;
 import io.levee.faults.embedded.CutCopy;
 import io.levee.faults.embedded.Embedded;
@@ -75,14 +76,16 @@ public final class Campaigns {
 
   /** One store in a child JVM, embedded or below a broker. */
   private void store() {
-    add(Embedded.series("kill", 1_000, "SIGKILL during commits, recovery and migration"))
+    add(Embedded.series("kill", 1_000, "SIGKILL during commits, recovery, migration and delivery"))
         .faults(StoreFault.KILL, StoreFault.KILL_IN_OPEN, StoreFault.KILL_IN_MIGRATION)
-        .plan(StoreFault::drawOne)
+        .faults(StoreFault.KILL_IN_DELIVERY)
+        .plan(StoreFault::drawKills)
         .options(Migration.BASELINE)
         .series(12, 5, 1);
     add(Embedded.series("power-cut", 200, "shutdown of ext4 and XFS on a loop device"))
         .faults(StoreFault.POWER_CUT, StoreFault.POWER_CUT_SLOW_DISK, StoreFault.POWER_CUT_IN_OPEN)
-        .plan(StoreFault::drawOne)
+        .faults(AimedCut.all())
+        .plan(AimedCut::plan)
         .series(10, 2, 1);
     // A store with a stuck index is idle for 20 s before it fails.
     add(Embedded.series("io-error", 200, "errors of system calls, and writeback errors"))

@@ -3,6 +3,7 @@ package io.levee.faults;
 import static io.levee.faults.ShortCampaign.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.faults.embedded.child.Confirmation;
 import io.levee.faults.harness.Campaign;
 import io.levee.faults.harness.Check;
 import io.levee.faults.harness.Fault;
@@ -15,6 +16,7 @@ import io.levee.faults.system.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
@@ -57,9 +59,17 @@ class CommandTest {
 
     assertThat(Campaigns.all())
         .allSatisfy(row -> assertThat(methods).contains('`' + row.name() + '`'));
-    assertThat(Directories.list(Path.of("planted")))
-        .allSatisfy(
-            patch -> assertThat(readme).contains('`' + patch.toString().replace(".patch", "`")));
+    List<String> planted =
+        new ArrayList<>(
+            Directories.list(Path.of("planted")).stream()
+                .map(patch -> patch.toString().replace(".patch", ""))
+                .toList());
+    for (Confirmation each : Confirmation.values()) {
+      String kind = Fault.label(each);
+      assertThat(methods).contains('`' + kind + '`');
+      assertThat(planted.remove("unsynced-" + kind)).as("a planted fault for %s", kind).isTrue();
+    }
+    assertThat(planted).allSatisfy(name -> assertThat(readme).contains('`' + name + '`'));
     assertThat(Files.readString(Path.of("src/main/java/io/levee/faults/Campaigns.java")))
         .containsIgnoringWhitespaces(readme.replaceAll("(?s).*```java(.*?)```.*", "$1"));
   }

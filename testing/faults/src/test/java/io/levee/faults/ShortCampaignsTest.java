@@ -3,13 +3,15 @@ package io.levee.faults;
 import static io.levee.faults.ShortCampaign.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.faults.embedded.AimedCut;
 import java.io.IOException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A few rounds of the store's campaigns that need no root. */
+/** A few rounds of the store's campaigns. Only the power cuts need root. */
 @Execution(ExecutionMode.CONCURRENT) // an I/O error can leave a store idle for 20 s
 @Tag("slow")
 @Tag("harnesses")
@@ -17,7 +19,14 @@ class ShortCampaignsTest {
 
   @Test
   void kills() {
-    assertThat(run("kill --rounds 10")).contains("in-commits=");
+    assertThat(run("kill --rounds 10")).contains("in-commits=", "in-delivery=1", "broker=");
+  }
+
+  @Test
+  void powerCutsFollowEachKindOfConfirmation() throws IOException, InterruptedException {
+    assertThat(ShortCampaign.runScript("power-cut --rounds 20"))
+        .contains("20 good rounds")
+        .contains(Stream.of(AimedCut.all()).map(cut -> cut + "=1").toList());
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.levee.faults.harness.Options;
 import io.levee.faults.harness.Run;
 import io.levee.faults.harness.Topology;
 import io.levee.faults.history.Finding;
+import io.levee.faults.system.Child;
 import io.levee.faults.system.Directories;
 import io.levee.faults.system.ScratchFileSystem;
 import io.levee.faults.system.SlowDisk;
@@ -144,7 +145,7 @@ public class Embedded implements Topology {
   }
 
   private static Stream<StoreFault> faultsOf(Run run) {
-    return run.faults().stream().map(StoreFault.class::cast);
+    return run.faults().stream().filter(StoreFault.class::isInstance).map(StoreFault.class::cast);
   }
 
   @Override
@@ -154,7 +155,8 @@ public class Embedded implements Topology {
     if (fills) {
       boolean ext4 = combined ? upcoming.contains(StoreFault.POWER_CUT) : second;
       mount(ext4 ? "ext4" : "tmpfs", combined ? 96 : 64);
-    } else if (upcoming.stream().anyMatch(fault -> fault.needs().contains(Need.DISKS))) {
+    } else if (upcoming.stream().anyMatch(fault -> fault.needs().contains(Need.DISKS))
+        || run.faults().stream().anyMatch(AimedCut.class::isInstance)) {
       mount(second ? "xfs" : "ext4", !combined ? 512 : second ? 320 : 96);
     }
     stores =
@@ -168,6 +170,11 @@ public class Embedded implements Topology {
   private void mount(String type, long mebibytes) throws IOException {
     disk = ScratchFileSystem.create(type, mebibytes << 20, directory);
     run.count("file system", type);
+  }
+
+  /** Returns whether the command line lets a fault bring a broker of its own. */
+  final boolean allowsBroker() {
+    return !run.options().text(FRONT_END).equals("embedded");
   }
 
   /** Is called after each step in which the store ages. */
@@ -376,6 +383,15 @@ public class Embedded implements Topology {
       release(running);
       running = null;
     }
+  }
+
+  /** Runs a command that ends when the store's process halts itself. */
+  final void untilHalt(Object... words) throws InterruptedException {
+    Reply reply = running.call(words);
+    Finding.FAILED.unless(reply.status() == StoreChild.Status.DIED, words[0] + ": " + reply.text());
+    running.process().requireEnd(Child.SIGKILL_STATUS);
+    requireNoFailure(running);
+    kill();
   }
 
   /** Sends SIGKILL to the running store. */

@@ -33,6 +33,10 @@ public enum StoreFault implements Fault<Embedded> {
   KILL_IN_OPEN(3),
   /** SIGKILL while another store is migrated from format 1. */
   KILL_IN_MIGRATION(4),
+  /**
+   * Another broker, with many delayed sends, dies just before it stores one, and then at random.
+   */
+  KILL_IN_DELIVERY(0),
   /** Discards all that was not synced. This cannot simulate a disk that ignores a flush. */
   POWER_CUT(2, Need.DISKS),
   /** The same while syncs take long enough to overlap. */
@@ -83,11 +87,21 @@ public enum StoreFault implements Fault<Embedded> {
     };
   }
 
-  /** Plans one fault by the weights. */
+  /** Plans one fault by the weights, or none if no fault has a weight. */
   public static List<StoreFault> drawOne(
       int round, List<Fault<? super Embedded>> faults, SplittableRandom random) {
     List<StoreFault> weighted = weighted(faults);
-    return List.of(weighted.get(random.nextInt(weighted.size())));
+    return weighted.isEmpty() ? weighted : List.of(weighted.get(random.nextInt(weighted.size())));
+  }
+
+  /** The same, and a kill in a delivery in the first of each ten rounds. */
+  public static List<StoreFault> drawKills(
+      int round, List<Fault<? super Embedded>> faults, SplittableRandom random) {
+    List<StoreFault> plan = new ArrayList<>(drawOne(round, faults, random));
+    if (faults.contains(KILL_IN_DELIVERY) && (round % 10 == 0 || plan.isEmpty())) {
+      plan.add(KILL_IN_DELIVERY);
+    }
+    return plan;
   }
 
   /** Plans two or three different faults. Two plans in three have damage. */
@@ -127,7 +141,8 @@ public enum StoreFault implements Fault<Embedded> {
   /** A format 1 store has a LevelDB index. */
   @Override
   public boolean appliesTo(Embedded store) {
-    return this != KILL_IN_MIGRATION || Platform.hasLevelDb();
+    return (this != KILL_IN_MIGRATION || Platform.hasLevelDb())
+        && (this != KILL_IN_DELIVERY || store.allowsBroker());
   }
 
   boolean mayEndProcess() {
@@ -157,6 +172,7 @@ public enum StoreFault implements Fault<Embedded> {
         store.run.count("crash", inside ? moment : "after-open");
       }
       case KILL_IN_MIGRATION -> Migration.interrupt(store, round, random);
+      case KILL_IN_DELIVERY -> killInDelivery(store, round, random);
       case POWER_CUT -> {
         StoreChild child = approachCrash(store, random);
         hang.close();
@@ -221,6 +237,23 @@ public enum StoreFault implements Fault<Embedded> {
     hang.close();
     store.kill();
     Embedded.requireNoFailure(child);
+  }
+
+  private static void killInDelivery(Embedded main, int round, SplittableRandom random)
+      throws Exception {
+    var settings =
+        main.settings.onBroker().with(Setting.TRIPWIRE, true).with(Setting.DELAYED_PERCENT, 50);
+    try (Embedded store = new Embedded(main, settings, "d" + round + "r")) {
+      main.run.count("front end", "broker");
+      store.startIn(store.take(true));
+      store.untilHalt("deliver", random.nextInt(1, 20));
+      main.run.count("crash", "in-delivery");
+      store.startIn(store.take(true));
+      kill(store, random, () -> {});
+      store.startIn(store.take(false));
+      new Transactions(store).drain();
+      store.stop();
+    }
   }
 
   private static void cutPower(Embedded store, StoreChild child) throws Exception {

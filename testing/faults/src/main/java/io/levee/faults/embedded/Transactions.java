@@ -71,7 +71,7 @@ public final class Transactions implements Workload {
       store.startIn(store.take(false));
     }
     store.work(10);
-    drain(run, Run.LIMIT, this::drainOnce);
+    drain();
     if (store.combined && store.archive.isEmpty()) {
       if (store.random.nextInt(10) == 0) {
         drainSlowly();
@@ -116,6 +116,10 @@ public final class Transactions implements Workload {
         });
     Finding finding = left.stream().anyMatch(Names::isBranch) ? Finding.IN_DOUBT : Finding.STALLED;
     run.history().report(finding, "left after the drain", left);
+  }
+
+  void drain() throws Exception {
+    drain(run, Run.LIMIT, this::drainOnce);
   }
 
   private List<Cell> drainOnce() throws IOException, InterruptedException {

@@ -106,6 +106,11 @@ public final class Child implements AutoCloseable {
     }
   }
 
+  /** Is called in the child. Ends it as SIGKILL would, but without a signal's delay. */
+  public static void halt() {
+    Runtime.getRuntime().halt(SIGKILL_STATUS);
+  }
+
   private static void haltOn(Throwable error) {
     error.printStackTrace();
     Runtime.getRuntime().halt(1);

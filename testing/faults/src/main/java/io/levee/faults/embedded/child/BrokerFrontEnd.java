@@ -1,6 +1,8 @@
 package io.levee.faults.embedded.child;
 
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.TopicLogPlugin;
+import io.levee.activemq.TopicLogPolicy;
 import io.levee.faults.check.Prefix;
 import io.levee.faults.embedded.child.Settings.Setting;
 import io.levee.faults.system.PrivateFields;
@@ -29,8 +31,10 @@ import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
+import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.BrokerStoppedException;
+import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.command.ActiveMQBytesMessage;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -44,8 +48,9 @@ import org.apache.activemq.util.IntrospectionSupport;
 /** An ActiveMQ broker on Levee, and JMS clients that reach it over loopback TCP. */
 final class BrokerFrontEnd implements FrontEnd {
 
-  private static final int TIMEOUT_MILLIS = 60_000;
+  static final int TIMEOUT_MILLIS = 60_000;
 
+  final DeliveryTripwire tripwire = new DeliveryTripwire();
   private final BrokerService broker = new BrokerService();
   private final PersistenceAdapter adapter;
   private final String url;
@@ -61,6 +66,16 @@ final class BrokerFrontEnd implements FrontEnd {
     broker.setSchedulerSupport(!settings.is(Setting.KAHADB));
     broker.getSystemUsage().setSendFailIfNoSpace(true);
     broker.getSystemUsage().getMemoryUsage().setLimit(64 << 20);
+    if (settings.is(Setting.TOPICS)) {
+      TopicLogPolicy policy = new TopicLogPolicy();
+      policy.setTopic(IdleClient.LOG_TOPIC);
+      TopicLogPlugin logs = new TopicLogPlugin();
+      logs.setPolicies(List.of(policy));
+      broker.setPlugins(new BrokerPlugin[] {logs});
+    }
+    if (settings.is(Setting.TRIPWIRE)) {
+      broker.setDestinationInterceptors(new DestinationInterceptor[] {tripwire});
+    }
     broker.addConnector("tcp://127.0.0.1:0");
     try {
       broker.start();
@@ -102,6 +117,14 @@ final class BrokerFrontEnd implements FrontEnd {
       throw new IllegalStateException(kahaDb + " refuses small files");
     }
     return kahaDb;
+  }
+
+  String url() {
+    return url;
+  }
+
+  BrokerService service() {
+    return broker;
   }
 
   /** A connection with one session. */
@@ -164,12 +187,7 @@ final class BrokerFrontEnd implements FrontEnd {
     @Override
     public Optional<String> send(String queue, String name, byte[] body, long delayMillis)
         throws JMSException {
-      BytesMessage message = active.session.createBytesMessage();
-      message.setJMSCorrelationID(Names.marker(name));
-      message.writeBytes(body);
-      if (delayMillis > 0) {
-        message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, delayMillis);
-      }
+      BytesMessage message = message(active.session, name, body, delayMillis);
       active.producer.send(new ActiveMQQueue(queue), message);
       return Optional.of(message.getJMSMessageID());
     }
@@ -234,7 +252,18 @@ final class BrokerFrontEnd implements FrontEnd {
     }
   }
 
-  private static XATransactionId xid(String branch) {
+  static BytesMessage message(Session session, String name, byte[] body, long delayMillis)
+      throws JMSException {
+    BytesMessage message = session.createBytesMessage();
+    message.setJMSCorrelationID(Names.marker(name));
+    message.writeBytes(body);
+    if (delayMillis > 0) {
+      message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, delayMillis);
+    }
+    return message;
+  }
+
+  static XATransactionId xid(String branch) {
     XATransactionId xid = new XATransactionId();
     xid.setFormatId(1);
     xid.setGlobalTransactionId(Names.marker(branch).getBytes(StandardCharsets.UTF_8));

@@ -3,6 +3,7 @@ package io.levee.faults.embedded.child;
 import io.levee.activemq.offline.OfflineJobs;
 import io.levee.activemq.offline.OfflineStore;
 import io.levee.activemq.schema.BrokerCollections;
+import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.faults.check.Prefix.Cell;
 import io.levee.faults.history.Finding;
 import io.levee.faults.system.Child;
@@ -17,6 +18,9 @@ import io.levee.store.Page;
 import io.levee.store.PageRequest;
 import io.levee.store.Position;
 import io.levee.store.StoredMessage;
+import io.levee.store.SubscriptionInfo;
+import io.levee.store.topic.Seek;
+import io.levee.store.topic.TopicInfo;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -54,6 +58,9 @@ public final class Contents {
     attempt(this::readBranches);
     if (settings.is(Settings.Setting.BROKER)) {
       attempt(this::readScheduled);
+      if (settings.is(Settings.Setting.TOPICS)) {
+        attempt(this::readTopics);
+      }
       return;
     }
     attempt(
@@ -173,6 +180,24 @@ public final class Contents {
           }
         };
     new OfflineStore(store).openJobs(SCHEDULER).forEach(visitor);
+  }
+
+  /** The messages that wait for a subscription are read with the queues. */
+  private void readTopics() {
+    for (DestinationInfo info : store.destinations()) {
+      Destination topic = info.destination();
+      if (topic.kind() == Destination.Kind.TOPIC) {
+        for (SubscriptionInfo each : store.subscriptions().list(topic)) {
+          others.add(Names.subscription(topic.name(), JmsSubscriptions.readable(each.name())));
+        }
+      }
+    }
+    for (TopicInfo log : store.topics().list()) {
+      for (var each : store.topics().get(log.name()).read(Seek.beginning(), PAGE).messages()) {
+        String name = Names.find(each.message().headers().get("jms").toArray()).orElse("unmarked");
+        others.add(Names.cell(IdleClient.LOG_TOPIC, name, each.message().value().toArray()));
+      }
+    }
   }
 
   private void addWaiting(Cell cell) {

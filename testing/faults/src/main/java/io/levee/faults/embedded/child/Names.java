@@ -36,6 +36,12 @@ public final class Names {
     return (name.matches(".*\\.x\\d+") ? "branch#" : "swarm#") + name + "#";
   }
 
+  /** Returns the name of a message that is sent now. */
+  static String message(String writer, String read, int number, long delayMillis) {
+    String due = delayMillis == 0 ? "" : "@" + (System.currentTimeMillis() + delayMillis);
+    return writer + "." + read + "." + number + due;
+  }
+
   /** Returns the name in the XID that a stored record holds. */
   public static Optional<String> findBranch(byte[] record) {
     return find(new String(record, StandardCharsets.ISO_8859_1).replace("branch#", "swarm#"));
@@ -79,6 +85,11 @@ public final class Names {
   /** A delayed message has the same value before and after it is due, and no fixed place. */
   static Prefix.Cell cell(String container, String name, byte[] body) {
     return new Prefix.Cell(name, container + (isPlainMessage(name) ? "/" : ":") + digest(body));
+  }
+
+  /** The name is {@code CLIENT:SUBSCRIPTION}. */
+  static Prefix.Cell subscription(String topic, String name) {
+    return cell(topic, name, new byte[0]);
   }
 
   /** Uses CRC-32, because damage that passes the store's CRC-32C must not pass here. */

@@ -17,6 +17,10 @@ public record Settings(Map<Setting, Long> values) {
     ROCKSDB,
     /** A broker runs on KahaDB, as a control. */
     KAHADB,
+    /** A broker has a log topic, and a read includes it and the durable subscriptions. */
+    TOPICS,
+    /** A broker has a {@link DeliveryTripwire}. */
+    TRIPWIRE,
     WRITE_BUFFER_BYTES,
     INLINE_BYTES,
     CHUNK_BYTES,
@@ -92,6 +96,13 @@ public record Settings(Map<Setting, Long> values) {
 
   public Settings with(Setting key, boolean flag) {
     return with(key, flag ? 1 : 0);
+  }
+
+  /** Returns the same store below a broker. */
+  public Settings onBroker() {
+    return with(Setting.BROKER, true)
+        .with(Setting.HOUSEKEEPING_MILLIS, 1_000)
+        .with(Setting.BUFFERED_PERCENT, 0);
   }
 
   /** Only KahaDB's queues can be read, so it gets no branches and no delayed messages. */

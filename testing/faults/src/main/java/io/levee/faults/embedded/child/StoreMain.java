@@ -4,6 +4,7 @@ import io.levee.faults.check.Prefix;
 import io.levee.faults.embedded.child.Settings.Setting;
 import io.levee.faults.harness.Run;
 import io.levee.faults.history.Event;
+import io.levee.faults.history.Finding;
 import io.levee.faults.system.Child;
 import io.levee.store.StoreException;
 import io.levee.testkit.process.Platform;
@@ -29,6 +30,7 @@ public final class StoreMain {
 
   private static final int CELLS_PER_ENTRY = 20;
   private static final long PROBE_MILLIS = 200;
+  private static final Duration DELIVERY_LIMIT = Duration.ofMinutes(1);
 
   private final List<Writer> writers = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
@@ -97,6 +99,17 @@ public final class StoreMain {
         join();
         running = true;
         start(writer -> run(writer, Long.parseLong(words[1])));
+      }
+      case "confirm" -> {
+        new IdleClient((BrokerFrontEnd) frontEnd, words[2]).obtain(Confirmation.valueOf(words[1]));
+        Child.halt();
+      }
+      case "deliver" -> {
+        ((BrokerFrontEnd) frontEnd).tripwire.arm(Integer.parseInt(words[1]));
+        running = true;
+        start(writer -> run(writer, 0));
+        Thread.sleep(DELIVERY_LIMIT.toMillis());
+        throw Finding.STALLED.failure("Too few delayed messages arrived in " + DELIVERY_LIMIT);
       }
       case "pause" -> {
         return join();

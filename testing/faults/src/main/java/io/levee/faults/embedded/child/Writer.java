@@ -29,7 +29,7 @@ final class Writer {
   private static final int MAX_SLOW_BACKLOG = 400;
 
   /** A message with this delay waits through all faults. */
-  private static final long NEVER_MILLIS = Duration.ofDays(30).toMillis();
+  static final long NEVER_MILLIS = Duration.ofDays(30).toMillis();
 
   private final FrontEnd.Client client;
   private final Settings settings;
@@ -243,8 +243,7 @@ final class Writer {
   }
 
   private void send(String queue, int size, long delayMillis) throws Exception {
-    String due = delayMillis == 0 ? "" : "@" + (System.currentTimeMillis() + delayMillis);
-    String name = id + "." + read + "." + ++counter + due;
+    String name = Names.message(id, read, ++counter, delayMillis);
     byte[] body = bytes(size);
     added.add(Names.cell(queue, name, body));
     client
