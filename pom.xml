@@ -97,7 +97,6 @@
     <jackson.version>2.22.4</jackson.version>
     <jakarta.resource.version>2.1.0</jakarta.resource.version>
     <jakarta.transaction.version>2.0.1</jakarta.transaction.version>
-    <javassist.version>3.30.2-GA</javassist.version>
     <jboss-logging.version>3.6.1.Final</jboss-logging.version>
     <jboss-transaction-spi.version>8.0.0.Final</jboss-transaction-spi.version>
     <jmh.version>1.37</jmh.version>
@@ -363,11 +362,6 @@
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
       </dependency>
-      <dependency>
-        <groupId>org.javassist</groupId>
-        <artifactId>javassist</artifactId>
-        <version>${javassist.version}</version>
-      </dependency>
 
       <!-- ActiveMQ's own tests, and what they need beside what they bring -->
       <dependency>
@@ -574,7 +568,7 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
           <configuration>
-            <!-- The API packages of docs/internals/compatibility.md. All others are internal. -->
+            <!-- The API packages. All others are internal. -->
             <sourceFileIncludes>
               <include>io/levee/store/*.java</include>
               <include>io/levee/store/cluster/*.java</include>
@@ -906,7 +900,7 @@
       </modules>
       <properties>
         <!-- .ci/full runs these. -->
-        <levee.test.excludedTags>engines,harnesses,upgrades,versions</levee.test.excludedTags>
+        <levee.test.excludedTags>engines,harnesses,versions</levee.test.excludedTags>
         <levee.test.skipSlow>false</levee.test.skipSlow>
         <levee.fixtures.phase>package</levee.fixtures.phase>
         <maven.javadoc.skip>false</maven.javadoc.skip>

@@ -17,7 +17,6 @@
 
   <properties>
     <levee.module.name>io.levee.compatibility</levee.module.name>
-    <japicmp.version>0.23.1</japicmp.version>
   </properties>
 
   <dependencies>
@@ -97,17 +96,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.github.siom79.japicmp</groupId>
-      <artifactId>japicmp</artifactId>
-      <version>${japicmp.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.javassist</groupId>
-      <artifactId>javassist</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
@@ -152,7 +140,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Only its command line and result format are read; the peers it measures are not needed.
+    <!-- Only its command line is read; the peers it measures are not needed.
          Last, because the manifest of its jar adds their libraries to the class path. -->
     <dependency>
       <groupId>io.levee</groupId>

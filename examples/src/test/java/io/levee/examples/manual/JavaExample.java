@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.examples.manual.MarkdownPage.CodeBlock;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,10 +19,11 @@ import java.util.stream.Stream;
  * pastes into the example program of {@code docs/embed/embed.md}. The next block, tagged {@code
  * text}, shows its standard output.
  *
+ * @param root the directory with the README of its manual
  * @param page the page that shows it
  * @param index its place among the page's blocks
  */
-record JavaExample(MarkdownPage page, int index) {
+record JavaExample(Path root, MarkdownPage page, int index) {
 
   private static final String PASTE_HERE = "// Paste an example here.";
   private static final String TRY_STATEMENT = "try \\(.*\\{\\s*" + PASTE_HERE + "\\s*}";
@@ -34,11 +36,15 @@ record JavaExample(MarkdownPage page, int index) {
   record Program(String className, String source) {}
 
   static List<JavaExample> in(List<MarkdownPage> pages) {
+    return in(MarkdownPage.ROOT, pages);
+  }
+
+  static List<JavaExample> in(Path root, List<MarkdownPage> pages) {
     List<JavaExample> examples = new ArrayList<>();
     for (MarkdownPage page : pages) {
       for (int index = 0; index < page.blocks().size(); index++) {
         if (page.blocks().get(index).language().equals("java")) {
-          examples.add(new JavaExample(page, index));
+          examples.add(new JavaExample(root, page, index));
         }
       }
     }
@@ -68,7 +74,7 @@ record JavaExample(MarkdownPage page, int index) {
   }
 
   private String pasted() throws IOException {
-    MarkdownPage templatePage = MarkdownPage.read(MarkdownPage.ROOT.resolve(TEMPLATE_PAGE));
+    MarkdownPage templatePage = MarkdownPage.read(root.resolve(TEMPLATE_PAGE));
     if (MarkdownPage.isMarkdown(page.file()) && !page.equals(templatePage)) {
       assertThat(page.relativeLinks())
           .as("%s is not a complete program, so its page must link to %s", this, TEMPLATE_LINK)
@@ -105,6 +111,6 @@ record JavaExample(MarkdownPage page, int index) {
 
   @Override
   public String toString() {
-    return page.name() + ":" + block().line();
+    return root.relativize(page.file()) + ":" + block().line();
   }
 }

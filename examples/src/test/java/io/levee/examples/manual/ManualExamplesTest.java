@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,22 @@ final class ManualExamplesTest {
     return JavaExample.in(MarkdownPage.manual()).stream().filter(each -> !each.isBean()).toList();
   }
 
+  /** The examples in the compatibility gate's baseline, without its deliberate breaks. */
+  static List<JavaExample> releasedExamples() throws IOException {
+    Path gate = MarkdownPage.ROOT.resolve("testing/compatibility/src/test/resources");
+    Path root = gate.resolve("manual/0432d9b");
+    List<String> breaks = Files.readAllLines(gate.resolve("breaks.txt"));
+    List<MarkdownPage> pages = new ArrayList<>();
+    try (Stream<Path> recorded = Files.walk(root)) {
+      for (Path file : recorded.filter(MarkdownPage::isMarkdown).sorted().toList()) {
+        pages.add(MarkdownPage.read(file));
+      }
+    }
+    return JavaExample.in(root, pages).stream()
+        .filter(each -> !each.isBean() && !breaks.contains("  " + each))
+        .toList();
+  }
+
   static List<JavaExample> beans() throws IOException {
     return JavaExample.in(MarkdownPage.manual()).stream().filter(JavaExample::isBean).toList();
   }
@@ -74,6 +91,13 @@ final class ManualExamplesTest {
     String output = run(compile(program), program.className());
 
     assertThat(output).as("the output of %s", example).isEqualTo(example.output());
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("releasedExamples")
+  @Tag("slow")
+  void releasedExampleStillWorks(JavaExample example) throws IOException {
+    exampleRunsAndPrintsWhatThePageShows(example);
   }
 
   @ParameterizedTest(name = "{0}")

@@ -20,7 +20,7 @@ import org.apache.activemq.broker.TransportConnector;
 
 /**
  * The process of a forked {@link TestBroker}. It ends with its broker, or with its parent. The
- * rolling upgrades run it on the jars of Levee 1.0.0, without the test kit.
+ * upgrade tests run it on the jars of Levee 1.2.0, without the test kit.
  */
 final class ForkedBroker {
 

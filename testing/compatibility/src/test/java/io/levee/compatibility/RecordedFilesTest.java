@@ -14,7 +14,6 @@ class RecordedFilesTest {
     List<String> actual = new ArrayList<>();
     for (String folder :
         List.of(
-            "api",
             "archives",
             "backups",
             "broker-clusters",
@@ -23,6 +22,7 @@ class RecordedFilesTest {
             "exports",
             "fixtures",
             "jars",
+            "manual",
             "pins")) {
       Archives.read(Resources.path(folder))
           .forEach(

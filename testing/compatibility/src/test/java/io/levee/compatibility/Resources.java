@@ -11,6 +11,9 @@ import java.util.stream.Stream;
 
 /** Locates the recorded files. The working directory must be this module's. */
 public final class Resources {
+  /** The commit of the release whose programs must keep working, and whose brokers upgrade. */
+  public static final String BASELINE = "0432d9b";
+
   private Resources() {}
 
   public static Path path(String name) {

@@ -1,5 +1,2 @@
-/**
- * Helpers shared by the three checks of the compatibility gate; see
- * testing/compatibility/README.md.
- */
+/** Helpers shared by the checks of the compatibility gate; see testing/compatibility/README.md. */
 package io.levee.compatibility;

@@ -20,7 +20,10 @@ final class CommandPins {
   static List<String> commands() throws ClassNotFoundException {
     List<String> pins = new ArrayList<>();
     command("levee", new CommandLine(Main.class).getCommandSpec(), pins);
-    command("levee perf", new CommandLine(Class.forName(PERF_MAIN)).getCommandSpec(), pins);
+    // The only benchmark command in the manual.
+    if (new CommandLine(Class.forName(PERF_MAIN)).getSubcommands().containsKey("run")) {
+      pins.add("levee perf run");
+    }
     return pins;
   }
 
@@ -30,8 +33,10 @@ final class CommandPins {
         command.args().stream().filter(arg -> arg.required() && arg.group() == null).count();
     pins.add(name + " (required arguments: " + required + ")");
     for (OptionSpec option : command.options()) {
-      for (String flag : option.names()) {
-        argument(name + " " + flag, option, pins);
+      if (!option.hidden()) {
+        for (String flag : option.names()) {
+          argument(name + " " + flag, option, pins);
+        }
       }
     }
     for (PositionalParamSpec parameter : command.positionalParameters()) {

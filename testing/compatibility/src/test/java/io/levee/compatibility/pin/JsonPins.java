@@ -3,11 +3,8 @@ package io.levee.compatibility.pin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.compatibility.LeveeCommand;
-import io.levee.compatibility.Resources;
 import io.levee.compatibility.fixture.Fixture;
-import io.levee.perf.result.Run;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,10 +23,6 @@ final class JsonPins {
     new Fixture("format-1", "library", "closed").copyTo(store);
     List<String> pins = new ArrayList<>(stats("stats", store));
     pins.addAll(result("xa list", "xa", "list", store));
-
-    Path run = scratch.resolve("run.json");
-    Run.read(Resources.path("scripts/perf-run.json")).write(run);
-    pins.addAll(fields("perf run", Files.readString(run)));
     return pins;
   }
 

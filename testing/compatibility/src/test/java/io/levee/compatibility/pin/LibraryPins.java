@@ -1,7 +1,6 @@
 package io.levee.compatibility.pin;
 
 import io.levee.compatibility.fixture.Fixture;
-import io.levee.engine.EngineException;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.micrometer.ArchiveMeters;
 import io.levee.micrometer.FlowControlMeters;
@@ -50,10 +49,8 @@ final class LibraryPins {
   }
 
   static List<String> errorCodes() {
-    return Stream.concat(
-            Stream.of(StoreException.Code.values())
-                .map(code -> "StoreException " + code.name() + ": " + code.category().name()),
-            Stream.of(EngineException.Code.values()).map(code -> "EngineException " + code.name()))
+    return Stream.of(StoreException.Code.values())
+        .map(code -> "StoreException " + code.name() + ": " + code.category().name())
         .toList();
   }
 }

@@ -26,23 +26,11 @@ class PinTest {
   @ParameterizedTest
   @EnumSource
   void everyPinStillHolds(Surface surface, @TempDir Path scratch) throws Exception {
-    Set<String> pins = new TreeSet<>();
-    try (var baselines = Files.newDirectoryStream(Resources.path("pins"))) {
-      for (Path baseline : baselines) {
-        Path file = baseline.resolve(surface.fileName());
-        // A baseline has no file for a newer surface. RecordedFilesTest notices a deleted one.
-        if (Files.exists(file)) {
-          pins.addAll(Files.readAllLines(file));
-        }
-      }
-    }
+    Path file = Resources.path("pins").resolve(Resources.BASELINE).resolve(surface.fileName());
+    Set<String> pins = new TreeSet<>(Files.readAllLines(file));
     assertThat(pins).isNotEmpty();
 
     pins.removeAll(surface == Surface.PROMETHEUS ? prometheus.get() : surface.observe(scratch));
-    assertThat(pins)
-        .as(
-            "Lines of %s that no longer hold. Keep the old name beside the new one",
-            surface.fileName())
-        .isEmpty();
+    Breaks.listed().assertExactly(surface.fileName(), pins);
   }
 }

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.zip.ZipFile;
 
-/** The class path of this build or of a baseline. */
+/** The class path of this build or of the baseline. */
 record Release(String name, List<Path> entries) {
 
   static Release current() {
@@ -29,10 +29,11 @@ record Release(String name, List<Path> entries) {
     return new Release("this build", entries);
   }
 
-  /** The recorded jars in {@code jars}, with this build's libraries and broker launcher. */
-  static Release recorded(Path jars, Path scratch) throws IOException, URISyntaxException {
+  /** The recorded jars of the baseline, with this build's libraries and broker launcher. */
+  static Release baseline(Path scratch) throws IOException, URISyntaxException {
+    Path jars = Resources.path("jars/" + Resources.BASELINE);
     List<Path> entries = new ArrayList<>();
-    for (Path file : Resources.list("jars/" + jars.getFileName())) {
+    for (Path file : Resources.list("jars/" + Resources.BASELINE)) {
       if (file.toString().endsWith(".jar")) {
         entries.add(file.toAbsolutePath());
       }
@@ -52,7 +53,7 @@ record Release(String name, List<Path> entries) {
             Files.readAllLines(jars.resolve("libraries.txt")).stream()
                 .filter(library -> library.startsWith("ratis-"))
                 .toList());
-    return new Release(jars.getFileName().toString(), entries);
+    return new Release(Resources.BASELINE, entries);
   }
 
   private static void copyPackage(Class<?> member, Path target)

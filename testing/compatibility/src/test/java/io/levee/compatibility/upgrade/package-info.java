@@ -1,2 +1,2 @@
-/** Upgrades a running cluster from the recorded jars of a baseline, one node at a time. */
+/** Upgrades a broker and a running cluster from the recorded jars of the baseline. */
 package io.levee.compatibility.upgrade;
