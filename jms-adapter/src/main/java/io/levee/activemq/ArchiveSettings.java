@@ -4,11 +4,14 @@ import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.config.BadProperty;
 import io.levee.activemq.config.ByteSize;
 import io.levee.activemq.config.Millis;
+import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.archive.ArchiveOptions;
+import io.levee.leveldb.edit.ArchiveHint;
 import io.levee.leveldb.engine.directory.BrokerLayout;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.slf4j.LoggerFactory;
@@ -22,6 +25,16 @@ abstract class ArchiveSettings extends ReplicationSettings {
   /** Where KahaDB archives by default, in its own directory. */
   private static final String KAHADB_DEFAULT = "data-archive";
 
+  /** The {@code archiveDirectory} that switches it off. YAML would read "off" as a boolean. */
+  private static final String NONE = "none";
+
+  /** The longest that the archive allows. */
+  private static final long FOREVER_MILLIS = Duration.ofDays(36_500).toMillis();
+
+  /** As it was given; empty if the property is absent. */
+  private Optional<String> archiveSetting = Optional.empty();
+
+  private boolean retentionIsSet;
   private Optional<Path> archiveDirectory = Optional.empty();
   private Optional<Path> directoryArchive = Optional.empty();
   private Optional<Boolean> archiveDataLogs = Optional.empty();
@@ -31,17 +44,23 @@ abstract class ArchiveSettings extends ReplicationSettings {
 
   /**
    * Turns on the archive: a base backup and every commit, from which {@code levee restore} rebuilds
-   * the store as of any moment. Empty, the default, leaves it off. Both brokers of a standby pair,
-   * and all nodes of a cluster, must reach the same directory. While it is on, messages that are
-   * consumed at once are written too.
+   * the store as of any moment. A store that has an archive does not start without this property,
+   * until {@code none} has switched the archive off. Both brokers of a standby pair, and all nodes
+   * of a cluster, must reach the same directory. While it is on, messages that are consumed at once
+   * are written too.
    */
   public void setArchiveDirectory(String directory) {
-    archiveDirectory = path("archiveDirectory", directory);
+    archiveSetting = Optional.ofNullable(directory).map(String::strip);
+    archiveDirectory = isNone() ? Optional.empty() : path("archiveDirectory", directory);
   }
 
-  /** How far back the archive can restore, from one second to 100 years. Default: 7 days. */
+  /**
+   * How far back the archive can restore, from one second to 100 years. Default: 7 days, but 100
+   * years with {@code archiveDataLogs}.
+   */
   public void setArchiveRetentionMillis(long millis) {
     change("archiveRetentionMillis", options -> options.withRetentionMillis(millis));
+    retentionIsSet = true;
   }
 
   /**
@@ -102,17 +121,54 @@ abstract class ArchiveSettings extends ReplicationSettings {
             directory ->
                 new ArchiveOptions(
                     directory,
-                    limits.retentionMillis(),
+                    // KahaDB never deletes what it has archived.
+                    retentionIsSet || !archiveDataLogs.orElse(false)
+                        ? limits.retentionMillis()
+                        : FOREVER_MILLIS,
                     limits.maxBytes(),
                     limits.maxBacklogBytes()));
   }
 
+  /** Returns {@code options} with the archive of an adapter whose directory is {@code home}. */
+  final StoreOptions withArchive(StoreOptions options, Path home) {
+    return isSwitchedOff()
+        ? options.withoutArchive()
+        : archive(home).map(options::withArchive).orElse(options);
+  }
+
+  private boolean isNone() {
+    return archiveSetting.filter(NONE::equalsIgnoreCase).isPresent();
+  }
+
+  /** Beside a blank {@code archiveDirectory}, a variable is missing and nothing was decided. */
+  private boolean isSwitchedOff() {
+    return isNone() || (archiveSetting.isEmpty() && !archiveDataLogs.orElse(true));
+  }
+
+  /** Refuses to end, unasked, the archiving of the KahaDB in {@code copyFrom}. */
+  final void requireArchiveDecision(Path home) throws IOException {
+    if (archive(home).isEmpty() && !isSwitchedOff()) {
+      throw new IOException(
+          "The KahaDB in copyFrom has archiveDataLogs=true, but Levee has no archive. On Levee's"
+              + " bean, set archiveDataLogs=true or archiveDirectory to go on archiving, or"
+              + " archiveDirectory=none to stop. If the migration is complete, you can remove"
+              + " copyFrom instead.");
+    }
+  }
+
   /** Refuses properties that contradict each other, and warns of those without an effect. */
   final void checkArchive(Path home) throws IOException {
+    if (isNone() && archiveDataLogs.orElse(false)) {
+      throw new IOException(
+          "archiveDirectory is none, but archiveDataLogs is true. Remove one of them.");
+    }
     Optional<Path> chosen = archive(home).map(options -> options.directory().normalize());
     if (chosen.isEmpty()) {
       if (directoryArchive.isPresent() && archiveDataLogs.isEmpty()) {
         warn("directoryArchive has no effect without archiveDataLogs=true. No archive is written.");
+      }
+      if (!isSwitchedOff() && !replication().isSet()) {
+        warnOfLastArchive(home.resolve(BrokerLayout.STORE));
       }
       return;
     }
@@ -139,6 +195,17 @@ abstract class ArchiveSettings extends ReplicationSettings {
           "The archive cannot be in %s, which holds the store's own files. Choose another directory, best on another disk."
               .formatted(chosen.get()));
     }
+  }
+
+  /** A standby cannot read the store, and would learn of the refusal only when it is needed. */
+  private static void warnOfLastArchive(Path store) {
+    ArchiveHint.read(store)
+        .ifPresent(
+            archive ->
+                warn(
+                    ("The store has archived to %s, but archiveDirectory is not set. While that"
+                            + " archive is on, this broker can neither start nor take over.")
+                        .formatted(archive)));
   }
 
   private static void warn(String message) {

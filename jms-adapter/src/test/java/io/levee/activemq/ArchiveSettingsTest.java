@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.levee.leveldb.archive.ArchiveOptions;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ final class ArchiveSettingsTest {
   @ParameterizedTest
   @CsvSource({
     "archiveDirectory=, , ",
+    "archiveDirectory=none, , ",
     "archiveDirectory=relative, relative, ",
     "archiveLimit=1gb, , ",
     "archiveDataLogs=true, HOME/data-archive, ",
@@ -64,6 +66,32 @@ final class ArchiveSettingsTest {
         .allMatch(line -> line.contains(warning));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "archiveDirectory=none, true",
+    "archiveDataLogs=false, true",
+    "archiveDirectory=, false",
+    "archiveDirectory= archiveDataLogs=false, false"
+  })
+  void onlyAnExplicitValueSwitchesTheArchiveOff(String properties, boolean off) {
+    set(properties);
+
+    assertThat(adapter.withArchive(adapter.options(), home).endsArchive()).isEqualTo(off);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "archiveDirectory=a, 7",
+    "archiveDataLogs=true, 36500",
+    "archiveRetentionMillis=604800000 archiveDataLogs=true, 7"
+  })
+  void archiveDataLogsKeepsEverythingUnlessARetentionIsSet(String properties, int days) {
+    set(properties);
+
+    assertThat(adapter.archiveOptions().orElseThrow().retentionMillis())
+        .isEqualTo(Duration.ofDays(days).toMillis());
+  }
+
   @Test
   void theLimitsReachTheStoreInAnyOrder() {
     set("archiveLimit=2gb archiveRetentionMillis=60000 archiveDirectory=a archiveBacklog=8mb");
@@ -75,6 +103,7 @@ final class ArchiveSettingsTest {
   @ParameterizedTest
   @CsvSource({
     "archiveDataLogs=true archiveDirectory=HOME/a directoryArchive=HOME/b, Remove one of them",
+    "archiveDataLogs=true archiveDirectory=none, Remove one of them",
     "archiveDataLogs=true nodeId=a peers=a=127.0.0.1:1, a directory that all nodes share",
     "archiveDirectory=HOME/., holds the store's own files",
     "archiveDirectory=HOME/store/a nodeId=a peers=a=127.0.0.1:1, holds the store's own files"

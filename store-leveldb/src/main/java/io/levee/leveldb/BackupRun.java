@@ -71,6 +71,19 @@ final class BackupRun implements Snapshot.Receiver {
 
   static BackupInfo run(Source source, Path destination, Instant now, ProgressListener progress)
       throws IOException {
+    return run(source, source.directory(), destination, now, progress);
+  }
+
+  /**
+   * The backup is no more open than {@code original}, which is known for a cluster's leader too.
+   */
+  static BackupInfo run(
+      Source source,
+      Optional<Path> original,
+      Path destination,
+      Instant now,
+      ProgressListener progress)
+      throws IOException {
     List<String> warnings = new ArrayList<>(source.warnings());
     Optional<String> broker = Optional.empty();
     String index = "";
@@ -86,7 +99,7 @@ final class BackupRun implements Snapshot.Receiver {
                 + " return to the older release, also copy the store's directory.");
       }
     }
-    try (BackupWriter writer = BackupWriter.open(destination)) {
+    try (BackupWriter writer = BackupWriter.open(destination, original)) {
       BackupRun run = new BackupRun(destination, writer, migration, progress);
       run.copy(source.snapshot(), writer.verifyPieces(progress, warnings));
       BackupManifest manifest =

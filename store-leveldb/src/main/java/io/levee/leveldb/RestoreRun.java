@@ -38,6 +38,7 @@ final class RestoreRun {
       BackupManifest manifest = reader.manifest();
       List<String> warnings =
           write(
+              backup,
               manifest,
               entries ->
                   reader.forEachPiece("Restoring", progress, piece -> piece.forEachEntry(entries)),
@@ -49,6 +50,7 @@ final class RestoreRun {
 
   /** Writes {@code entries}, as {@link StoreCopier#write} takes them, and returns warnings. */
   static List<String> write(
+      Path source,
       BackupManifest manifest,
       Consumer<BiConsumer<byte[], byte[]>> entries,
       Path directory,
@@ -61,12 +63,17 @@ final class RestoreRun {
         given.index().isEmpty() && manifest.index().equals(IndexType.ROCKSDB.id());
     List<String> warnings = new ArrayList<>();
     try {
-      copy(manifest, entries, directory, keepRocksDb ? given.withIndex(IndexType.ROCKSDB) : given);
+      copy(
+          source,
+          manifest,
+          entries,
+          directory,
+          keepRocksDb ? given.withIndex(IndexType.ROCKSDB) : given);
     } catch (EngineException e) {
       if (!keepRocksDb || e.code() != Code.NATIVE_LIBRARY) {
         throw e;
       }
-      copy(manifest, entries, directory, given);
+      copy(source, manifest, entries, directory, given);
       warnings.add("The restored store uses LevelDB instead of RocksDB: " + e.detail());
     }
     brokerIn(directory, manifest)
@@ -76,6 +83,7 @@ final class RestoreRun {
   }
 
   private static void copy(
+      Path source,
       BackupManifest manifest,
       Consumer<BiConsumer<byte[], byte[]>> entries,
       Path directory,
@@ -83,6 +91,8 @@ final class RestoreRun {
     Optional<String> broker = brokerIn(directory, manifest);
     try {
       StoreCopier.write(
+          source,
+          directory,
           broker.isPresent() ? directory.resolve(BrokerLayout.STORE) : directory,
           options,
           target ->

@@ -73,6 +73,10 @@ public final class StoreArchive {
                 listener,
                 replay ->
                     RestoreRun.write(
-                        replay.manifest(), replay::forEachChange, directory, options)));
+                        archive.resolve(replay.manifest().storeId().toString()),
+                        replay.manifest(),
+                        replay::forEachChange,
+                        directory,
+                        options)));
   }
 }

@@ -6,6 +6,7 @@ import io.levee.leveldb.archive.write.Archiver;
 import io.levee.leveldb.change.Image;
 import io.levee.leveldb.commit.Committer;
 import io.levee.leveldb.commit.EngineErrors;
+import io.levee.leveldb.edit.ArchiveHint;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.OpenReport;
@@ -86,6 +87,7 @@ final class StoreOpener {
         view -> {
           refuseReplica(view, directory);
           loaded.set(load(view, options));
+          ArchiveSwitch.require(view, options, Optional.of(directory));
         };
     Engine engine = openEngine(directory, () -> how.open(directory, options.engineOptions(), load));
     return start(engine, Optional.of(directory), options, loaded.get(), false);
@@ -141,6 +143,12 @@ final class StoreOpener {
     StoreComponents store;
     try {
       Image image = loaded.or(() -> load(engine, options)).orElseGet(() -> create(engine, options));
+      if (!readOnly) {
+        ArchiveSwitch.require(engine, options, home);
+        if (options.endsArchive() && ArchiveSwitch.switchOff(engine)) {
+          image = load(engine, options).orElseThrow();
+        }
+      }
       store = new StoreComponents(engine, options, image, readOnly);
     } catch (EngineException e) {
       engine.close();
@@ -148,6 +156,9 @@ final class StoreOpener {
     } catch (RuntimeException | Error e) {
       engine.close();
       throw e;
+    }
+    if (options.archive().isEmpty()) {
+      home.ifPresent(ArchiveHint::delete);
     }
     try {
       store.start(home);

@@ -69,7 +69,9 @@ import java.util.function.Function;
  *     days; default 7 days
  * @param scrubBytesPerSecond the scrubber's maximum read rate. 64 KiB to 1 TiB; default 4 MiB
  * @param archive where the store keeps a base backup and every commit, so that {@link StoreArchive}
- *     can restore any moment. Empty, the default, for no archive
+ *     can restore any moment. If it is empty, the default, a store that has an archive does not
+ *     open
+ * @param endsArchive whether such a store opens, and stops archiving; see {@link #withoutArchive}
  * @param createIfMissing with false, {@link LevelDbMessageStore#open(Path, StoreOptions)} refuses a
  *     directory without a store, such as a bare mount point, and a node does not found an empty
  *     cluster. If true or empty, the default, they do
@@ -98,6 +100,7 @@ public record StoreOptions(
     long scrubIntervalMillis,
     long scrubBytesPerSecond,
     Optional<ArchiveOptions> archive,
+    boolean endsArchive,
     Optional<Boolean> createIfMissing) {
 
   private static final int KIB = 1 << 10;
@@ -130,13 +133,23 @@ public record StoreOptions(
           0,
           0,
           false,
-          InstantSource.system());
+          InstantSource.system(),
+          EngineOptions.defaults().filedBytes(),
+          Optional.empty(),
+          ScrubOptions.DEFAULT.intervalMillis(),
+          ScrubOptions.DEFAULT.bytesPerSecond(),
+          Optional.empty(),
+          false,
+          Optional.empty());
 
   public StoreOptions {
     Objects.requireNonNull(clock, "clock");
     Objects.requireNonNull(index, "index");
     Objects.requireNonNull(archive, "archive");
     Objects.requireNonNull(createIfMissing, "createIfMissing");
+    if (endsArchive && archive.isPresent()) {
+      throw new IllegalArgumentException("endsArchive cannot be set together with an archive");
+    }
     within("writeBufferBytes", writeBufferBytes, 64 * KIB, 1 << 30);
     within("blockCacheBytes", blockCacheBytes, 64 * KIB, 64L << 30);
     within("maxOpenFiles", maxOpenFiles, 74, 50_000);
@@ -174,241 +187,6 @@ public record StoreOptions(
       throw new IllegalArgumentException(
           "inlineBytes " + inlineBytes + " exceeds maxBodyBytes " + maxBodyBytes);
     }
-  }
-
-  /** Creates options that leave {@link #createIfMissing} unset. */
-  public StoreOptions(
-      long writeBufferBytes,
-      long blockCacheBytes,
-      int maxOpenFiles,
-      int inlineBytes,
-      int chunkBytes,
-      int maxHeaderBytes,
-      long maxBodyBytes,
-      int maxNameBytes,
-      int maxRetainedBytes,
-      int maxValueBytes,
-      long maxTransactionBytes,
-      int maxProducers,
-      long diskReserveBytes,
-      long housekeepingIntervalMillis,
-      int flushCommits,
-      long flushIntervalMillis,
-      boolean skipDamagedMessages,
-      InstantSource clock,
-      int logValueBytes,
-      Optional<IndexType> index,
-      long scrubIntervalMillis,
-      long scrubBytesPerSecond,
-      Optional<ArchiveOptions> archive) {
-    this(
-        writeBufferBytes,
-        blockCacheBytes,
-        maxOpenFiles,
-        inlineBytes,
-        chunkBytes,
-        maxHeaderBytes,
-        maxBodyBytes,
-        maxNameBytes,
-        maxRetainedBytes,
-        maxValueBytes,
-        maxTransactionBytes,
-        maxProducers,
-        diskReserveBytes,
-        housekeepingIntervalMillis,
-        flushCommits,
-        flushIntervalMillis,
-        skipDamagedMessages,
-        clock,
-        logValueBytes,
-        index,
-        scrubIntervalMillis,
-        scrubBytesPerSecond,
-        archive,
-        Optional.empty());
-  }
-
-  /** Creates options without an {@link #archive}. */
-  public StoreOptions(
-      long writeBufferBytes,
-      long blockCacheBytes,
-      int maxOpenFiles,
-      int inlineBytes,
-      int chunkBytes,
-      int maxHeaderBytes,
-      long maxBodyBytes,
-      int maxNameBytes,
-      int maxRetainedBytes,
-      int maxValueBytes,
-      long maxTransactionBytes,
-      int maxProducers,
-      long diskReserveBytes,
-      long housekeepingIntervalMillis,
-      int flushCommits,
-      long flushIntervalMillis,
-      boolean skipDamagedMessages,
-      InstantSource clock,
-      int logValueBytes,
-      Optional<IndexType> index,
-      long scrubIntervalMillis,
-      long scrubBytesPerSecond) {
-    this(
-        writeBufferBytes,
-        blockCacheBytes,
-        maxOpenFiles,
-        inlineBytes,
-        chunkBytes,
-        maxHeaderBytes,
-        maxBodyBytes,
-        maxNameBytes,
-        maxRetainedBytes,
-        maxValueBytes,
-        maxTransactionBytes,
-        maxProducers,
-        diskReserveBytes,
-        housekeepingIntervalMillis,
-        flushCommits,
-        flushIntervalMillis,
-        skipDamagedMessages,
-        clock,
-        logValueBytes,
-        index,
-        scrubIntervalMillis,
-        scrubBytesPerSecond,
-        Optional.empty());
-  }
-
-  /** Creates options with the default {@link #logValueBytes}, {@link #index} and scrub settings. */
-  public StoreOptions(
-      long writeBufferBytes,
-      long blockCacheBytes,
-      int maxOpenFiles,
-      int inlineBytes,
-      int chunkBytes,
-      int maxHeaderBytes,
-      long maxBodyBytes,
-      int maxNameBytes,
-      int maxRetainedBytes,
-      int maxValueBytes,
-      long maxTransactionBytes,
-      int maxProducers,
-      long diskReserveBytes,
-      long housekeepingIntervalMillis,
-      int flushCommits,
-      long flushIntervalMillis,
-      boolean skipDamagedMessages,
-      InstantSource clock) {
-    this(
-        writeBufferBytes,
-        blockCacheBytes,
-        maxOpenFiles,
-        inlineBytes,
-        chunkBytes,
-        maxHeaderBytes,
-        maxBodyBytes,
-        maxNameBytes,
-        maxRetainedBytes,
-        maxValueBytes,
-        maxTransactionBytes,
-        maxProducers,
-        diskReserveBytes,
-        housekeepingIntervalMillis,
-        flushCommits,
-        flushIntervalMillis,
-        skipDamagedMessages,
-        clock,
-        EngineOptions.defaults().filedBytes());
-  }
-
-  /** Creates options with the default scrub settings. */
-  public StoreOptions(
-      long writeBufferBytes,
-      long blockCacheBytes,
-      int maxOpenFiles,
-      int inlineBytes,
-      int chunkBytes,
-      int maxHeaderBytes,
-      long maxBodyBytes,
-      int maxNameBytes,
-      int maxRetainedBytes,
-      int maxValueBytes,
-      long maxTransactionBytes,
-      int maxProducers,
-      long diskReserveBytes,
-      long housekeepingIntervalMillis,
-      int flushCommits,
-      long flushIntervalMillis,
-      boolean skipDamagedMessages,
-      InstantSource clock,
-      int logValueBytes,
-      Optional<IndexType> index) {
-    this(
-        writeBufferBytes,
-        blockCacheBytes,
-        maxOpenFiles,
-        inlineBytes,
-        chunkBytes,
-        maxHeaderBytes,
-        maxBodyBytes,
-        maxNameBytes,
-        maxRetainedBytes,
-        maxValueBytes,
-        maxTransactionBytes,
-        maxProducers,
-        diskReserveBytes,
-        housekeepingIntervalMillis,
-        flushCommits,
-        flushIntervalMillis,
-        skipDamagedMessages,
-        clock,
-        logValueBytes,
-        index,
-        ScrubOptions.DEFAULT.intervalMillis(),
-        ScrubOptions.DEFAULT.bytesPerSecond());
-  }
-
-  /** Creates options with the default {@link #index} and scrub settings. */
-  public StoreOptions(
-      long writeBufferBytes,
-      long blockCacheBytes,
-      int maxOpenFiles,
-      int inlineBytes,
-      int chunkBytes,
-      int maxHeaderBytes,
-      long maxBodyBytes,
-      int maxNameBytes,
-      int maxRetainedBytes,
-      int maxValueBytes,
-      long maxTransactionBytes,
-      int maxProducers,
-      long diskReserveBytes,
-      long housekeepingIntervalMillis,
-      int flushCommits,
-      long flushIntervalMillis,
-      boolean skipDamagedMessages,
-      InstantSource clock,
-      int logValueBytes) {
-    this(
-        writeBufferBytes,
-        blockCacheBytes,
-        maxOpenFiles,
-        inlineBytes,
-        chunkBytes,
-        maxHeaderBytes,
-        maxBodyBytes,
-        maxNameBytes,
-        maxRetainedBytes,
-        maxValueBytes,
-        maxTransactionBytes,
-        maxProducers,
-        diskReserveBytes,
-        housekeepingIntervalMillis,
-        flushCommits,
-        flushIntervalMillis,
-        skipDamagedMessages,
-        clock,
-        logValueBytes,
-        Optional.empty());
   }
 
   private static void within(String name, long value, long least, long most) {
@@ -593,12 +371,23 @@ public record StoreOptions(
 
   /** Returns a copy with the given {@link #archive}. */
   public StoreOptions withArchive(ArchiveOptions archive) {
-    return with(changed -> changed.archive = Optional.of(archive));
+    return with(
+        changed -> {
+          changed.archive = Optional.of(archive);
+          changed.endsArchive = false;
+        });
   }
 
-  /** Returns a copy without an {@link #archive}. */
+  /**
+   * Returns a copy that switches the {@link #archive} off. One opening with it is enough. The
+   * archive's files stay, and a later {@link #withArchive(Path)} continues them after a gap.
+   */
   public StoreOptions withoutArchive() {
-    return with(changed -> changed.archive = Optional.empty());
+    return with(
+        changed -> {
+          changed.archive = Optional.empty();
+          changed.endsArchive = true;
+        });
   }
 
   /** Returns a copy with the given {@link #createIfMissing}. */
@@ -638,6 +427,7 @@ public record StoreOptions(
     private long scrubIntervalMillis;
     private long scrubBytesPerSecond;
     private Optional<ArchiveOptions> archive;
+    private boolean endsArchive;
     private Optional<Boolean> createIfMissing;
 
     Settings(StoreOptions from) {
@@ -664,6 +454,7 @@ public record StoreOptions(
       scrubIntervalMillis = from.scrubIntervalMillis;
       scrubBytesPerSecond = from.scrubBytesPerSecond;
       archive = from.archive;
+      endsArchive = from.endsArchive;
       createIfMissing = from.createIfMissing;
     }
 
@@ -692,6 +483,7 @@ public record StoreOptions(
           scrubIntervalMillis,
           scrubBytesPerSecond,
           archive,
+          endsArchive,
           createIfMissing);
     }
   }

@@ -1,6 +1,7 @@
 package io.levee.activemq.temporary;
 
 import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.engine.directory.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +14,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.apache.activemq.store.PList;
 import org.apache.activemq.store.PListStore;
-import org.apache.activemq.util.IOHelper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -164,7 +164,7 @@ public final class TemporaryLists implements PListStore {
       throw new IOException("Temporary storage is not started.");
     }
     if (diskBytes.get() == 0) { // otherwise a missing directory has entries, and may come back
-      IOHelper.mkdirs(files);
+      PrivateFiles.createDirectories(files.toPath());
     }
     if (lastFile == 0) {
       LOG.info(

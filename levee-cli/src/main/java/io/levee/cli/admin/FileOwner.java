@@ -86,10 +86,19 @@ record FileOwner(
         .findFirst();
   }
 
-  /** Changes the user last, so that an interrupted change is repeated by the next command. */
-  void take(PosixFileAttributeView view, PosixFileAttributes current) throws IOException {
-    Set<PosixFilePermission> mode = EnumSet.of(OWNER_READ, OWNER_WRITE);
+  /**
+   * Changes the user last, so that an interrupted change is repeated by the next command.
+   *
+   * @param guard whether the current mode protects a copy, and may only become stricter
+   */
+  void take(PosixFileAttributeView view, PosixFileAttributes current, boolean guard)
+      throws IOException {
+    Set<PosixFilePermission> mode = EnumSet.noneOf(PosixFilePermission.class);
     mode.addAll((current.isDirectory() ? directoryMode : fileMode).orElse(current.permissions()));
+    if (guard) {
+      mode.retainAll(current.permissions());
+    }
+    mode.addAll(List.of(OWNER_READ, OWNER_WRITE));
     if (current.isDirectory()) {
       mode.add(OWNER_EXECUTE);
     }

@@ -98,7 +98,9 @@ record OwnedTree(Path top, List<Path> newParents, boolean vacant, boolean whole,
         }
       }
       if (FileOwner.isRoot(attributes.owner()) && changesOwner(path, attributes)) {
-        owner.take(view, attributes);
+        boolean inOlderStore = whole && !vacant;
+        owner.take(
+            view, attributes, path.equals(top) || (attributes.isDirectory() && !inOlderStore));
       }
     } catch (NoSuchFileException e) {
       // It was deleted since it was listed, and needs no owner.

@@ -1,5 +1,6 @@
 package io.levee.cli.broker;
 
+import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.cli.console.Printable;
 import io.levee.cli.option.SizeConverter;
 import io.levee.leveldb.archive.ArchiveOptions;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
@@ -21,12 +23,14 @@ import picocli.CommandLine.TypeConversionException;
 /** A picocli mixin with the options that make the broker write an archive. */
 final class ArchiveArguments {
 
+  private static final String NONE = "none";
+
   @Option(
       names = "--archive",
       paramLabel = "DIR",
       description =
           "Archive every commit to this directory, for 'levee restore --until'."
-              + " A standby and all nodes need the same one.")
+              + " A standby and all nodes need the same one. 'none' switches an archive off.")
   private Path directory;
 
   @Option(
@@ -55,13 +59,35 @@ final class ArchiveArguments {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
 
+  /** Returns what sets an adapter's archive, or empty if the options do not mention one. */
+  Optional<Consumer<LeveePersistenceAdapter>> setting() {
+    Optional<ArchiveOptions> options = options();
+    return switchesOff()
+        ? Optional.of(adapter -> adapter.setArchiveDirectory(NONE))
+        : options.map(archive -> adapter -> configure(adapter, archive));
+  }
+
+  private static void configure(LeveePersistenceAdapter adapter, ArchiveOptions archive) {
+    adapter.setArchiveDirectory(archive.directory().toString());
+    adapter.setArchiveRetentionMillis(archive.retentionMillis());
+    adapter.setArchiveLimit(String.valueOf(archive.maxBytes()));
+    adapter.setArchiveBacklog(String.valueOf(archive.maxBacklogBytes()));
+  }
+
+  private boolean switchesOff() {
+    return directory != null && directory.toString().equalsIgnoreCase(NONE);
+  }
+
   /** Returns the archive's settings, or empty for no archive. */
   Optional<ArchiveOptions> options() {
     if (directory != null && directory.toString().isBlank()) {
       throw new ParameterException(spec.commandLine(), "--archive needs a directory");
     }
     Optional<ArchiveOptions> options =
-        Optional.ofNullable(directory).map(Path::toAbsolutePath).map(ArchiveOptions::of);
+        Optional.ofNullable(directory)
+            .filter(given -> !switchesOff())
+            .map(Path::toAbsolutePath)
+            .map(ArchiveOptions::of);
     options =
         with(options, "--archive-retention", retentionMillis, ArchiveOptions::withRetentionMillis);
     options = with(options, "--archive-limit", limitBytes, ArchiveOptions::withMaxBytes);

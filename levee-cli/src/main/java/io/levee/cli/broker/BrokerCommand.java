@@ -148,8 +148,8 @@ public final class BrokerCommand implements Callable<Integer> {
     requireSensible(settings);
     StorePlace.in(directory, output::warn).requireNoBackup();
     try (Ownership ownership = Ownership.of(directory)) {
-      if (settings.archive().isPresent()) {
-        include(ownership, settings.archive().get().directory());
+      if (archive.options().isPresent()) {
+        include(ownership, archive.options().get().directory());
       }
       return run(settings, ownership);
     }
@@ -244,7 +244,7 @@ public final class BrokerCommand implements Callable<Integer> {
         Optional.ofNullable(index),
         jmx,
         Optional.ofNullable(createIfMissing),
-        archive.options(),
+        archive.setting(),
         node.replica());
   }
 

@@ -4,8 +4,8 @@ import static java.util.stream.Collectors.joining;
 
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.engine.IndexType;
-import io.levee.leveldb.archive.ArchiveOptions;
 import io.levee.leveldb.engine.directory.BrokerLayout;
+import io.levee.leveldb.engine.directory.PrivateFiles;
 import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaOptions;
@@ -37,7 +37,7 @@ final class StoreBroker implements RunnableBroker {
    * @param index of a new store; empty for the platform's default
    * @param jmx whether it registers management beans
    * @param createIfMissing empty for the adapter's default
-   * @param archive empty for no archive
+   * @param archive configures the archive, or switches it off
    * @param replica empty for a single store
    */
   record Settings(
@@ -50,7 +50,7 @@ final class StoreBroker implements RunnableBroker {
       Optional<IndexType> index,
       boolean jmx,
       Optional<Boolean> createIfMissing,
-      Optional<ArchiveOptions> archive,
+      Optional<Consumer<LeveePersistenceAdapter>> archive,
       Optional<ReplicaOptions> replica) {}
 
   private static final int HEAP_PERCENT = 60;
@@ -71,6 +71,7 @@ final class StoreBroker implements RunnableBroker {
     this.settings = settings;
     broker.setBrokerName("levee");
     broker.setUseShutdownHook(false);
+    broker.setSchedulerSupport(true); // or a delayed message is delivered at once
     broker.setIoExceptionHandler(failures);
     broker.setUseJmx(settings.jmx());
     broker.getManagementContext().setCreateConnector(false);
@@ -94,20 +95,13 @@ final class StoreBroker implements RunnableBroker {
     adapter.setDiskReserve(String.valueOf(settings.diskReserveBytes()));
     settings.index().map(IndexType::id).ifPresent(adapter::setIndex);
     settings.createIfMissing().ifPresent(adapter::setCreateIfMissing);
-    settings.archive().ifPresent(archive -> archive(adapter, archive));
+    settings.archive().ifPresent(archive -> archive.accept(adapter));
     if (settings.replica().isPresent()) {
       replicate(adapter, settings.replica().get());
     } else {
       adapter.setLocker(new AnnouncingLocker(settings.directory(), whenLocked));
     }
     return adapter;
-  }
-
-  private static void archive(LeveePersistenceAdapter adapter, ArchiveOptions archive) {
-    adapter.setArchiveDirectory(archive.directory().toString());
-    adapter.setArchiveRetentionMillis(archive.retentionMillis());
-    adapter.setArchiveLimit(String.valueOf(archive.maxBytes()));
-    adapter.setArchiveBacklog(String.valueOf(archive.maxBacklogBytes()));
   }
 
   private static void replicate(LeveePersistenceAdapter adapter, ReplicaOptions replica) {
@@ -127,7 +121,7 @@ final class StoreBroker implements RunnableBroker {
 
   /** Creates the directory, and returns the unstarted broker with limits that fit its disk. */
   BrokerService prepare() throws IOException {
-    Files.createDirectories(settings.directory());
+    PrivateFiles.createDirectories(settings.directory());
     limit(broker.getSystemUsage());
     return broker;
   }
@@ -153,6 +147,7 @@ final class StoreBroker implements RunnableBroker {
     long usable = Files.getFileStore(settings.directory()).getUsableSpace();
     long limit = storeLimitBytes(settings, usable);
     usage.getStoreUsage().setLimit(limit);
+    usage.getJobSchedulerUsage().setLimit(0); // the default of 50 GB warns on a smaller disk
     usage.getTempUsage().setLimit(Math.min(ACTIVEMQ_STORE_LIMIT_BYTES, usable) / 2);
     if (settings.memoryLimitBytes() == 0) {
       usage.getMemoryUsage().setPercentOfJvmHeap(HEAP_PERCENT);

@@ -37,7 +37,10 @@ final class RepairLayout implements AutoCloseable {
           "Cannot repair to %s: it is not an empty directory. Choose another one, or empty it."
               .formatted(target));
     }
-    return new RepairLayout(source, StagedTarget.at(target), sourceStore);
+    StagedTarget staged = StagedTarget.at(target);
+    // The repair itself reports a missing source.
+    return new RepairLayout(
+        source, Files.exists(sourceStore) ? staged.copyOf(sourceStore) : staged, sourceStore);
   }
 
   /** Where the new store goes. */

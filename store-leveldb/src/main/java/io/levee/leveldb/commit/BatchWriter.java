@@ -64,6 +64,13 @@ final class BatchWriter {
     engine.write(first, Durability.SYNC);
   }
 
+  static void writeHead(Engine engine, HeadRecord head) {
+    byte[] key = Keys.store(HeadRecord.NAME);
+    Batch batch = new Batch();
+    batch.put(key, head.toBytes(key));
+    engine.write(batch, Durability.SYNC);
+  }
+
   long writes() {
     return writes.get();
   }

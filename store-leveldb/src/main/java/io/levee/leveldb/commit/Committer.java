@@ -10,6 +10,7 @@ import io.levee.engine.WritePipeline;
 import io.levee.leveldb.change.Image;
 import io.levee.leveldb.heap.HeapReserve;
 import io.levee.leveldb.key.FormatRecord;
+import io.levee.leveldb.key.HeadRecord;
 import io.levee.leveldb.measure.Measures;
 import io.levee.leveldb.measure.StoreLog;
 import io.levee.leveldb.plan.draft.PendingView;
@@ -121,6 +122,11 @@ public final class Committer implements Runnable {
   /** Writes the first batch of a new store. */
   public static void create(Engine engine, FormatRecord format) {
     BatchWriter.writeFirst(engine, format);
+  }
+
+  /** Writes the commit after {@code head} without changes or a stamp. No committer may run. */
+  public static void commitNothing(Engine engine, HeadRecord head) {
+    BatchWriter.writeHead(engine, head.nextCommit());
   }
 
   /** Whether the caller plans or publishes a group, and so must not wait for itself. */

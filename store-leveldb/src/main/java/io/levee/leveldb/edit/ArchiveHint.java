@@ -37,6 +37,15 @@ public final class ArchiveHint {
     }
   }
 
+  /** For a store that has no archive. */
+  public static void delete(Path store) {
+    try {
+      Files.deleteIfExists(store.resolve(FILE));
+    } catch (IOException e) {
+      log.warn("Cannot delete {}: {}", store.resolve(FILE), e.toString());
+    }
+  }
+
   /** Returns the archive's path as the store's last owner saw it. */
   public static Optional<String> read(Path store) {
     Path file = store.resolve(FILE);

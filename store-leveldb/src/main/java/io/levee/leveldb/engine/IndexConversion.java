@@ -9,6 +9,7 @@ import io.levee.leveldb.engine.directory.DirectoryLock;
 import io.levee.leveldb.engine.directory.DiskSpace;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.Mount;
+import io.levee.leveldb.engine.directory.PrivateFiles;
 import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.leveldb.engine.index.IndexFiles;
 import io.levee.leveldb.engine.index.IndexReader;
@@ -71,7 +72,11 @@ public final class IndexConversion {
     try {
       StoreDirectory store = StoreDirectory.existing(directory);
       try (DirectoryLock lock = DirectoryLock.take(store.path())) {
-        Epoch epoch = Epoch.raise(store.path(), Mount.of(store.path()).isNetwork());
+        Mount mount = Mount.of(store.path());
+        mount.requireSafe(store.path());
+        // The new index gets this process's umask, and the old files may have had a stricter one.
+        PrivateFiles.restrictLike(store.path(), store.path());
+        Epoch epoch = Epoch.raise(store.path(), mount.isNetwork());
         try {
           return new IndexConversion(store.ownedBy(epoch), epoch, target, options, progress)
               .convert();

@@ -33,6 +33,7 @@ import io.levee.store.Scrubber;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -332,7 +333,19 @@ public final class LevelDbEngine implements RawEngine {
   public void checkpointTo(Path directory) {
     checkpointer.checkpoint();
     IndexType type = StoreDirectory.recordedIndex(epoch().fencedDirectory());
-    StoreCopier.write(directory, options.withIndex(type), snapshot::forEachEntry);
+    // As a restored store, the copy has no part in the original's archive.
+    byte[] archiveKey = options.logRetention().map(LogRetention::key).orElse(null);
+    StoreCopier.write(
+        epoch().fencedDirectory(),
+        directory,
+        options.withIndex(type),
+        copy ->
+            snapshot.forEachEntry(
+                (key, value) -> {
+                  if (!Arrays.equals(key, archiveKey)) {
+                    copy.accept(key, value);
+                  }
+                }));
   }
 
   @Override

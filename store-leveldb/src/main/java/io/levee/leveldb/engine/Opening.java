@@ -118,13 +118,14 @@ record Opening(
   }
 
   private OpenedEngine lockAndOpen(boolean create, Consumer<Engine> check) throws IOException {
+    Mount mount = Mount.of(directory);
+    mount.requireSafe(directory);
     StoreDirectory store =
         create ? StoreDirectory.at(directory) : StoreDirectory.existing(directory);
     DirectoryLock lock = DirectoryLock.take(store.path());
     try {
       DiskSpace space = new DiskSpace(store.path(), options.floorBytes());
       boolean released = ballast(store, space).releaseIfNeeded();
-      Mount mount = Mount.of(store.path());
       mount.warnings(store.path()).forEach(log::warn);
       // From here on, no former owner confirms a write.
       Epoch epoch = Epoch.raise(store.path(), mount.isNetwork());

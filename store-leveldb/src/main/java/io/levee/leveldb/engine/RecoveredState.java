@@ -60,6 +60,13 @@ record RecoveredState(
       }
       damage.add(loss + ". The messages in this segment are unreadable.");
     }
+    if (!wasClosed && log.uncheckedEnd().isPresent()) {
+      throw new EngineException(
+          Code.CORRUPT,
+          log.uncheckedEnd().get()
+              + " and the store was not closed, so its log may have lost confirmed commits. Put the"
+              + " file back if you can, or run 'levee repair' to go on with what the log holds");
+    }
     return new RecoveredState(checkpoint, log, overlay, damage);
   }
 

@@ -28,18 +28,37 @@ public final class StoreCopier {
    * Creates a store in {@code directory}, which must be missing or empty, and outside other stores.
    * After a failure the directory is as it was, and after a crash it does not open.
    *
+   * @param source what is copied; the new store is no more open to other users
    * @param entries reports all keys and values to the visitor that it is given. A null value
    *     deletes its key
    */
   public static void write(
-      Path directory, EngineOptions options, Consumer<BiConsumer<byte[], byte[]>> entries) {
-    copy(directory, false, options, entries);
+      Path source,
+      Path directory,
+      EngineOptions options,
+      Consumer<BiConsumer<byte[], byte[]>> entries) {
+    copy(Optional.of(source), directory, options, entries);
+  }
+
+  /** As {@link #write}, into {@code store}, which is {@code top} or a directory in it. */
+  public static void write(
+      Path source,
+      Path top,
+      Path store,
+      EngineOptions options,
+      Consumer<BiConsumer<byte[], byte[]>> entries) {
+    try (StagedTarget target = StagedTarget.at(top).copyOf(source)) {
+      target.createDirectories();
+      write(source, store, options, entries);
+    } catch (IOException e) {
+      throw cannotWrite(top, e);
+    }
   }
 
   /** As {@link #write}, under a name that a cluster node reserves for itself. */
   public static void writeReserved(
       Path directory, EngineOptions options, Consumer<BiConsumer<byte[], byte[]>> entries) {
-    copy(directory, true, options, entries);
+    copy(Optional.empty(), directory, options, entries);
   }
 
   /** Returns the real path of {@code directory}, which must be missing or empty. */
@@ -50,19 +69,25 @@ public final class StoreCopier {
   }
 
   private static void copy(
+      Optional<Path> source,
       Path directory,
-      boolean reserved,
       EngineOptions options,
       Consumer<BiConsumer<byte[], byte[]>> entries) {
     try (StagedTarget target =
-        reserved ? StagedTarget.unchecked(directory) : StagedTarget.at(directory)) {
+        source.isPresent()
+            ? StagedTarget.at(directory).copyOf(source.get())
+            : StagedTarget.unchecked(directory)) {
       Path staged = target.stageStore(StoreDirectory.INCOMPLETE_COPY);
       load(staged, withLibraryIn(target.path(), options), entries);
       target.commit();
     } catch (IOException e) {
-      throw new EngineException(
-          Code.DIRECTORY, "Cannot write a store into " + directory + ": " + e, e);
+      throw cannotWrite(directory, e);
     }
+  }
+
+  private static EngineException cannotWrite(Path directory, IOException e) {
+    return new EngineException(
+        Code.DIRECTORY, "Cannot write a store into " + directory + ": " + e, e);
   }
 
   /** Unpacks the native library in {@code directory}, because a loaded one must not move. */

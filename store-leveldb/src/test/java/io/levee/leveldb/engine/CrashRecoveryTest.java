@@ -114,30 +114,52 @@ final class CrashRecoveryTest {
   }
 
   @Test
-  void deletingTheTailOpensAShortenedLogWithAWarning() throws IOException {
+  void deletingTheTailDoesNotOpenAShortenedLog() throws IOException {
     StoreFiles.write(killedAfter(engine -> TestStore.put(engine, 1, 10)), store);
     StoreFiles.truncate(StoreFiles.newestSegment(store), endOfRecord(6));
     assertRefusedUnchanged("but was synced up to byte");
     Files.delete(store.resolve(TAIL));
 
-    OpenedEngine opened = TestStore.open(store);
-    try (Engine engine = opened.engine()) {
-      assertThat(TestStore.numbers(engine)).isEqualTo(range(1, 6));
-    }
-    assertThat(opened.report().warnings(store)).singleElement().asString().contains(TAIL);
+    assertRefusedUnchanged(TAIL + " is missing and the store was not closed");
+    assertRefusedUnchanged("levee repair");
   }
 
   @Test
-  void aDamagedTailIsReportedAndCostsNothing() throws IOException {
+  void aDamagedTailIsRefusedAfterAKill() throws IOException {
     StoreFiles.write(killedAfter(engine -> TestStore.put(engine, 1, 10)), store);
     StoreFiles.flip(store.resolve(TAIL), 20);
+
+    assertRefusedUnchanged(TAIL + " is damaged and the store was not closed");
+  }
+
+  @Test
+  void aClosedStoreOpensWithoutItsTail() throws IOException {
+    try (Engine engine = TestStore.open(store).engine()) {
+      TestStore.put(engine, 1, 10);
+    }
+    Files.delete(store.resolve(TAIL));
 
     OpenedEngine opened = TestStore.open(store);
     try (Engine engine = opened.engine()) {
       assertThat(TestStore.numbers(engine)).isEqualTo(range(1, 10));
     }
-    assertThat(opened.report().ignoredMarker())
-        .contains(store.toRealPath().resolve(TAIL) + " is damaged");
+    assertThat(opened.report().warnings(store)).singleElement().asString().contains(TAIL);
+  }
+
+  @Test
+  void openingsThatWereKilledBeforeTheFirstTailAreNoDamage() throws IOException {
+    Map<String, ByteBuffer> files = killedAfter(engine -> {});
+    for (int kill = 0; kill < 3; kill++) {
+      Path copy = temporary.resolve("killed" + kill);
+      StoreFiles.write(files, copy);
+      Files.delete(copy.resolve(TAIL));
+      ScriptedIndex index = new ScriptedIndex();
+      index.losesWrites = true;
+      try (Engine engine = index.open(copy)) {
+        assertThat(TestStore.numbers(engine)).isEmpty();
+        files = StoreFiles.snapshot(copy);
+      }
+    }
   }
 
   /** After a power cut the tail may be as old as its segment. */

@@ -8,6 +8,7 @@ import io.levee.leveldb.archive.files.ArchiveFile;
 import io.levee.leveldb.archive.files.Layout;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.PositionalFile;
+import io.levee.leveldb.engine.directory.PrivateFiles;
 import io.levee.leveldb.engine.directory.TargetChecks;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -27,6 +28,7 @@ final class ArchiveDisk {
   private final ArchivedStore store;
   private final Path directory;
   private final long reserveBytes;
+  private volatile boolean restricted;
 
   ArchiveDisk(ArchivedStore store, UUID storeId, long reserveBytes) {
     this.store = store;
@@ -56,6 +58,10 @@ final class ArchiveDisk {
     presence.require();
     if (!presence.isExpected()) {
       createBelow(directory.getRoot(), directory);
+    }
+    if (!restricted) {
+      PrivateFiles.restrictLike(directory, store.home);
+      restricted = true;
     }
     requireRoom();
     String writer = ArchiveFile.hex(store.stamper.run().id());
@@ -117,12 +123,16 @@ final class ArchiveDisk {
   }
 
   /** Never creates {@code root}, whose disk may have been unmounted a moment ago. */
-  private static void createBelow(Path root, Path path) throws IOException {
+  private void createBelow(Path root, Path path) throws IOException {
     if (!path.equals(root) && !Files.isDirectory(path)) {
       TargetChecks.requireArchivable(path);
       createBelow(root, path.getParent());
       try {
-        Files.createDirectory(path);
+        if (path.equals(directory) || path.equals(store.archive)) {
+          PrivateFiles.createCopyDirectory(path, store.home);
+        } else {
+          Files.createDirectory(path);
+        }
       } catch (FileAlreadyExistsException e) {
         if (!Files.isDirectory(path)) {
           throw e;

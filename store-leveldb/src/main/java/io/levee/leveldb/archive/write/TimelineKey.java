@@ -33,6 +33,11 @@ public final class TimelineKey {
     return engine.get(BYTES).flatMap(TimelineKey::decode);
   }
 
+  /** Whether that commit was the last one to be written for an archive. */
+  public static boolean isStamped(Engine engine, long commitNumber) {
+    return read(engine).filter(stored -> stored.commit().number() == commitNumber).isPresent();
+  }
+
   /** The status as of the last batch, or empty if that was written without an archive. */
   public static Optional<ArchiveStatus> storedStatus(
       Engine engine, long commitNumber, long nowMillis) {

@@ -13,6 +13,11 @@ public final class ToolStamps {
 
   private ToolStamps() {}
 
+  /** Whether the engine keeps its log for an archive, so that a tool's commits can reach it. */
+  public static boolean arePossible(Engine engine) {
+    return engine.service(LogHistory.class).isPresent();
+  }
+
   /** Stamps only if the engine keeps its log, and the store's last commit was stamped too. */
   public static BatchStamps of(Engine engine, long commitNumber, InstantSource clock) {
     var last =

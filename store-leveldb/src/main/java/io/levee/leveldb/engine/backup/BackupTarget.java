@@ -4,6 +4,7 @@ import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.leveldb.engine.directory.DirectoryLock;
 import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.engine.directory.PrivateFiles;
 import io.levee.leveldb.engine.directory.StagedTarget;
 import io.levee.leveldb.engine.directory.TargetChecks;
 import java.io.Closeable;
@@ -21,6 +22,7 @@ final class BackupTarget implements Closeable {
   private static final Set<String> OWN_NAMES =
       Set.of(BackupFiles.PIECES, DirectoryLock.FILE, BackupFiles.UNFINISHED);
 
+  private final Optional<Path> source;
   private final StagedTarget directory;
   private final BackupFiles files;
   private final Path lockFile;
@@ -28,8 +30,10 @@ final class BackupTarget implements Closeable {
   private boolean removeLockFile;
   private boolean removePieces;
 
-  BackupTarget(Path path) throws IOException {
+  BackupTarget(Path path, Optional<Path> source) throws IOException {
+    this.source = source;
     directory = StagedTarget.at(path);
+    source.ifPresent(directory::copyOf);
     files = new BackupFiles(directory.path());
     lockFile = directory.path().resolve(DirectoryLock.FILE);
   }
@@ -55,10 +59,16 @@ final class BackupTarget implements Closeable {
           "Another backup was using %s at the same time. Try again.".formatted(files.directory()));
     }
     removeLockFile = !begun;
-    if (!Files.isDirectory(files.pieces())) {
-      Files.createDirectory(files.pieces());
-      removePieces = true;
+    boolean hadPieces = Files.isDirectory(files.pieces());
+    // The directory itself may belong to another user, or date from an earlier backup.
+    if (source.isPresent()) {
+      PrivateFiles.createCopyDirectories(files.pieces(), source.get());
+      PrivateFiles.restrictLike(files.pieces(), source.get());
+      PrivateFiles.restrictLike(files.directory(), source.get());
+    } else {
+      PrivateFiles.createDirectories(files.pieces());
     }
+    removePieces = !hadPieces;
   }
 
   private Optional<Object> lockFileIdentity() throws IOException {

@@ -49,13 +49,17 @@ public final class BackupWriter implements AutoCloseable {
     this.current = previous;
   }
 
-  /** Locks {@code directory}, which must be missing, empty or a backup. */
-  public static BackupWriter open(Path directory) throws IOException {
-    return open(directory, MARGIN_BYTES);
+  /**
+   * Locks {@code directory}, which must be missing, empty or a backup. It is no more open to other
+   * users than the store in {@code source}.
+   */
+  public static BackupWriter open(Path directory, Optional<Path> source) throws IOException {
+    return open(directory, source, MARGIN_BYTES);
   }
 
-  static BackupWriter open(Path directory, long marginBytes) throws IOException {
-    BackupTarget target = new BackupTarget(directory);
+  static BackupWriter open(Path directory, Optional<Path> source, long marginBytes)
+      throws IOException {
+    BackupTarget target = new BackupTarget(directory, source);
     try {
       target.claim();
       return new BackupWriter(target, marginBytes);

@@ -1,6 +1,7 @@
 package io.levee.leveldb.engine.directory;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +22,9 @@ public record Mount(String type, List<String> options) {
 
   /** The system property that overrides {@link #isNetwork} with {@code true} or {@code false}. */
   public static final String NETWORK_PROPERTY = "levee.network.mount";
+
+  /** The system property that lists, with commas, the unsafe mount options that are accepted. */
+  public static final String ALLOW_PROPERTY = "levee.mount.allow";
 
   private static final Path TABLE = Path.of("/proc/self/mounts");
   private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
@@ -125,18 +129,44 @@ public record Mount(String type, List<String> options) {
     return !options.contains("noexec");
   }
 
+  /**
+   * Refuses the options with which the store in {@code directory} can lose commits unnoticed,
+   * unless {@link #ALLOW_PROPERTY} lists them. A timeout stops the store, so it is not among them.
+   */
+  public void requireSafe(Path directory) {
+    List<String> allowed = List.of(System.getProperty(ALLOW_PROPERTY, "").split("\\s*,\\s*", -1));
+    List<String> silent =
+        unsafeOptions().stream().filter(option -> !dangers().get(option).equals(TIMEOUTS)).toList();
+    List<String> refused = silent.stream().filter(option -> !allowed.contains(option)).toList();
+    if (!refused.isEmpty()) {
+      throw TargetChecks.refusal(
+          "%s To accept the risk, start Java with -D%s=%s."
+              .formatted(
+                  refused.stream().map(option -> warning(directory, option)).collect(joining(" ")),
+                  ALLOW_PROPERTY,
+                  String.join(",", silent)));
+    }
+  }
+
   /** One warning for each option that endangers the store in {@code directory}. */
   public List<String> warnings(Path directory) {
-    Map<String, String> unsafe =
-        type.startsWith("nfs") ? UNSAFE_ON_NFS : isLinuxSmb() ? UNSAFE_ON_SMB : Map.of();
+    return unsafeOptions().stream().map(option -> warning(directory, option)).toList();
+  }
+
+  private String warning(Path directory, String option) {
+    return "The store in %s is on a mount with the option %s: %s. Mount it without %s."
+        .formatted(directory, option, dangers().get(option), option);
+  }
+
+  private List<String> unsafeOptions() {
     return options.stream()
-        .filter(unsafe::containsKey)
+        .filter(dangers()::containsKey)
         // Linux adds local_lock=all to nolock.
         .filter(option -> !(option.startsWith("local_lock") && options.contains("nolock")))
-        .map(
-            option ->
-                "The store in %s is on a mount with the option %s: %s. Mount it without %s."
-                    .formatted(directory, option, unsafe.get(option), option))
         .toList();
+  }
+
+  private Map<String, String> dangers() {
+    return type.startsWith("nfs") ? UNSAFE_ON_NFS : isLinuxSmb() ? UNSAFE_ON_SMB : Map.of();
   }
 }

@@ -16,19 +16,19 @@ import org.slf4j.LoggerFactory;
  * Creates the directories and files that hold messages, so that other users cannot read them.
  *
  * <p>A directory's mode guards all that is in it, because the index libraries choose the modes of
- * their own files. The group keeps what the umask gives it. A directory with content is never
- * changed. Where there are no modes, as on Windows, the parent's access control list applies.
+ * their own files. The group keeps what the umask gives it. A directory with content keeps its
+ * mode, except in {@link #restrictLike}. Where there are no modes, as on Windows, the parent's
+ * access control list applies.
  */
 public final class PrivateFiles {
 
   private static final Logger log = LoggerFactory.getLogger(PrivateFiles.class);
 
   private static final int GROUP = 0070;
-  private static final int GROUP_READ = 0040;
   private static final int GROUP_ENTER = 0010;
   private static final int OTHERS = 0007;
-  private static final int OTHERS_READ = 0004;
-  private static final int OTHERS_ENTER = 0001;
+  private static final int READ = 4;
+  private static final int ENTER = 1;
 
   private PrivateFiles() {}
 
@@ -50,13 +50,39 @@ public final class PrivateFiles {
    */
   public static Path createCopyDirectories(Path directory, Path source) throws IOException {
     if (claim(directory)) {
-      Path original = BrokerLayout.storeIn(source).toRealPath();
-      OptionalInt group = readingGroup(original);
-      boolean shared = group.isPresent() && trySet(directory, "unix:gid", group.getAsInt());
-      int granted = shared ? groupRights(original) : 0;
-      withdraw(directory, OTHERS | (GROUP & ~granted));
+      restrictNewCopy(directory, source);
     }
     return directory;
+  }
+
+  /** As {@link #createCopyDirectories}, for one directory that must not exist. */
+  public static void createCopyDirectory(Path directory, Path source) throws IOException {
+    createDirectory(directory);
+    if (hasModes(directory)) {
+      restrictNewCopy(directory, source);
+    }
+  }
+
+  private static void restrictNewCopy(Path directory, Path source) throws IOException {
+    Path original = BrokerLayout.storeIn(source).toRealPath();
+    boolean shared =
+        hasModes(original)
+            && canRead(original, OptionalInt.of(group(original)))
+            && trySet(directory, "unix:gid", group(original));
+    int granted = shared ? mode(original) | GROUP_ENTER : 0; // a file has no right to enter
+    withdraw(directory, OTHERS | (GROUP & ~granted));
+  }
+
+  /**
+   * Call it before data of {@code source} is added to a directory with content. Closes that to
+   * other users if they cannot read the source. Its group is the operator's choice, and stays.
+   */
+  public static void restrictLike(Path directory, Path source) throws IOException {
+    if (hasModes(directory)
+        && hasModes(source)
+        && !canRead(BrokerLayout.storeIn(source).toRealPath(), OptionalInt.empty())) {
+      withdraw(directory, OTHERS);
+    }
   }
 
   /** Creates a file, which must not exist, that only its owner can read. */
@@ -64,9 +90,8 @@ public final class PrivateFiles {
     return Files.createFile(file, mode(file, "rw-------"));
   }
 
-  /** Creates one directory, which must not exist. */
-  static Path createDirectory(Path directory) throws IOException {
-    return Files.createDirectory(directory, mode(directory, "rwxrwx---"));
+  private static void createDirectory(Path directory) throws IOException {
+    Files.createDirectory(directory, mode(directory, "rwxrwx---"));
   }
 
   /**
@@ -79,7 +104,7 @@ public final class PrivateFiles {
     }
     withdraw(directory, OTHERS);
     for (Path at = directory.toRealPath(); at != null; at = at.getParent()) {
-      if ((mode(at) & OTHERS_ENTER) == 0) {
+      if ((mode(at) & ENTER) == 0) {
         return;
       }
     }
@@ -115,12 +140,8 @@ public final class PrivateFiles {
     return hasModes(directory) && TargetChecks.entries(directory).isEmpty();
   }
 
-  /** The group of {@code source}, if its members can reach and read it. */
-  private static OptionalInt readingGroup(Path source) throws IOException {
-    if (!hasModes(source)) {
-      return OptionalInt.empty();
-    }
-    int group = (int) Files.getAttribute(source, "unix:gid");
+  /** Whether a user who is only in {@code group}, or in none, can reach and read the source. */
+  private static boolean canRead(Path source, OptionalInt group) throws IOException {
     // The umask of its writer may have made the content more private than the directory.
     Path sample =
         Stream.ofNullable(source.toFile().list())
@@ -131,20 +152,19 @@ public final class PrivateFiles {
             .findFirst()
             .map(source::resolve)
             .orElse(source);
-    boolean readable = allows(sample, group, GROUP_READ, OTHERS_READ);
+    boolean readable = (rights(sample, group) & READ) != 0;
     for (Path at = sample.getParent(); at != null; at = at.getParent()) {
-      readable &= allows(at, group, GROUP_ENTER, OTHERS_ENTER);
+      readable &= (rights(at, group) & ENTER) != 0;
     }
-    return readable ? OptionalInt.of(group) : OptionalInt.empty();
+    return readable;
   }
 
-  private static boolean allows(Path path, int group, int asGroup, int asOther) throws IOException {
-    return (mode(path) & (Files.getAttribute(path, "unix:gid").equals(group) ? asGroup : asOther))
-        != 0;
+  private static int rights(Path path, OptionalInt group) throws IOException {
+    return group.equals(OptionalInt.of(group(path))) ? mode(path) >> 3 : mode(path);
   }
 
-  private static int groupRights(Path source) throws IOException {
-    return (mode(source) & GROUP) | GROUP_ENTER; // a file has no right to enter
+  private static int group(Path path) throws IOException {
+    return (int) Files.getAttribute(path, "unix:gid");
   }
 
   /** Works on the number, because a set of permissions would clear the set-group-ID bit. */

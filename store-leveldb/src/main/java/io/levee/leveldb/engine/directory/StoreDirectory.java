@@ -89,12 +89,20 @@ public final class StoreDirectory {
     this.files = files;
   }
 
-  /** Returns the directory at {@code path}. Creates it and its parents if they are missing. */
+  /**
+   * Returns the directory at {@code path}. Creates it and its parents if they are missing, and
+   * closes it to other users unless it holds a store.
+   */
   public static StoreDirectory at(Path path) throws IOException {
     refuseFile(path);
     refuseBackup(path);
     Files.createDirectories(path);
-    return new StoreDirectory(path.toRealPath()).withoutPendingWork().withoutForeignFiles();
+    StoreDirectory directory =
+        new StoreDirectory(path.toRealPath()).withoutPendingWork().withoutForeignFiles();
+    if (!holdsStore(path)) {
+      PrivateFiles.requirePrivate(path);
+    }
+    return directory;
   }
 
   /** Returns the directory at {@code path}, which must hold a store. Changes nothing. */

@@ -72,7 +72,8 @@ public final class LogRecovery {
     } else {
       recovery.replay(recovery.header(1).storeId(), LogPosition.START, visitor);
       // The first opening writes the tail after the first segment, and may have been killed.
-      recovery.tailIgnored &= !recovery.end.equals(LogPosition.START);
+      // So may the next ones, each of which begins a segment.
+      recovery.tailIgnored &= recovery.end.nextRecord() != LogPosition.START.nextRecord();
     }
     return recovery;
   }

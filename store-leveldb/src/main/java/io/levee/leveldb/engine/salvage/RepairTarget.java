@@ -47,7 +47,7 @@ public final class RepairTarget implements AutoCloseable {
     TargetChecks.requireEmpty(directory, Set.of());
     StagedTarget staged = inPlace ? StagedTarget.unchecked(target) : StagedTarget.at(target);
     try {
-      return new RepairTarget(store, staged);
+      return new RepairTarget(store, staged.copyOf(store));
     } catch (IOException | RuntimeException e) {
       try (staged) {
         throw e;

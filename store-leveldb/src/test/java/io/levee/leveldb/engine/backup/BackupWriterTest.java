@@ -22,12 +22,12 @@ final class BackupWriterTest {
     BackupManifest manifest =
         new BackupManifest(
             new UUID(1, 2), 3, Instant.EPOCH, "leveldb", Optional.of("a b\n"), List.of(piece.id()));
-    try (BackupWriter writer = BackupWriter.open(directory)) {
+    try (BackupWriter writer = BackupWriter.open(directory, Optional.empty())) {
       writer.add(piece);
       writer.commit(manifest);
     }
 
-    try (BackupWriter writer = BackupWriter.open(directory, 1L << 60)) {
+    try (BackupWriter writer = BackupWriter.open(directory, Optional.empty(), 1L << 60)) {
       assertThatThrownBy(() -> writer.add(ContentAddressedPiece.of(new byte[16])))
           .hasMessageContainingAll("DISK_FULL", "The previous backup is unchanged");
     }

@@ -1,6 +1,7 @@
 package io.levee.leveldb.engine.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -58,6 +59,32 @@ final class MountTest {
         .singleElement()
         .asString()
         .startsWith("The store in store is on a mount with the option " + option + ": ");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "nfs, nolock",
+    "nfs4, local_lock=all",
+    "nfs4, local_lock=posix",
+    "nfs4, nocto",
+    "cifs, nobrl",
+    "smb3, cache=loose",
+    "cifs, nostrictsync"
+  })
+  void anOptionThatLosesCommitsIsRefusedUnlessItIsAllowed(String type, String option) {
+    Mount mount = new Mount(type, List.of("rw", "soft", option));
+    try {
+      System.setProperty(Mount.ALLOW_PROPERTY, "other");
+      assertThatThrownBy(() -> mount.requireSafe(Path.of("store")))
+          .hasMessageEndingWith(
+              "Mount it without %1$s. To accept the risk, start Java with -Dlevee.mount.allow=%1$s.",
+              option);
+
+      System.setProperty(Mount.ALLOW_PROPERTY, "other," + option);
+      mount.requireSafe(Path.of("store"));
+    } finally {
+      System.clearProperty(Mount.ALLOW_PROPERTY);
+    }
   }
 
   @Test

@@ -1,0 +1,73 @@
+package io.levee.leveldb;
+
+import io.levee.engine.Engine;
+import io.levee.leveldb.archive.write.TimelineKey;
+import io.levee.leveldb.archive.write.ToolStamps;
+import io.levee.leveldb.commit.Committer;
+import io.levee.leveldb.edit.ArchiveHint;
+import io.levee.leveldb.key.HeadRecord;
+import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.measure.StoreLog;
+import io.levee.store.Internal;
+import io.levee.store.StoreException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a store from ending its archive by accident. A store has an archive if its last commit was
+ * stamped for one, which every node of a cluster sees. A restore or a repair leaves the stamp out.
+ *
+ * <p>The store does not resume the archive by itself: it may be a copy of the original's files.
+ */
+@Internal
+public final class ArchiveSwitch {
+
+  private static final Logger log = LoggerFactory.getLogger(StoreLog.NAME);
+  private static final byte[] HEAD = Keys.store(HeadRecord.NAME);
+
+  private ArchiveSwitch() {}
+
+  /**
+   * Throws if the store has an archive, and {@code options} neither name one nor switch it off. An
+   * engine that keeps its log is a tool's, whose commits the next opening archives.
+   */
+  public static void require(Engine engine, StoreOptions options, Optional<Path> directory) {
+    if (options.archive().isEmpty()
+        && !options.endsArchive()
+        && !ToolStamps.arePossible(engine)
+        && stampedHead(engine).isPresent()) {
+      throw new StoreException(
+          StoreException.Code.DIRECTORY_UNUSABLE,
+          ("The store%s has an archive%s, but none is configured. Set it again. To switch it off,"
+                  + " as you must for a copy of the store's files, start once with"
+                  + " archiveDirectory=none (LEVEE_ARCHIVE_DIRECTORY, levee.archive.directory,"
+                  + " --archive), or with StoreOptions.withoutArchive().")
+              .formatted(
+                  directory.map(path -> " in " + path).orElse(""),
+                  directory.flatMap(ArchiveHint::read).map(path -> " in " + path).orElse("")));
+    }
+  }
+
+  /**
+   * Ends the archive with an empty commit that has no stamp. Returns false if there was none. Call
+   * it before the store's writer starts.
+   */
+  static boolean switchOff(Engine engine) {
+    Optional<HeadRecord> head = stampedHead(engine);
+    if (head.isPresent()) {
+      Committer.commitNothing(engine, head.get());
+      log.info(
+          "The archive is switched off. It gets no commit after {}.", head.get().commitNumber());
+    }
+    return head.isPresent();
+  }
+
+  private static Optional<HeadRecord> stampedHead(Engine engine) {
+    return engine
+        .get(HEAD)
+        .map(value -> HeadRecord.fromBytes(HEAD, value))
+        .filter(head -> TimelineKey.isStamped(engine, head.commitNumber()));
+  }
+}

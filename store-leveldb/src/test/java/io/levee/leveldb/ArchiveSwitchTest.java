@@ -1,0 +1,94 @@
+package io.levee.leveldb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.levee.engine.Engine;
+import io.levee.leveldb.archive.RestorePoint;
+import io.levee.leveldb.engine.LevelDbEngine;
+import io.levee.store.MessageStore;
+import io.levee.store.PageRequest;
+import io.levee.store.ProgressListener;
+import io.levee.store.StoreException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A store that has an archive keeps it until it is switched off. */
+final class ArchiveSwitchTest extends ArchiveCase {
+
+  private Path checkpoint;
+
+  @BeforeEach
+  void archiveThreeMessages() throws InterruptedException {
+    checkpoint = root.resolve("checkpoint");
+    start(live);
+    send(3);
+    store.checkpointTo(checkpoint);
+    close();
+  }
+
+  private static void assertOpensWithoutArchive(Path directory) {
+    try (MessageStore opened = LevelDbMessageStore.open(directory, OPTIONS)) {
+      assertThat(opened.archiveStatus()).isEmpty();
+      assertThat(opened.browse(QUEUE, PageRequest.first(10)).items()).hasSize(3);
+    }
+  }
+
+  @Test
+  void openingWithoutTheArchiveIsRefusedAndCostsNoGap() throws Exception {
+    var before = entries(live);
+
+    assertThatThrownBy(() -> LevelDbMessageStore.open(live, OPTIONS))
+        .isInstanceOf(StoreException.class)
+        .hasMessageContainingAll("has an archive in " + archive, "=none", "withoutArchive()");
+    Engine own = LevelDbEngine.open(live, OPTIONS.engineOptions()).engine();
+    assertThatThrownBy(() -> LevelDbMessageStore.open(own, OPTIONS))
+        .hasMessageContaining("has an archive");
+
+    assertThat(entries(live)).isEqualTo(before);
+    start(live);
+    assertThat(status().gaps()).isZero();
+  }
+
+  @Test
+  void oneOpeningSwitchesItOffEvenWithoutACommit() throws Exception {
+    LevelDbMessageStore.open(live, OPTIONS.withoutArchive()).close();
+
+    assertOpensWithoutArchive(live);
+    assertThat(live.resolve("levee.archive-hint")).doesNotExist();
+
+    start(live);
+    assertThat(status().gaps()).isOne();
+    close();
+    assertThatThrownBy(() -> LevelDbMessageStore.open(live, OPTIONS))
+        .hasMessageContaining("has an archive");
+  }
+
+  @Test
+  void aToolsCommitsKeepTheArchiveOn() {
+    Engine tool = LevelDbEngine.open(live, options().engineOptions()).engine();
+    try (MessageStore edited = LevelDbMessageStore.open(tool, OPTIONS)) {
+      send(edited, 1);
+    }
+    LevelDbMessageStore.openReadOnly(live, OPTIONS).close();
+
+    assertThatThrownBy(() -> LevelDbMessageStore.open(live, OPTIONS))
+        .hasMessageContaining("has an archive");
+  }
+
+  @Test
+  void copiesOpenWithoutTheArchiveAndLeaveItAlone() throws Exception {
+    var archived = files(archive);
+    create();
+    restore(root.resolve("from-backup"));
+    restore(RestorePoint.NEWEST);
+    StoreRepair.repair(live, root.resolve("repaired"), ProgressListener.NONE);
+
+    List.of(checkpoint, root.resolve("from-backup"), restored, root.resolve("repaired"))
+        .forEach(ArchiveSwitchTest::assertOpensWithoutArchive);
+
+    assertThat(files(archive)).isEqualTo(archived);
+  }
+}
