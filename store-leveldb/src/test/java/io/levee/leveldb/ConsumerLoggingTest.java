@@ -127,8 +127,7 @@ class ConsumerLoggingTest {
 
   @Test
   void aTopicHandlersExceptionAndTheMessageThatItsGroupGivesUp() {
-    ConsumerGroup group =
-        events().createGroup("mailer", GroupOptions.withAckDeadlineMillis(60_000).givingUpAfter(2));
+    ConsumerGroup group = groupWithDeadLetters();
 
     TopicConsumer.start(store, group, 1, ConsumerLoggingTest::fail).drain();
 
@@ -136,14 +135,29 @@ class ConsumerLoggingTest {
     awaitLine("WARNING Group mailer gave up on message 1 of topic events after 2 deliveries");
   }
 
+  private ConsumerGroup groupWithDeadLetters() {
+    store.topics().create("dead", TopicOptions.KEEP_ALL);
+    return events()
+        .createGroup(
+            "mailer",
+            GroupOptions.withAckDeadlineMillis(60_000).givingUpAfter(2).deadLetteringTo("dead"));
+  }
+
   @Test
   void aMessageThatATopicHandlerRejects() {
+    TopicConsumer.start(store, groupWithDeadLetters(), 1, (event, tx) -> Settlement.REJECT).drain();
+
+    awaitLine("WARNING Group mailer gave up on message 1 of topic events: it was rejected");
+  }
+
+  @Test
+  void aRejectedMessageThatItsGroupKeeps() {
     ConsumerGroup group =
         events().createGroup("mailer", GroupOptions.withAckDeadlineMillis(60_000));
 
     TopicConsumer.start(store, group, 1, (event, tx) -> Settlement.REJECT).drain();
 
-    awaitLine("WARNING Group mailer gave up on message 1 of topic events: it was rejected");
+    awaitLine("WARNING Group mailer keeps the rejected message 1 of topic events");
   }
 
   @Test

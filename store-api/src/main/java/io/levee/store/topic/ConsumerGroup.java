@@ -105,7 +105,8 @@ public interface ConsumerGroup {
 
   /**
    * Gives up on the message at once, whatever its delivery count. It is appended to the group's
-   * dead-letter topic, or skipped if there is none.
+   * dead-letter topic. A group without one keeps the message in flight, and redelivers it after the
+   * backoff, or after the deadline if there is no backoff. To skip a message, acknowledge it.
    *
    * @throws StoreException if the append to the dead-letter topic is refused; the delivery then
    *     stays valid

@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param maxDeliveries the delivery limit, or 0 for none. The group gives up on a message that is
  *     due again after this many deliveries
  * @param deadLetterTopic the log topic that receives the messages that the group gives up on;
- *     requires a delivery limit. Without one, they are skipped
+ *     requires a delivery limit. Without one, the group keeps redelivering them
  * @param backoffMillis the delay before redelivery when a worker retries a message without giving a
  *     delay: the first value after the first delivery, and so on. The last value repeats, and an
  *     empty list means no delay

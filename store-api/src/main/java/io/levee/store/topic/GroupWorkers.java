@@ -154,8 +154,8 @@ final class GroupWorkers extends WorkerPool<Delivery> {
   @Override
   protected boolean survivesRelease(Delivery delivery) {
     try {
-      int limit = group.info().options().maxDeliveries();
-      return limit == 0 || delivery.deliveries() < limit;
+      GroupOptions options = group.info().options();
+      return options.deadLetterTopic().isEmpty() || delivery.deliveries() < options.maxDeliveries();
     } catch (StoreException gone) {
       return true; // the handler can no longer commit
     }

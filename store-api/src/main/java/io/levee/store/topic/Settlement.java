@@ -31,7 +31,10 @@ public record Settlement(Kind kind, OptionalLong delayMillis) {
   /** Redelivers the message after the configured backoff. */
   public static final Settlement RETRY = new Settlement(Kind.RETRY, OptionalLong.empty());
 
-  /** Gives up on the message at once. It goes to the group's dead-letter topic, if there is one. */
+  /**
+   * Gives up on the message at once. It goes to the group's dead-letter topic. Without one, it is
+   * kept and redelivered.
+   */
   public static final Settlement REJECT = new Settlement(Kind.REJECT, OptionalLong.empty());
 
   public Settlement {

@@ -90,7 +90,7 @@ public final class TopicConsumer implements AutoCloseable {
    * at once. If it returns a result, that is applied.
    *
    * <p>The group counts that delivery. A handler whose message has reached {@link
-   * GroupOptions#maxDeliveries} is therefore not interrupted.
+   * GroupOptions#maxDeliveries} is therefore not interrupted, if the group has a dead-letter topic.
    *
    * @return whether all workers had ended in time; {@code false} if a handler calls it, which
    *     interrupts nothing

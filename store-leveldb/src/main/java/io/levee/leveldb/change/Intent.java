@@ -443,7 +443,7 @@ public sealed interface Intent {
     /** A message that has reached the group's delivery limit, and is removed from the group. */
     void givenUp(long position, int deliveries);
 
-    /** A message at the delivery limit that stays, because the dead-letter topic refuses it. */
+    /** A message at the delivery limit that stays, because no dead-letter topic accepts it. */
     void notGivenUp(long position, String refusal);
   }
 
@@ -455,7 +455,7 @@ public sealed interface Intent {
     RETRY,
     /** Like {@link #RETRY}, but the monotonic clock measures the delay while the store is open. */
     EXTEND,
-    /** It is not redelivered, and goes to the dead-letter topic if there is one. */
+    /** It goes to the dead-letter topic. Without one, it is redelivered after a delay. */
     REJECT
   }
 

@@ -229,10 +229,13 @@ public final class StoredGroup implements ConsumerGroup, LeaseSource {
 
   @Override
   public boolean reject(Delivery delivery) {
+    boolean deadLetters = info().options().deadLetterTopic().isPresent();
     boolean rejected = settle(delivery, Settling.REJECT, 0);
     if (rejected) {
       ConsumerLog.warn(
-          "Group %s gave up on message %d of topic %s: it was rejected."
+          (deadLetters
+                  ? "Group %s gave up on message %d of topic %s: it was rejected."
+                  : "Group %s keeps the rejected message %d of topic %s and redelivers it. It has no dead-letter topic. Give it one, or acknowledge the message.")
               .formatted(delivery.group(), delivery.position(), delivery.topic()));
     }
     return rejected;

@@ -83,7 +83,8 @@ class ClockStepTest {
 
   @Test
   void aStepForwardDoesNotMakeAGroupGiveUpOnARunningHandler() {
-    ConsumerGroup group = groupWith(1, DEADLINE.givingUpAfter(1));
+    store.topics().create("dead", TopicOptions.KEEP_ALL);
+    ConsumerGroup group = groupWith(1, DEADLINE.givingUpAfter(1).deadLetteringTo("dead"));
 
     TopicConsumer.start(
             store,

@@ -19,20 +19,18 @@ final class GroupDeadLetterPlanner {
 
   static void on(
       int id, String group, GroupRecord record, long position, int deliveries, Draft draft) {
-    Optional<String> target = record.options().deadLetterTopic();
-    if (target.isPresent()) {
-      TopicRecord topic = draft.topics().require(id);
-      find(id, topic, position, draft)
-          .ifPresent(
-              message -> {
-                TopicMessage letter = letter(message, topic.name(), group, position, deliveries);
-                TopicPlanner.appendLetter(
-                    draft.topics().require(target.get()),
-                    PackedMessages.of(List.of(letter)).get(0),
-                    message.size(),
-                    draft);
-              });
-    }
+    String target = record.options().deadLetterTopic().orElseThrow();
+    TopicRecord topic = draft.topics().require(id);
+    find(id, topic, position, draft)
+        .ifPresent(
+            message -> {
+              TopicMessage letter = letter(message, topic.name(), group, position, deliveries);
+              TopicPlanner.appendLetter(
+                  draft.topics().require(target),
+                  PackedMessages.of(List.of(letter)).get(0),
+                  message.size(),
+                  draft);
+            });
   }
 
   /**

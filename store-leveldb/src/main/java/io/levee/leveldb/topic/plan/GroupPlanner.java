@@ -198,13 +198,7 @@ public final class GroupPlanner {
           after =
               Optional.of(
                   new InFlightRecord(dueAt(intent, group, flight, draft), flight.deliveries()));
-      case REJECT -> {
-        GroupDeadLetterPlanner.on(
-            id, intent.group(), group.record(), position, flight.deliveries(), draft);
-        GroupRecord record = draft.topics().record(group).counting(0, 1);
-        draft.topics().change(group, record);
-        draft.add(new GroupChanged(id, intent.group(), Optional.of(record)));
-      }
+      case REJECT -> after = reject(id, intent.group(), group, position, flight, draft);
     }
     OptionalLong leaseEnd =
         intent.how() == Intent.Settling.EXTEND
@@ -212,6 +206,22 @@ public final class GroupPlanner {
             : OptionalLong.empty();
     draft.add(
         new InFlightChanged(id, intent.group(), group.record().id(), position, after, leaseEnd));
+  }
+
+  /** Returns the message's new state if it stays in flight, for lack of a dead-letter topic. */
+  private static Optional<InFlightRecord> reject(
+      int id, String name, GroupImage group, long position, InFlightRecord flight, Draft draft) {
+    GroupOptions options = group.record().options();
+    if (options.deadLetterTopic().isEmpty()) {
+      long backoff = options.backoffMillis(flight.deliveries());
+      long delay = backoff > 0 ? backoff : options.ackDeadlineMillis(); // or a worker would spin
+      return Optional.of(new InFlightRecord(draft.inMillis(delay), flight.deliveries()));
+    }
+    GroupDeadLetterPlanner.on(id, name, group.record(), position, flight.deliveries(), draft);
+    GroupRecord record = draft.topics().record(group).counting(0, 1);
+    draft.topics().change(group, record);
+    draft.add(new GroupChanged(id, name, Optional.of(record)));
+    return Optional.empty();
   }
 
   private static long dueAt(

@@ -116,10 +116,17 @@ public final class PollPlanner {
   }
 
   /**
-   * Returns false if the dead letter is rejected. Throwing would block all later messages of the
-   * group.
+   * Returns false if the message cannot become a dead letter. Throwing would block all later
+   * messages of the group.
    */
   private boolean isGivenUp(long position, int deliveries) {
+    if (options.deadLetterTopic().isEmpty()) {
+      intent
+          .handedOut()
+          .notGivenUp(
+              position, "It has no dead-letter topic. Give it one, or acknowledge the message.");
+      return false;
+    }
     try {
       GroupDeadLetterPlanner.on(id, intent.group(), group.record(), position, deliveries, draft);
       return true;

@@ -124,7 +124,7 @@ record ModelGroupView(ModelStore model, String topic, String name) implements Co
     Optional<StoredTopicMessage> message = log.messageAt(position);
     if (message.isEmpty()) {
       group.inFlight.remove(position); // a newer one of its key has replaced it
-    } else if (group.options.maxDeliveries() == 0
+    } else if (group.options.deadLetterTopic().isEmpty()
         || deliveries < group.options.maxDeliveries()
         || !isGivenUp(next, group, log, position)) {
       handOut(group, message.get(), deliveries + 1, out);
@@ -280,7 +280,11 @@ record ModelGroupView(ModelStore model, String topic, String name) implements Co
     return model.change(
         next -> {
           boolean held = holds(next, delivery);
-          if (held) {
+          GroupOptions options = group(next).options;
+          if (held && options.deadLetterTopic().isEmpty()) {
+            long backoff = options.backoffMillis(delivery.deliveries());
+            delay(next, delivery, backoff > 0 ? backoff : options.ackDeadlineMillis());
+          } else if (held) {
             giveUp(next, group(next), next.topic(topic), delivery.position());
           }
           return held;

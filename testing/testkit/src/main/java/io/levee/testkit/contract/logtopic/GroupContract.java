@@ -157,13 +157,41 @@ public abstract class GroupContract extends LogContractCase {
   }
 
   @Test
-  void withoutADeadLetterTopicItIsOnlyCounted() {
+  void withoutADeadLetterTopicAMessageOutlastsItsDeliveryLimit() {
     ConsumerGroup mailer = events.createGroup(MAILER, ONE.givingUpAfter(1));
     poll(mailer);
     mailer.retry(List.of(1L), 0);
 
+    assertThat(poll(mailer)).containsExactly("1*2");
+    assertThat(mailer.info().givenUp()).isZero();
+  }
+
+  @Test
+  void withoutADeadLetterTopicARejectedMessageIsKeptUntilTheGroupGetsOne() {
+    ConsumerGroup mailer = events.createGroup(MAILER, ONE);
+    assertThat(mailer.reject(mailer.poll(1).messages().get(0))).isTrue();
+    assertThat(poll(mailer)).isEmpty();
+    assertThat(mailer.info().committed()).isZero();
+    pass(30_000);
+    Delivery second = mailer.poll(1).messages().get(0);
+    assertThat(second).extracting(Delivery::position, Delivery::deliveries).containsExactly(1L, 2);
+
+    Topic dead = store.topics().create("dead", TopicOptions.KEEP_ALL);
+    mailer.alter(ONE.givingUpAfter(5).deadLetteringTo("dead"));
+    mailer.reject(second);
+
+    assertThat(all(dead)).containsExactly("1 a");
     assertThat(poll(mailer)).containsExactly("2*1");
-    assertThat(mailer.info().givenUp()).isEqualTo(1);
+  }
+
+  @Test
+  void withoutADeadLetterTopicARejectedMessageFollowsTheBackoff() {
+    ConsumerGroup mailer = events.createGroup(MAILER, ONE.backingOff(List.of(1_000L)));
+    mailer.reject(mailer.poll(1).messages().get(0));
+    pass(999);
+    assertThat(poll(mailer)).isEmpty();
+    pass(1);
+    assertThat(poll(mailer)).containsExactly("1*2");
   }
 
   @Test
