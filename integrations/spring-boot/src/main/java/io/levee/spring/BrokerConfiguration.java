@@ -4,7 +4,6 @@ import io.levee.activemq.BrokerSupervisor;
 import io.levee.activemq.LeveePersistenceAdapter;
 import java.io.File;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.apache.activemq.broker.BrokerService;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -37,10 +36,7 @@ final class BrokerConfiguration {
       throw new InvalidConfigurationPropertyValueException(
           "levee.directory",
           directory,
-          "Set levee.directory to the directory for the messages, or set levee.enabled=false."
-              + UnknownProperties.in(environment).stream()
-                  .map(report -> " " + report)
-                  .collect(Collectors.joining()));
+          "Set levee.directory to the directory for the messages, or set levee.enabled=false.");
     }
     LeveePersistenceAdapter store = new LeveePersistenceAdapter();
     store.setOtherBroker("refuse"); // levee.other-broker is bound afterwards

@@ -75,7 +75,7 @@ class BrokerConnection {
           url,
           "With replication, only the leader runs a broker. Set spring.activemq.broker-url to the"
               + " connectors of all nodes, such as"
-              + " failover:(tcp://mq1:61616,tcp://mq2:61616,tcp://mq3:61616)?maxReconnectDelay=100.");
+              + " failover:(tcp://mq1:61616,tcp://mq2:61616,tcp://mq3:61616)?maxReconnectDelay=100&jms.sendTimeout=120000.");
     }
     if (!SOCKETS_ONLY.matcher(url).matches() || url.contains("connectionTimeout=")) {
       return url;

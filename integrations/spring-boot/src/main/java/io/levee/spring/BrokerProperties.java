@@ -9,4 +9,4 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 record BrokerProperties(
     @DefaultValue("levee") String name,
     @DefaultValue List<String> connectors,
-    @DefaultValue("false") boolean scheduler) {}
+    @DefaultValue("true") boolean scheduler) {}

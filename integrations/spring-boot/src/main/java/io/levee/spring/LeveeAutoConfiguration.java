@@ -14,6 +14,7 @@ import org.springframework.context.annotation.Import;
  * fails to start if:
  *
  * <ul>
+ *   <li>a {@code levee.*} property is unknown;
  *   <li>{@code levee.directory} is not set;
  *   <li>that directory holds KahaDB's files and no Levee store;
  *   <li>another open context in this JVM uses that directory;
@@ -21,8 +22,7 @@ import org.springframework.context.annotation.Import;
  *       levee.other-broker} is not {@code adopt}.
  * </ul>
  *
- * <p>If another process has the directory open, the start blocks until that process stops. An
- * unknown {@code levee.*} property is logged as a warning.
+ * <p>If another process has the directory open, the start blocks until that process stops.
  *
  * <p>If the application declares its own {@link BrokerService} or {@link
  * io.levee.activemq.BrokerSupervisor} bean, no broker is started. The health indicator and the
@@ -35,7 +35,7 @@ import org.springframework.context.annotation.Import;
     })
 @ConditionalOnBooleanProperty(name = "levee.enabled", matchIfMissing = true)
 @Import({
-  PropertyWarnings.class,
+  PropertyCheck.class,
   BrokerConfiguration.class,
   ConnectionConfiguration.class,
   ClusterClientConfiguration.class,

@@ -1,5 +1,7 @@
 package io.levee.spring;
 
+import static org.springframework.core.env.StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME;
+
 import io.levee.activemq.LeveeFileLocker;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.StoreQuota;
@@ -9,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
@@ -25,9 +28,25 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 final class UnknownProperties {
 
   private static final String PREFIX = "levee.";
-  private static final String NATIVE_DIRECTORY = "levee.native.dir";
-  private static final ConfigurationPropertyName CONNECTORS =
-      ConfigurationPropertyName.of("levee.broker.connectors");
+  private static final Set<String> SYSTEM_PROPERTIES =
+      Set.of("levee.native.dir", "levee.index", "levee.network.mount");
+
+  /** The variables that Kubernetes sets for each service whose name begins with "levee". */
+  private static final Pattern KUBERNETES_SERVICE =
+      Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT(_.+)?|PORT(_\\d+_.+)?)");
+
+  /** One file of properties may serve both starters. */
+  private static final List<String> OF_STORE_STARTER =
+      List.of(
+          "datasource.max-connections",
+          "datasource.max-wait",
+          "listener.auto-startup",
+          "listener.backoff");
+
+  private static final List<ConfigurationPropertyName> LISTS =
+      Stream.of("levee.broker.connectors", "levee.listener.backoff")
+          .map(ConfigurationPropertyName::of)
+          .toList();
 
   private static final ConfigurationPropertyName QUOTAS =
       ConfigurationPropertyName.of("levee.store-quotas");
@@ -43,6 +62,7 @@ final class UnknownProperties {
   private static final List<String> KNOWN =
       Stream.of(
               Stream.of("enabled"),
+              OF_STORE_STARTER.stream(),
               components("broker.", BrokerProperties.class),
               components("archive.", ArchiveProperties.class),
               properties(LeveePersistenceAdapter.class),
@@ -56,19 +76,37 @@ final class UnknownProperties {
 
   /** Returns one message for each such property. */
   static List<String> in(ConfigurableEnvironment environment) {
-    return environment.getPropertySources().stream().flatMap(UnknownProperties::reports).toList();
+    List<EnumerablePropertySource<?>> sources =
+        environment.getPropertySources().stream().flatMap(UnknownProperties::enumerable).toList();
+    return sources.stream()
+        .flatMap(
+            source ->
+                Arrays.stream(source.getPropertyNames())
+                    .filter(key -> key.matches("(?i)levee[._-].+") && !isBound(key, source))
+                    .filter(key -> !isEmptyGroup(key, source) && !isPlaceholder(key, sources))
+                    .flatMap(key -> report(key, source).stream()))
+        .toList();
   }
 
-  private static Stream<String> reports(PropertySource<?> source) {
+  private static Stream<EnumerablePropertySource<?>> enumerable(PropertySource<?> source) {
     if (source instanceof CompositePropertySource composite) {
-      return composite.getPropertySources().stream().flatMap(UnknownProperties::reports);
+      return composite.getPropertySources().stream().flatMap(UnknownProperties::enumerable);
     }
-    if (!(source instanceof EnumerablePropertySource<?> enumerable)) {
-      return Stream.empty();
-    }
-    return Arrays.stream(enumerable.getPropertyNames())
-        .filter(key -> key.matches("(?i)levee[._-].+") && !isBound(key, source))
-        .flatMap(key -> report(key, source).stream());
+    return source instanceof EnumerablePropertySource<?> names ? Stream.of(names) : Stream.empty();
+  }
+
+  /** YAML makes a property of a heading whose entries are commented out. */
+  private static boolean isEmptyGroup(String key, PropertySource<?> source) {
+    return String.valueOf(source.getProperty(key)).isEmpty()
+        && KNOWN.stream().anyMatch(name -> (PREFIX + name).startsWith(key + "."));
+  }
+
+  /** Whether another property uses it, as in {@code levee.node-id=${LEVEE_NODE}}. */
+  private static boolean isPlaceholder(String key, List<EnumerablePropertySource<?>> sources) {
+    Pattern use = Pattern.compile("(?i)\\$\\{" + key.replaceAll("[^A-Za-z0-9]", ".") + "[:}]");
+    return sources.stream()
+        .flatMap(source -> Arrays.stream(source.getPropertyNames()).map(source::getProperty))
+        .anyMatch(value -> value instanceof String text && use.matcher(text).find());
   }
 
   /** Asks Spring Boot about a source with only this key, so that its relaxed rules decide. */
@@ -80,7 +118,9 @@ final class UnknownProperties {
                 ? new SystemEnvironmentPropertySource(source.getName(), entry)
                 : new MapPropertySource(source.getName(), entry));
     return (key.matches(".*\\d[]_]?")
-            && single.containsDescendantOf(CONNECTORS) == ConfigurationPropertyState.PRESENT)
+            && LISTS.stream()
+                .map(single::containsDescendantOf)
+                .anyMatch(ConfigurationPropertyState.PRESENT::equals))
         || isOfQuota(single)
         || KNOWN.stream()
             .map(name -> ConfigurationPropertyName.of(PREFIX + name))
@@ -100,25 +140,26 @@ final class UnknownProperties {
   }
 
   private static Optional<String> report(String key, PropertySource<?> source) {
-    String start =
-        "Levee ignores the unknown property '%s' in %s.".formatted(key, source.getName());
-    if (key.equals(NATIVE_DIRECTORY)) {
+    String start = "Levee does not know the property '%s' in %s.".formatted(key, source.getName());
+    if (SYSTEM_PROPERTIES.contains(key)) {
       return System.getProperty(key) != null
           ? Optional.empty()
-          : Optional.of(start + " It works only as a system property: -D" + key + "=DIRECTORY.");
+          : Optional.of(start + " It works only as a system property: -D" + key + "=VALUE.");
     }
     String typed = key.substring(PREFIX.length());
-    if (key.regionMatches(true, 0, PREFIX, 0, PREFIX.length())) {
+    boolean variable = source instanceof SystemEnvironmentPropertySource;
+    boolean system = source.getName().equals(SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
+    if (key.regionMatches(true, 0, PREFIX, 0, PREFIX.length()) && !system) {
       return Optional.of(
           start
               + Spelling.nearest(typed, KNOWN)
                   .or(() -> Spelling.overlapping(typed, KNOWN))
                   .map(name -> " Did you mean '" + PREFIX + name + "'?")
-                  .orElse(" Remove it, or look up the name in Levee's spring-boot.md."));
+                  .orElse(""));
     }
-    // Only near misses: scripts and Kubernetes set variables such as LEVEE_SERVICE_HOST.
-    boolean variable = source instanceof SystemEnvironmentPropertySource;
+    // Only near misses: scripts and builds set names such as LEVEE_JAVA_OPTS for other programs.
     return Spelling.nearest(typed, KNOWN)
+        .filter(name -> !KUBERNETES_SERVICE.matcher(key).matches())
         .map(name -> PREFIX + name)
         .map(name -> variable ? name.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_") : name)
         .map(name -> start + " Did you mean '" + name + "'?");

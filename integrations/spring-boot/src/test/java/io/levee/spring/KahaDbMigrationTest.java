@@ -57,10 +57,7 @@ final class KahaDbMigrationTest {
 
     application
         .withUserConfiguration(Example.class)
-        .withPropertyValues(
-            "levee.directory=" + directory.resolve("levee"),
-            "levee.broker.scheduler=true",
-            "old.data=" + data)
+        .withPropertyValues("levee.directory=" + directory.resolve("levee"), "old.data=" + data)
         .run(
             context -> {
               assertThat(context.getBean(JmsTemplate.class).receiveAndConvert("orders"))

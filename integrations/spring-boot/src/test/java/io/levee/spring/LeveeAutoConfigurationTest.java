@@ -18,7 +18,6 @@ import org.apache.activemq.broker.BrokerService;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.health.contributor.Health;
@@ -26,8 +25,6 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.health.registry.HealthContributorRegistry;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jms.ResourceAllocationException;
@@ -82,7 +79,7 @@ final class LeveeAutoConfigurationTest {
     application(
             "levee.broker.name=shop",
             "levee.broker.connectors=tcp://127.0.0.1:0",
-            "levee.broker.scheduler=true")
+            "levee.broker.scheduler=false")
         .withBean(BrokerCustomizer.class, () -> broker -> broker.setAdvisorySupport(false))
         .run(
             context -> {
@@ -95,7 +92,7 @@ final class LeveeAutoConfigurationTest {
               assertThat(context.getBean(JmsTemplate.class).receiveAndConvert("orders"))
                   .isEqualTo("over TCP");
               assertThat(broker.getBrokerName()).isEqualTo("shop");
-              assertThat(broker.isSchedulerSupport()).isTrue();
+              assertThat(broker.isSchedulerSupport()).isFalse();
               assertThat(broker.isAdvisorySupport()).isFalse();
               assertThat(Files.createDirectories(broker.getTmpDataDirectory().toPath()))
                   .isDirectory();
@@ -201,18 +198,39 @@ final class LeveeAutoConfigurationTest {
             context ->
                 assertThat(context)
                     .getFailure()
-                    .rootCause()
                     .hasMessageContainingAll("'levee.directroy'", "mean 'levee.directory'?"));
   }
 
   @Test
-  @ExtendWith(OutputCaptureExtension.class)
-  @Tag("slow")
-  void aMistypedPropertyIsLoggedAndTheApplicationStarts(CapturedOutput log) {
+  void aMistypedPropertyFailsTheStartBeforeAStoreIsCreated() {
     application("levee.disk-reserv=1gb")
-        .run(context -> assertThat(health(context).getStatus()).isEqualTo(Status.UP));
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasMessageContaining("Did you mean 'levee.disk-reserve'?"));
 
-    assertThat(log).containsOnlyOnce("Did you mean 'levee.disk-reserve'?");
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  @Tag("slow")
+  void aDelayedMessageWaitsByDefault() {
+    application()
+        .run(
+            context -> {
+              JmsTemplate jms = context.getBean(JmsTemplate.class);
+              jms.convertAndSend(
+                  "orders",
+                  "in an hour",
+                  message -> {
+                    message.setLongProperty("AMQ_SCHEDULED_DELAY", 3_600_000);
+                    return message;
+                  });
+              jms.convertAndSend("orders", "now");
+
+              assertThat(jms.receiveAndConvert("orders")).isEqualTo("now");
+            });
   }
 
   @Test

@@ -54,7 +54,7 @@ final class UnknownPropertiesTest {
   void aMistypedPropertyIsReportedWithTheLikelyName(String typed, String meant) {
     assertThat(inFile(typed))
         .containsExactly(
-            "Levee ignores the unknown property '%s' in a file. Did you mean '%s'?"
+            "Levee does not know the property '%s' in a file. Did you mean '%s'?"
                 .formatted(typed, meant));
   }
 
@@ -81,6 +81,7 @@ final class UnknownPropertiesTest {
         "levee.use-lock",
         "levee.locker.lock-acquire-sleep-interval",
         "levee.purge-recovered-xa-transaction-strategy",
+        "levee.listener.backoff[1]",
         "leveeing.depth",
         "levee-shop.port"
       })
@@ -99,6 +100,9 @@ final class UnknownPropertiesTest {
         "LEVEE_STORE",
         "LEVEE_SERVICE_HOST",
         "LEVEE_PORT",
+        "LEVEE_ARCHIVE_DIRECTORY",
+        "LEVEE_DATASOURCE_MAX_CONNECTIONS",
+        "LEVEE_REPLICATION_BIND_ADDRESS_PORT",
         "LEVEE_PORT_61616_TCP_ADDR"
       })
   void relaxedAndUnrelatedVariablesAreNotReported(String key) {
@@ -107,15 +111,55 @@ final class UnknownPropertiesTest {
 
   @Test
   void aPropertyWithoutALikelyNameIsStillReported() {
-    assertThat(inFile("levee.colour")).singleElement().asString().contains("Remove it");
+    assertThat(inFile("levee.colour")).singleElement().asString().endsWith("in a file.");
     assertThat(inFile("levee.$%[")).hasSize(1);
     assertThat(inFile("levee.store-quotas[0].limt")).hasSize(1);
   }
 
   @Test
-  void everyPropertyInTheMetadataIsKnown() throws IOException {
+  void aSystemPropertyIsReportedOnlyIfItIsMistyped() {
+    Map<String, Object> set = Map.of("levee.seed", "1", "levee.disk-reserv", "1gb");
+
+    assertThat(reports(new MapPropertySource("systemProperties", set)))
+        .singleElement()
+        .asString()
+        .endsWith("mean 'levee.disk-reserve'?");
+  }
+
+  @Test
+  void leveesSystemPropertiesWorkOnlyAsSuch() {
+    String key = "levee.network.mount";
+    assertThat(inFile(key)).singleElement().asString().contains("-D" + key);
+    System.setProperty(key, "false");
+    try {
+      assertThat(reports(new MapPropertySource("systemProperties", Map.of(key, "false"))))
+          .isEmpty();
+    } finally {
+      System.clearProperty(key);
+    }
+  }
+
+  @Test
+  void aNameThatAPlaceholderUsesIsNotReported() {
+    Map<String, Object> set = Map.of("LEVEE_NODE", "a", "LEVEE_NODE_ID", "${LEVEE_NODE:b}");
+
+    assertThat(asVariable("LEVEE_NODE")).hasSize(1);
+    assertThat(reports(new SystemEnvironmentPropertySource("systemEnvironment", set))).isEmpty();
+  }
+
+  @Test
+  void anEmptyYamlHeadingIsNotReported() {
+    assertThat(reports(new MapPropertySource("a file", Map.of("levee.archive", "")))).isEmpty();
+    assertThat(inFile("levee.archive")).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"spring-boot", "spring-boot-store"})
+  void everyPropertyInTheMetadataIsKnown(String starter) throws IOException {
     String metadata =
-        Files.readString(Path.of("src/main/resources/META-INF/spring-configuration-metadata.json"));
+        Files.readString(
+            Path.of(
+                "..", starter, "src/main/resources/META-INF/spring-configuration-metadata.json"));
 
     assertThat(Pattern.compile("\"name\": \"(.+)\"").matcher(metadata).results())
         .isNotEmpty()

@@ -1,5 +1,6 @@
 package io.levee.spring;
 
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
@@ -9,19 +10,25 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /**
- * Warns of {@code levee.*} properties that have no effect, before the broker can fail or block. It
- * does not fail the start, because an application may use such names for its own purposes.
+ * Fails the start on an unknown {@code levee.*} property, before the store is opened. A typo would
+ * otherwise switch off an archive or replication unnoticed.
  */
-final class PropertyWarnings implements BeanFactoryPostProcessor {
+final class PropertyCheck implements BeanFactoryPostProcessor {
 
-  private static final Logger LOG = LoggerFactory.getLogger(PropertyWarnings.class);
+  private static final Logger LOG = LoggerFactory.getLogger(PropertyCheck.class);
   private static final String DIRECTORY = "levee.directory";
 
   @Override
   public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
     ConfigurableEnvironment environment =
         beans.getBean("environment", ConfigurableEnvironment.class);
-    UnknownProperties.in(environment).forEach(report -> LOG.warn("{}", report));
+    List<String> unknown = UnknownProperties.in(environment);
+    if (!unknown.isEmpty()) {
+      throw new IllegalStateException(
+          String.join(" ", unknown)
+              + " Correct or remove each name; Levee's spring-boot.md lists the properties. Give"
+              + " the application's own settings another prefix.");
+    }
 
     BeanFactory parent = beans.getParentBeanFactory();
     if (parent != null && parent.containsBean("leveeBrokerSlot")) {
