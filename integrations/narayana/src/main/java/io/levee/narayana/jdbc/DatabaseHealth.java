@@ -66,6 +66,7 @@ public final class DatabaseHealth {
    * branch, and leaves the process list, before InnoDB lets go. A commit or rollback in between
    * reports success, but the branch keeps its locks, and is listed again only after a restart.
    * Without the PROCESS privilege nothing shows the end of that moment, so the hold is timed.
+   * Recovery keeps the decision in any case; the hold spares the server that restart.
    */
   synchronized void holdBack(Xid branch) {
     dropExpiredHolds();

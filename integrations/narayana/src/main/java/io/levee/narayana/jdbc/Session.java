@@ -59,6 +59,11 @@ public final class Session {
     return replica;
   }
 
+  /** Returns whether a commit of another session's branch can succeed without any effect. */
+  public boolean mayConfirmFalsely() {
+    return dialect == Dialect.MARIADB;
+  }
+
   public boolean isSameServer(Location other) {
     return !location.instance().isEmpty() && location.instance().equals(other.instance());
   }

@@ -9,6 +9,7 @@ import io.levee.narayana.recovery.Problems.Kind;
 import io.levee.narayana.recovery.Problems.Problem;
 import io.levee.store.BranchId;
 import io.levee.store.worker.ConsumerLog;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -32,12 +33,14 @@ final class DatabasePass {
   private final List<Survey> surveys;
   private final Set<Uid> decisions;
   private final Path log;
+  private final KeptDecisions kept;
 
   /** {@code decisions} must be listed first, so that their branches were prepared before. */
   DatabasePass(List<DatabaseWatch> databases, String node, Set<Uid> decisions, Path log) {
     this.databases = databases;
     this.decisions = decisions;
     this.log = log;
+    kept = new KeptDecisions(log);
     surveys = databases.stream().flatMap(db -> Survey.take(db, node, decisions).stream()).toList();
   }
 
@@ -116,6 +119,9 @@ final class DatabasePass {
       return;
     }
     try {
+      if (survey.connection().session().mayConfirmFalsely()) {
+        kept.keep(branch.xid());
+      }
       survey.connection().commit(survey.branches().get(id));
       branch.committed();
       ConsumerLog.info("Committed the XA branch %s in %s.".formatted(id, survey.database().name()));
@@ -125,6 +131,10 @@ final class DatabasePass {
       } else {
         problems.put(id, refusal("commit", id, survey, e));
       }
+    } catch (IOException e) {
+      String message =
+          "Cannot commit the XA branch %s until %s is writable: %s".formatted(id, log, e);
+      problems.put(id, new Problem(Kind.FAILED, message));
     }
   }
 
@@ -200,21 +210,24 @@ final class DatabasePass {
     return new Problem(surveys.size() == databases.size() ? Kind.BLOCKED : Kind.WAITING, message);
   }
 
-  /** Rolls back the branches without a decision. */
-  void rollBackOrphans() throws ObjectStoreException {
+  /** Completes the branches that no log entry awaits. */
+  void completeOrphans() throws ObjectStoreException {
     for (Survey survey : surveys) {
       for (BranchId id : survey.branches().keySet()) {
         if (visited.add(id)) {
-          rollBackIfOrphan(id, survey);
+          completeIfOrphan(id, survey);
         }
       }
     }
   }
 
-  private void rollBackIfOrphan(BranchId id, Survey found) throws ObjectStoreException {
+  private void completeIfOrphan(BranchId id, Survey found) throws ObjectStoreException {
     String subject = "the XA branch %s in %s".formatted(id, found.database().name());
-    Uid transaction = Survey.transactionOf(found.branches().get(id).xid());
-    if (Decision.exists(transaction)) {
+    Xid xid = found.branches().get(id).xid();
+    Uid transaction = Survey.transactionOf(xid);
+    boolean decided = kept.has(xid);
+    String action = decided ? "commit" : "roll back";
+    if (!decided && Decision.exists(transaction)) {
       problems.put(
           id,
           new Problem(
@@ -229,7 +242,7 @@ final class DatabasePass {
             .filter(survey -> survey.branches().get(id).obstacle().isEmpty())
             .findFirst();
     if (able.isEmpty()) {
-      String message = "Cannot roll back " + subject;
+      String message = "Cannot " + action + " " + subject;
       problems.put(
           id,
           obstacle(id)
@@ -242,9 +255,17 @@ final class DatabasePass {
       return;
     }
     try {
-      rollBack(able.get(), able.get().branches().get(id), subject);
+      PreparedBranch branch = able.get().branches().get(id);
+      if (decided) {
+        able.get().connection().commit(branch);
+        ConsumerLog.warn(
+            "Committed %s again: the server had confirmed that without doing it."
+                .formatted(subject));
+      } else {
+        rollBack(able.get(), branch, subject);
+      }
     } catch (SQLException | XAException e) {
-      problems.put(id, refusal("roll back", id, able.get(), e));
+      problems.put(id, refusal(action, id, able.get(), e));
     }
   }
 

@@ -141,7 +141,7 @@ public final class Recovery {
         current = new DatabasePass(databases, node, decisions, log);
         scopes.keySet().retainAll(decisions);
         decisions.stream().filter(each -> isDue(each, scope)).forEach(this::tryReplay);
-        current.rollBackOrphans();
+        current.completeOrphans();
         publish(checks);
       } catch (ObjectStoreException | IOException | RuntimeException e) {
         ConsumerLog.error("XA recovery with the log in %s has failed.".formatted(log), e);

@@ -7,6 +7,7 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
@@ -25,6 +26,9 @@ final class HookedSource {
   volatile String url;
   volatile Hook before = method -> {};
   volatile Hook after = method -> {};
+
+  /** The XA methods that report success without reaching the server. */
+  volatile Predicate<String> skipped = method -> false;
 
   /** Replaces the plain statements of recovery. */
   volatile UnaryOperator<String> rewritten = sql -> sql;
@@ -85,7 +89,7 @@ final class HookedSource {
         XAResource.class,
         (self, method, arguments) -> {
           before.at(method.getName());
-          Object result = call(resource, method, arguments);
+          Object result = skipped.test(method.getName()) ? null : call(resource, method, arguments);
           after.at(method.getName());
           return result;
         });

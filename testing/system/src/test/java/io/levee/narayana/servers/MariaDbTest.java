@@ -171,6 +171,34 @@ final class MariaDbTest extends DatabaseEventsContract<MariaDbServer> {
     assertThat(killsAtCompletions).singleElement(INTEGER).isGreaterThanOrEqualTo(3);
   }
 
+  /** After a false commit, the server lists the branch again only once it has restarted. */
+  @Test
+  void aBranchIsCommittedAgainIfItIsListedAfterItsCommit() throws Exception {
+    crashAtTheCommit(false);
+    AtomicBoolean confirmed = new AtomicBoolean();
+    shop.skipped =
+        method ->
+            method.equals("commit")
+                ? !confirmed.getAndSet(true)
+                : method.equals("recover") && confirmed.get();
+    catalogue.skipped = method -> method.equals("recover");
+    try {
+      startNarayana();
+      await().until(() -> decisions().isEmpty());
+      stopNarayana();
+    } finally {
+      shop.skipped = method -> false;
+      catalogue.skipped = method -> false;
+    }
+    assertThat(prepared()).isOne();
+
+    server.stop();
+    server.start();
+    startNarayana();
+
+    assertBooked(1);
+  }
+
   /** With such a URL the driver reconnects by itself, also to the other server. */
   @Test
   void aFailoverUrlCostsNoAttemptAndLogsTheRightServer() throws Exception {
