@@ -125,6 +125,16 @@ public final class SpringTransactions {
       }
     }
 
+    /** Only a job: other work may have received through JMS, and nothing would repeat it. */
+    @Override
+    public void commitJob() throws Exception {
+      resume();
+      if (TransactionSynchronizationManager.isSynchronizationActive()) {
+        TransactionSynchronizationManager.registerSynchronization(new EarlyJmsCommit(transaction));
+      }
+      commit();
+    }
+
     @Override
     public void commit() throws Exception {
       resume();

@@ -90,6 +90,18 @@ final class LocalJmsJobTest extends XaConsumerCase {
     assertCommitted(1);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"handler", "listener", "flush"})
+  void aJobThatIsASpringTransactionCommitsItsSendsFirst(String sender) throws Exception {
+    narayana.close();
+    startNarayana();
+    try {
+      aJobIsRepeatedIfItsLocalCommitFails(sender);
+    } finally {
+      useTheDefault();
+    }
+  }
+
   @Test
   void transactRollsBackIfItsLocalCommitFails() throws Exception {
     failNextCommit.set(true);
