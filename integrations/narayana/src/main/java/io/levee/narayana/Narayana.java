@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -154,7 +155,8 @@ public final class Narayana implements AutoCloseable {
      * such methods. Either way, they share one persistence context.
      *
      * <p>The default is on if the class path has {@code spring-orm} but not {@code spring-jms}. In
-     * a Spring transaction, a locally transacted {@code JmsTemplate} sends only after the commit.
+     * a Spring transaction, a locally transacted {@code JmsTemplate} sends only at its end: before
+     * the commit of a job, and after that of {@code transact}.
      *
      * @throws IllegalStateException if {@code enabled} without Spring 6 or later
      */
@@ -210,7 +212,7 @@ public final class Narayana implements AutoCloseable {
      *     application has a Narayana of its own
      */
     public Narayana start() throws IOException {
-      Files.createDirectories(log);
+      createLog();
       Narayana narayana = new Narayana(this, log.toRealPath());
       try {
         narayana.recover(this);
@@ -223,6 +225,18 @@ public final class Narayana implements AutoCloseable {
         throw e;
       }
       return narayana;
+    }
+
+    /** Its entries name database servers and users, so it is closed to other users. */
+    private void createLog() throws IOException {
+      if (log.getFileSystem().supportedFileAttributeViews().contains("posix")
+          && !Files.isDirectory(log)) {
+        Files.createDirectories(log.getParent());
+        Files.createDirectories(
+            log,
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxrwx---")));
+      }
+      Files.createDirectories(log);
     }
   }
 

@@ -18,7 +18,9 @@ import jakarta.transaction.Synchronization;
 import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -37,6 +39,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Transactions over a store and a database. BookOrdersTest covers crash recovery. */
@@ -188,6 +192,14 @@ final class NarayanaTest {
     writeBoth();
     narayana.transactionManager().commit();
     assertBothHold(1);
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void otherUsersCannotReadTheLog() throws IOException {
+    assertThat(
+            PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve("log"))))
+        .endsWith("---");
   }
 
   @Test

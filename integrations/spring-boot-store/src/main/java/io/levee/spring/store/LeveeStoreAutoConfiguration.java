@@ -84,7 +84,8 @@ public final class LeveeStoreAutoConfiguration {
 
   @Bean
   @ConditionalOnMissingBean(MessageStore.class)
-  LevelDbMessageStore leveeMessageStore(ServiceDirectory directory, StoreOptions options) {
+  LevelDbMessageStore leveeMessageStore(ServiceDirectory directory, StoreOptions options)
+      throws IOException {
     return directory.openStore(options);
   }
 

@@ -4,6 +4,7 @@ import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.engine.directory.PrivateFiles;
 import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.store.StoreException;
 import java.io.IOException;
@@ -73,7 +74,10 @@ final class ServiceDirectory implements AutoCloseable {
         .anyMatch(source -> source != null && source.containsProperty("levee.directory"));
   }
 
-  LevelDbMessageStore openStore(StoreOptions options) {
+  LevelDbMessageStore openStore(StoreOptions options) throws IOException {
+    if (options.createIfMissing().orElse(true)) {
+      PrivateFiles.createDirectories(path);
+    }
     try {
       return LevelDbMessageStore.open(
           path.resolve(BrokerLayout.STORE),

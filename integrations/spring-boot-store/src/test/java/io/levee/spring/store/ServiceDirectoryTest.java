@@ -9,8 +9,11 @@ import io.levee.store.MessageStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +39,17 @@ final class ServiceDirectoryTest {
     assertThat(at(path).nodeId())
         .isEqualTo(at(path).nodeId())
         .isNotEqualTo(at(path.resolve("other")).nodeId());
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void otherUsersCannotReadANewDirectory() throws IOException {
+    Path service = path.resolve("data/levee");
+
+    at(service).openStore(StoreOptions.DEFAULT).close();
+
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(service)))
+        .endsWith("---");
   }
 
   @Test
