@@ -5,6 +5,7 @@ import io.levee.activemq.failover.Clients;
 import io.levee.activemq.failover.InactivityTimeouts;
 import io.levee.activemq.failover.ReconnectFilter;
 import io.levee.activemq.fanout.FanOutFilter;
+import io.levee.activemq.lifecycle.StoreLifecycle;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.migration.UnknownNoLocal;
@@ -44,10 +45,12 @@ final class AdapterFilters {
       StoreHandle handle,
       LeaderFence.Leader leader,
       BooleanSupplier strictXaSends,
-      Supplier<Optional<Duration>> inactivityTimeout) {
+      Supplier<Optional<Duration>> inactivityTimeout,
+      StoreLifecycle lifecycle) {
     Clients clients = new Clients(handle);
     List<BrokerPlugin> all = new ArrayList<>();
-    all.add((Own) next -> belowPlugins(next, handle, clients, strictXaSends));
+    all.add(
+        (Own) next -> lifecycle.guardMigration(belowPlugins(next, handle, clients, strictXaSends)));
     all.addAll(userPlugins(broker));
     all.add(
         (Own)

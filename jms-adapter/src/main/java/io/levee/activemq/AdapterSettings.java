@@ -39,7 +39,7 @@ abstract class AdapterSettings extends ArchiveSettings {
           .withMaxTransactionBytes(MAX_TRANSACTION_BYTES);
 
   private Optional<PersistenceAdapter> copyFrom = Optional.empty();
-  private boolean retireCopyFrom;
+  private Optional<Boolean> retireCopyFrom = Optional.empty();
   private List<Path> copyFromIgnores = List.of();
   private Optional<Boolean> createIfMissing = Optional.empty();
   private InDoubt inDoubt = InDoubt.KEEP;
@@ -131,12 +131,13 @@ abstract class AdapterSettings extends ArchiveSettings {
   }
 
   /**
-   * Whether to retire the store in {@code copyFrom} once it is copied: from then on, a broker that
-   * is configured for it, or for KahaDB in the default directory, refuses to start. Nothing is
-   * deleted. The default is false.
+   * Sets when the store in {@code copyFrom} is retired. From then on, a broker that is configured
+   * for it, or for KahaDB in the default directory, refuses to start. Nothing is deleted. Unset,
+   * that happens just before the first commit of a client; with true, as soon as it is copied; with
+   * false, never.
    */
   public void setRetireCopyFrom(boolean retire) {
-    retireCopyFrom = retire;
+    retireCopyFrom = Optional.of(retire);
   }
 
   /**
@@ -156,14 +157,14 @@ abstract class AdapterSettings extends ArchiveSettings {
     return copyFromIgnores;
   }
 
-  final boolean retiresCopyFrom() {
+  final Optional<Boolean> retireCopyFrom() {
     return retireCopyFrom;
   }
 
   /**
-   * Sets whether the broker creates a store if it finds none. Set it to false after the first
-   * start, so that an unmounted disk stops the broker. Unset, it creates one unless the archive
-   * shows that a broker of this name had one. A node may always copy the store of its cluster.
+   * Sets whether the broker creates a store if it finds none. Unset, it creates one only if it has
+   * never had one. Set it to true for one deliberate new start. A node may always copy the store of
+   * its cluster.
    */
   public void setCreateIfMissing(boolean create) {
     createIfMissing = Optional.of(create);

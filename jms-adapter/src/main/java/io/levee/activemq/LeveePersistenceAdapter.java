@@ -7,6 +7,7 @@ import io.levee.activemq.jmx.AdapterMBean;
 import io.levee.activemq.jmx.BranchControl;
 import io.levee.activemq.lifecycle.ExpectedStore;
 import io.levee.activemq.lifecycle.FailureReporter;
+import io.levee.activemq.lifecycle.OutdatedStore;
 import io.levee.activemq.lifecycle.StartSettings;
 import io.levee.activemq.lifecycle.StoreLifecycle;
 import io.levee.activemq.lifecycle.StoreOpening;
@@ -245,6 +246,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     if (!isUseLock() || getLocker() instanceof SharedFileLocker || !expectedStore().isMissing()) {
       expectedStore().require();
       StoreOpening.requireWritable(home());
+      expectedStore().remember(); // also as a standby, which may never open the store
     }
     if (isUseLock()) {
       getLocker().configure(this);
@@ -252,7 +254,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   }
 
   private ExpectedStore expectedStore() {
-    return new ExpectedStore(startSettings(), createIfMissing(), lifecycle.deletesAtStart());
+    return new ExpectedStore(startSettings(), brokerService, lifecycle.deletesAtStart());
   }
 
   private void startNode() throws IOException {
@@ -262,7 +264,9 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     Locker locker = getLocker();
     boolean customLocker = !locker.equals(defaultLocker) && !(locker instanceof LeaderLocker);
     ReplicationRules.checkReplicated(startSettings(), customLocker, lifecycle.deletesAtStart());
+    OutdatedStore.refuseOrSetAside(startSettings(), brokerService, false);
     setLocker(node.start(settings, brokerService, brokerName, otherBroker()));
+    expectedStore().remember();
   }
 
   private Optional<Duration> inactivityTimeout() {
@@ -320,6 +324,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
           newJobSchedulers());
       handle.gate().setReopens(isOpenedAgainAfterFailures());
     }
+    expectedStore().remember();
     handle.transactions().resolveAtStart();
     handle.opened().sequence().start();
     if (brokerService != null && brokerService.getRegionBroker() instanceof RegionBroker region) {
@@ -347,7 +352,8 @@ public final class LeveePersistenceAdapter extends AdapterSettings
         earlyBodyBytes(),
         copyFrom(),
         copyFromIgnores(),
-        retiresCopyFrom(),
+        retireCopyFrom(),
+        createIfMissing(),
         usage);
   }
 
@@ -430,7 +436,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     if (brokerService != null) {
       // The broker calls this just before it installs its plug-ins, whether it has started or not.
       AdapterFilters.install(
-          brokerService, handle, node, this::hasStrictXaSends, this::inactivityTimeout);
+          brokerService, handle, node, this::hasStrictXaSends, this::inactivityTimeout, lifecycle);
     }
     Optional<BrokerStores> open = handle.current();
     return open.isPresent() ? open.get().transactions() : new LazyTransactionStore(handle);

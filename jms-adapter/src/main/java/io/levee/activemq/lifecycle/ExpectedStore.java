@@ -1,9 +1,11 @@
 package io.levee.activemq.lifecycle;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.migration.UnusedCopy;
 import io.levee.activemq.schema.MigrationNotes;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.archive.files.ArchivedBrokers;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.engine.directory.Epoch;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,10 +15,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apache.activemq.broker.BrokerService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Decides whether a broker that finds no store may create one. Writes nothing. */
+/** Decides whether a broker that finds no store may create one, and records that it has one. */
 public final class ExpectedStore {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
@@ -25,13 +28,13 @@ public final class ExpectedStore {
   private static final long ARCHIVE_SECONDS = 20;
 
   private final StartSettings settings;
-  private final Optional<Boolean> createIfMissing;
+  private final StoreRecords records;
   private final boolean wipes;
 
-  /** {@code wipes} is the broker's {@code deleteAllMessagesOnStartup}. */
-  public ExpectedStore(StartSettings settings, Optional<Boolean> createIfMissing, boolean wipes) {
+  /** {@code broker} may be null. {@code wipes} is its {@code deleteAllMessagesOnStartup}. */
+  public ExpectedStore(StartSettings settings, BrokerService broker, boolean wipes) {
     this.settings = settings;
-    this.createIfMissing = createIfMissing;
+    this.records = new StoreRecords(broker, settings.storeDirectory());
     this.wipes = wipes;
   }
 
@@ -53,19 +56,15 @@ public final class ExpectedStore {
         : !name.matches("levee\\..*|\\..*|lost|lost\\+found|LOCK|LOG.*|OPTIONS-.*");
   }
 
-  /** Throws if the store is missing and must not be created. */
+  /** Throws if the store is missing and must not be created. Writes nothing. */
   public void require() throws IOException {
-    if (isMissingButExpected()) {
+    Optional<String> reason = whyExpected();
+    if (reason.isPresent()) {
       throw new IOException(
-          ("There is no store in %s, %s. Nothing was changed. Check the directory, and that its disk"
-                  + " is mounted, or restore the store. For a deliberate new start with an empty store,"
-                  + " set createIfMissing=true.")
-              .formatted(
-                  settings.storeDirectory(),
-                  createIfMissing.isPresent()
-                      ? "and createIfMissing is false"
-                      : "but the archive in %s shows that broker '%s' had one"
-                          .formatted(archive(), settings.brokerName())));
+          ("There is no store in %s, but %s. Nothing was changed. Check the directory, and that its"
+                  + " disk is mounted, or restore the store. For a deliberate new start with an empty"
+                  + " store, set createIfMissing=true for that one start.")
+              .formatted(settings.storeDirectory(), reason.get()));
     }
   }
 
@@ -73,18 +72,58 @@ public final class ExpectedStore {
    * The options of a node. It may always copy its peers' store, so it decides when it knows them.
    */
   public StoreOptions nodeOptions() throws IOException {
-    return settings.options().withCreateIfMissing(!isMissingButExpected());
+    Optional<String> reason = whyExpected();
+    reason.ifPresent(
+        why ->
+            LOG.warn(
+                "There is no store in {}, but {}. This node will not found an empty cluster.",
+                settings.storeDirectory(),
+                why));
+    return settings.options().withCreateIfMissing(reason.isEmpty());
   }
 
-  private boolean isMissingButExpected() throws IOException {
+  /**
+   * Records the store if a broker has completed a start on it. The source of an unused copy has a
+   * mark of its own, which lets the broker go back and migrate again.
+   */
+  public void remember() {
+    Path store = settings.storeDirectory();
+    if (!isMissing()
+        && Files.exists(store.resolveSibling(BrokerLayout.NAME_FILE))
+        && !new UnusedCopy(store).exists()) {
+      records.write();
+    }
+  }
+
+  private Optional<String> whyExpected() throws IOException {
     if (!isMissing()) {
-      return false;
+      records.requireNotBeneathMount();
+      return Optional.empty();
     }
-    if (createIfMissing.isPresent()) {
-      return !createIfMissing.get();
+    if (settings.createIfMissing().orElse(wipes)) {
+      return Optional.empty();
     }
-    // The other broker of a new pair may have created and archived the store meanwhile.
-    return !wipes && settings.options().archive().isPresent() && wasArchived() && isMissing();
+    Optional<String> reason = records.lostMount();
+    if (reason.isEmpty() && settings.createIfMissing().isPresent()) {
+      reason = Optional.of("createIfMissing is false");
+    }
+    if (reason.isEmpty() && !migratesAgain()) {
+      reason = records.earlierStore();
+      if (reason.isEmpty() && settings.options().archive().isPresent() && wasArchived()) {
+        reason =
+            Optional.of(
+                "the archive in %s shows that broker '%s' had one"
+                    .formatted(archive(), settings.brokerName()));
+      }
+    }
+    // The other broker of a new pair may have created the store meanwhile.
+    return reason.filter(why -> isMissing());
+  }
+
+  private boolean migratesAgain() throws IOException {
+    return settings.copyFrom().isPresent()
+        && (new UnusedCopy(settings.storeDirectory()).exists()
+            || UnusedCopy.isRollback(settings.copyFrom().get()));
   }
 
   private Path archive() {

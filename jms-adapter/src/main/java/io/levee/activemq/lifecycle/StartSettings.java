@@ -22,7 +22,8 @@ import org.apache.activemq.usage.SystemUsage;
  * @param earlyBodyBytes the largest body for concurrent store and dispatch; negative for none
  * @param copyFrom the store to migrate from
  * @param copyFromIgnores directories whose journals the migration may leave unread
- * @param retireCopyFrom whether to retire that store once it is copied
+ * @param retireCopyFrom whether to retire that store at once, or never; empty for the first commit
+ * @param createIfMissing whether to create a missing store; empty if the broker never had one
  * @param usage the broker's limits, or null
  */
 public record StartSettings(
@@ -36,12 +37,13 @@ public record StartSettings(
     long earlyBodyBytes,
     Optional<PersistenceAdapter> copyFrom,
     List<Path> copyFromIgnores,
-    boolean retireCopyFrom,
+    Optional<Boolean> retireCopyFrom,
+    Optional<Boolean> createIfMissing,
     SystemUsage usage) {
 
   /** Refuses a retirement that would silently not happen. */
   public StartSettings {
-    if (retireCopyFrom && copyFrom.isEmpty()) {
+    if (retireCopyFrom.orElse(false) && copyFrom.isEmpty()) {
       throw new IllegalArgumentException(
           "retireCopyFrom needs copyFrom. Remove both if the old store is retired; otherwise set both.");
     }

@@ -3,13 +3,16 @@ package io.levee.activemq.lifecycle;
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.limit.ReportedSize;
+import io.levee.activemq.migration.FirstCommitFilter;
 import io.levee.activemq.migration.StoreCopy;
+import io.levee.activemq.migration.UnreadJournals;
 import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.xa.PreparedBranches;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.engine.directory.PrivateFiles;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
 import java.io.IOException;
@@ -20,6 +23,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +40,8 @@ public final class StoreLifecycle {
   private volatile boolean lostCommits; // later commits would hide the loss from a retry
   private volatile CursorReconciler unfinishedReopening;
   private volatile ReportedSize reportedSize;
-  private StoreCopy migration;
+  private volatile StoreCopy migration;
+  private volatile Runnable recordStore = () -> {};
   private boolean rewritten; // at this start, so the files no longer tell of the last stop
 
   /**
@@ -68,19 +73,25 @@ public final class StoreLifecycle {
     if (settings.copyFrom().isPresent()) {
       StoreCopy.requireSupported(settings.copyFrom().get());
     }
-    if (settings.retireCopyFrom() && wipeAtStart) {
+    if (settings.retireCopyFrom().orElse(false) && wipeAtStart) {
       throw new IOException(
           "retireCopyFrom cannot be used with deleteAllMessagesOnStartup, which discards the copy."
               + " Nothing was changed. Remove one of them.");
     }
+    Optional<Path> archive = settings.options().archive().map(options -> options.directory());
+    UnreadJournals unread = new UnreadJournals(broker, settings.copyFromIgnores(), archive);
+    if (!brokerName.isEmpty()) {
+      settings.otherBroker().admit(brokerName, storeDirectory.getParent());
+    }
+    OutdatedStore.refuseOrSetAside(settings, broker, wipeAtStart);
     if (settings.copyFrom().isPresent()
         && !wipeAtStart
         && ExpectedStore.isMissing(storeDirectory, false)) {
-      StoreCopy.requireNotCopied(settings.copyFrom().get(), broker);
+      StoreCopy.requireCopyable(settings.copyFrom().get(), broker, unread);
     }
-    Files.createDirectories(storeDirectory.getParent());
+    PrivateFiles.createDirectories(storeDirectory.getParent());
     if (!brokerName.isEmpty()) {
-      admit(settings); // before anything is deleted
+      nameForArchive(settings);
     }
     boolean wiped = wipeAtStart;
     rewritten = wiped;
@@ -94,11 +105,11 @@ public final class StoreLifecycle {
     BrokerStores stores = openStores(settings, failures);
     lostCommits = false;
     handle.attach(stores);
+    OutdatedStore.refuseIfRolledBack(storeDirectory); // the opening may have waited for the export
     if (settings.copyFrom().isPresent()) {
-      Optional<Path> archive = settings.options().archive().map(options -> options.directory());
-      migration =
-          new StoreCopy(stores, jobs, broker, settings.copyFromIgnores(), archive, stopping);
+      migration = new StoreCopy(stores, jobs, broker, unread, stopping);
       migration.run(settings.copyFrom().get(), storeDirectory, !wiped, settings.retireCopyFrom());
+      recordStore = new ExpectedStore(settings, broker, false)::remember;
     }
     if (!brokerName.isEmpty()) {
       OtherBroker.noteOpened(brokerName, storeDirectory.getParent());
@@ -109,12 +120,28 @@ public final class StoreLifecycle {
    * An archive's first base backup reads the broker's name as soon as the store opens, so the name
    * is noted before. Without the lock, another name may be that of a running broker, and stays.
    */
-  private static void admit(StartSettings settings) throws IOException {
+  private static void nameForArchive(StartSettings settings) throws IOException {
     Path directory = settings.storeDirectory().getParent();
-    settings.otherBroker().admit(settings.brokerName(), directory);
     if (settings.options().archive().isPresent()
         && (settings.waitForLock() || OtherBroker.isUnnamed(directory))) {
       OtherBroker.noteOpened(settings.brokerName(), directory);
+    }
+  }
+
+  /**
+   * Adds the filter that retires a migration's source, unless the store has opened without one. The
+   * broker can build its chain before the start, and mKahaDB makes it do so during the copy.
+   */
+  public Broker guardMigration(Broker next) {
+    return handle.current().isPresent() && migration == null
+        ? next
+        : new FirstCommitFilter(next, this::beforeClientCommit);
+  }
+
+  private void beforeClientCommit() throws IOException {
+    StoreCopy copy = migration;
+    if (copy != null && copy.awaitsFirstCommit()) {
+      copy.beforeFirstCommit(recordStore);
     }
   }
 

@@ -4,6 +4,7 @@ import io.levee.activemq.access.AdapterLog;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.engine.directory.PrivateFiles;
 import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
@@ -149,7 +150,7 @@ public final class StoreOpening {
   public static void requireWritable(Path directory) throws IOException {
     Path lock = directory.resolve("lock");
     try {
-      Files.createDirectories(directory);
+      PrivateFiles.createDirectories(directory);
       if (!Files.exists(lock)) {
         createIfMissing(lock);
       }

@@ -164,6 +164,11 @@ record FormerDirectory(Path path, List<Path> outside) {
     return mark;
   }
 
+  /** The checksum of what was last copied. */
+  Optional<String> marked() throws IOException {
+    return Optional.ofNullable(mark().getProperty("checksum"));
+  }
+
   /** Where it was copied to; empty when it was not, or was used since. */
   Optional<String> target() throws IOException {
     Properties mark = mark();

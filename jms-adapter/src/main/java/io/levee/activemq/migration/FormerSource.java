@@ -54,6 +54,9 @@ interface FormerSource extends AutoCloseable {
   /** Where the store was copied to; empty if it was not, or was used since. */
   Optional<String> target() throws IOException;
 
+  /** The checksum in the mark of a copy, whether or not the store was used since. */
+  Optional<String> marked() throws IOException;
+
   /** Records that the contents with {@code checksum} were copied, unless that is recorded. */
   void mark(String checksum, Path target) throws IOException;
 

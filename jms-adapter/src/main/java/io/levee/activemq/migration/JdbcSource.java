@@ -108,6 +108,11 @@ final class JdbcSource implements FormerSource {
   }
 
   @Override
+  public Optional<String> marked() throws IOException {
+    return marks.find(JdbcMarks.COPIED).map(JdbcMarks.Mark::checksum);
+  }
+
+  @Override
   public void mark(String copied, Path target) throws IOException {
     marks.copied(copied, target);
   }

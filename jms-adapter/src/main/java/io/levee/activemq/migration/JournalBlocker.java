@@ -26,10 +26,11 @@ import java.util.List;
  *   <li>a read-only file, for Windows and SMB, where a directory has no size
  * </ol>
  *
- * <p>None works where directories have no size and root may write to any file. There the journals
- * get another suffix, and a directory takes the name of the first, which KahaDB then cannot create.
+ * <p>The journals are then renamed, so that a copy of the store that lacks the marker delivers
+ * nothing either. No marker works where directories have no size and root may write to any file.
+ * There a directory takes the name of the first journal, which KahaDB then cannot create.
  *
- * <p>Renaming the store would let a broker create an empty one, and an unusable lock file would
+ * <p>Renaming the directory would let a broker create an empty one, and an unusable lock file would
  * make it wait forever.
  */
 final class JournalBlocker {
@@ -102,7 +103,9 @@ final class JournalBlocker {
       Path marker = prepare(store, notice, markers);
       delete(journal);
       Files.move(marker, journal, ATOMIC_MOVE);
+      DurableFiles.sync(store); // without the marker, KahaDB would rebuild its index from nothing
     }
+    setJournalsAside(store);
     DurableFiles.sync(store);
   }
 
@@ -121,6 +124,8 @@ final class JournalBlocker {
     }
     delete(unfinished);
     setJournalsAside(store);
+    Files.createDirectories(store.resolve("db-1.log"));
+    DurableFiles.sync(store);
     return Files.createDirectory(unfinished); // for isBlocked; KahaDB skips it
   }
 
@@ -138,8 +143,6 @@ final class JournalBlocker {
         Files.move(journal, journal.resolveSibling(journal.getFileName() + SET_ASIDE));
       }
     }
-    Files.createDirectories(store.resolve("db-1.log"));
-    DurableFiles.sync(store);
   }
 
   /** Makes the calls that KahaDB makes. */

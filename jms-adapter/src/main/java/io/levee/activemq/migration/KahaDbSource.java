@@ -92,6 +92,11 @@ final class KahaDbSource implements FormerSource {
   }
 
   @Override
+  public Optional<String> marked() throws IOException {
+    return directory().marked();
+  }
+
+  @Override
   public void mark(String checksum, Path target) throws IOException {
     if (!directory().isMarked(checksum)) {
       directory().mark(checksum, target);

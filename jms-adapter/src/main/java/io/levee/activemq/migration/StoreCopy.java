@@ -43,7 +43,8 @@ import org.slf4j.LoggerFactory;
  * <p>The new store records in its {@link MigrationNotes} that it is being copied to, and then the
  * checksum of what it has. What a copy has left that was cut off is deleted, and the next one
  * begins anew. The former store is marked as copied, and nobody else can open it until this is
- * closed. Its retirement keeps them out for good, and is noted too.
+ * closed. Its retirement keeps them out for good, at the latest before the first commit of a
+ * client.
  */
 public final class StoreCopy implements AutoCloseable {
 
@@ -64,25 +65,25 @@ public final class StoreCopy implements AutoCloseable {
   private final BooleanSupplier givenUp;
   private FormerSource source;
 
+  /** What must precede the first commit of a client; null if nothing is left. */
+  private volatile FirstCommitFilter.Listener due;
+
   /**
    * A copy into {@code stores} and {@code jobs}.
    *
    * @param broker the one that both stores are of, or null
-   * @param ignored directories whose journals may stay unread
-   * @param archive the directory of the new store's archive
    * @param givenUp whether it is to end
    */
   public StoreCopy(
       BrokerStores stores,
       StoredJobSchedulers jobs,
       BrokerService broker,
-      List<Path> ignored,
-      Optional<Path> archive,
+      UnreadJournals unread,
       BooleanSupplier givenUp) {
     this.stores = stores;
     this.broker = broker;
     this.jobs = jobs;
-    this.unread = new UnreadJournals(broker, ignored, archive);
+    this.unread = unread;
     this.givenUp = givenUp;
   }
 
@@ -133,7 +134,7 @@ public final class StoreCopy implements AutoCloseable {
 
   /** Refuses a source that cannot be copied. Compares names, because its jar may be missing. */
   public static void requireSupported(PersistenceAdapter former) throws IOException {
-    if (!isA(former, KAHADB) && !isA(former, Set.of(JDBC))) {
+    if (!isKahaDb(former) && !isA(former, Set.of(JDBC))) {
       throw new IOException(
           ("copyFrom takes a JDBC, KahaDB or mKahaDB store, not %s. Nothing was changed. Remove"
                   + " copyFrom, and forward the old store's queues from a second broker.")
@@ -142,20 +143,35 @@ public final class StoreCopy implements AutoCloseable {
   }
 
   /**
-   * Refuses a source whose messages are in a Levee store, for a broker that finds none. A store
-   * that the refused start had created would hide the same unmounted disk later.
+   * Refuses a source that is mistyped, or whose messages are in a Levee store, for a broker that
+   * finds none. A store that the refused start had created would hide the same unmounted disk
+   * later.
    */
-  public static void requireNotCopied(PersistenceAdapter former, BrokerService broker)
-      throws IOException {
+  public static void requireCopyable(
+      PersistenceAdapter former, BrokerService broker, UnreadJournals unread) throws IOException {
     try (FormerSource source = sourceOf(former, broker)) {
       if (source.exists() || source.isRetired()) {
         requireNotCopied(source, false);
+      } else {
+        requireNothingBeside(source, unread);
       }
     }
   }
 
-  private static FormerSource sourceOf(PersistenceAdapter former, BrokerService broker) {
-    return isA(former, KAHADB) ? new KahaDbSource(former, broker) : new JdbcSource(former, broker);
+  private static void requireNothingBeside(FormerSource missing, UnreadJournals unread)
+      throws IOException {
+    refuse(
+        unread
+            .around(missing, false)
+            .map(journals -> "%s in copyFrom has no data. %s".formatted(missing, journals)));
+  }
+
+  static boolean isKahaDb(PersistenceAdapter former) {
+    return isA(former, KAHADB);
+  }
+
+  static FormerSource sourceOf(PersistenceAdapter former, BrokerService broker) {
+    return isKahaDb(former) ? new KahaDbSource(former, broker) : new JdbcSource(former, broker);
   }
 
   static boolean isA(Object bean, Set<String> classNames) {
@@ -171,16 +187,22 @@ public final class StoreCopy implements AutoCloseable {
    * Copies what {@code former} has, unless that was done before or there is nothing.
    *
    * @param withMessages whether more than the scheduled messages is wanted
-   * @param retire whether to retire {@code former} once the copy is complete
+   * @param retire whether to retire {@code former} at once, or never; empty for the first commit
    */
   public void run(
-      PersistenceAdapter former, Path storeDirectory, boolean withMessages, boolean retire)
+      PersistenceAdapter former,
+      Path storeDirectory,
+      boolean withMessages,
+      Optional<Boolean> retire)
       throws Exception {
     source = sourceOf(former, broker);
     Optional<Bytes> state = note(STATE);
     boolean begun = state.equals(Optional.of(BEGUN));
     boolean copied = state.isPresent() && !begun;
-    boolean mustRetire = retire && note(RETIRED).isEmpty();
+    UnusedCopy unused = new UnusedCopy(storeDirectory);
+    boolean atOnce = retire.orElse(false);
+    boolean wanted = retire.orElse(withMessages);
+    boolean mustRetire = atOnce && note(RETIRED).isEmpty();
     boolean exists;
     try {
       exists = source.exists();
@@ -192,11 +214,18 @@ public final class StoreCopy implements AutoCloseable {
           "Starting without a check of {}, which was already copied. Remove copyFrom if that store is gone. {}",
           source,
           e.getMessage());
+      if (unused.exists()) {
+        due = wanted ? () -> retire(state.get().toUtf8(), storeDirectory) : unused::end;
+      }
       return;
     }
     // A retired store may have lost its files, but it still says that the messages are elsewhere.
     if (!exists && (copied || !source.isRetired())) {
       skipMissing(begun, copied, mustRetire);
+      if (wanted) {
+        unused.retireSource(broker);
+      }
+      unused.end();
       return;
     }
     if (copied && note(READ).isEmpty() && source.isStill(state.get().toUtf8())) {
@@ -206,13 +235,41 @@ public final class StoreCopy implements AutoCloseable {
     String checksum;
     if (copied && !(withMessages && canRepeat(state.get().toUtf8()))) {
       checksum = keep(state.get().toUtf8());
-      reportLeftBehind(retire && !source.isRetired());
+      reportLeftBehind(atOnce && !source.isRetired());
     } else {
       checksum = copyNow(withMessages, storeDirectory);
     }
     mark(checksum, storeDirectory);
-    if (retire) {
-      retire(checksum, storeDirectory, mustRetire);
+    if (!wanted) {
+      due = unused.exists() ? unused::end : null;
+    } else if (atOnce
+        || source.isRetired()
+        || (!unused.exists() && stores.gate().call(StoreCopy::isUsed))) {
+      retire(checksum, storeDirectory);
+    } else {
+      due = () -> retire(checksum, storeDirectory);
+    }
+    if (mustRetire) {
+      stores.gate().run(store -> MigrationNotes.write(store, RETIRED, Bytes.utf8(checksum)));
+    }
+  }
+
+  /** Whether {@link #beforeFirstCommit} has work to do. */
+  public boolean awaitsFirstCommit() {
+    return due != null;
+  }
+
+  /** Retires the source if that is due, and then runs {@code then}. Other callers wait for both. */
+  public synchronized void beforeFirstCommit(Runnable then) throws IOException {
+    if (due != null) {
+      try {
+        due.beforeClientCommit();
+      } catch (IOException e) {
+        LOG.error("Refusing a client's commit. {}", e.getMessage());
+        throw e;
+      }
+      then.run();
+      due = null;
     }
   }
 
@@ -296,15 +353,16 @@ public final class StoreCopy implements AutoCloseable {
       throw cannotRetire(
           "It has no data. Check its directory, and that its disk is mounted.", null);
     }
+    boolean gone = copied && !foundNothing();
+    if (!gone) {
+      requireNothingBeside(source, unread);
+    }
     LOG.warn(
         "Skipping the migration: {} has no data. {}",
         source,
-        copied && !foundNothing()
+        gone
             ? "Remove copyFrom if that store was copied and is gone."
-            : unread
-                .around(source, false)
-                .orElse(
-                    "If this broker had messages, stop it, and check that directory and its mount. Otherwise remove copyFrom."));
+            : "If this broker had messages, stop it, and check that directory and its mount. Otherwise remove copyFrom.");
   }
 
   private String keep(String checksum) throws IOException {
@@ -314,7 +372,7 @@ public final class StoreCopy implements AutoCloseable {
         requireUnused();
       }
       throw new IOException(
-          "%s has changed since the migration, or is a different store. Remove copyFrom to keep the messages of the Levee store, or move the Levee store away to migrate again."
+          "%s has changed since the migration, or is a different store. Remove copyFrom to keep the messages of the Levee store. To migrate again, move the Levee store away, and set createIfMissing=true for that one start."
               .formatted(subject(source)));
     }
     LOG.info("Skipping the migration: {} was already copied into this store", source);
@@ -334,6 +392,9 @@ public final class StoreCopy implements AutoCloseable {
           source);
     }
     String checksum = source.checksum();
+    if (withMessages) {
+      new UnusedCopy(storeDirectory).begin(checksum, source.roots());
+    }
     stores.gate().run(store -> MigrationNotes.write(store, STATE, Bytes.utf8(checksum)));
     return checksum;
   }
@@ -384,17 +445,12 @@ public final class StoreCopy implements AutoCloseable {
     recordRead(source.parts().keySet(), storeDirectory);
     if (withMessages && !copied.hasMoreThanJobs()) { // the jobs do not come from copyFrom
       LOG.warn(
-          "Copied {} from {}. If you expected more, stop the broker before clients use it, and"
-              + " {}. Otherwise set createIfMissing=false.",
+          "Copied {} from {}. If you expected more, stop the broker before clients use it, and {}.",
           copied,
           source,
-          nothing ? "correct copyFrom" : "follow 'Give up a failed migration' in rollback.md");
+          nothing ? "correct copyFrom" : "follow 'Correct a migration' in migration-cases.md");
     } else {
-      LOG.info(
-          "Copied {} from {}. Retire that store once the broker works, and set"
-              + " createIfMissing=false, so that an unmounted disk cannot start an empty broker.",
-          copied,
-          source);
+      LOG.info("Copied {} from {}.", copied, source);
     }
   }
 
@@ -412,10 +468,10 @@ public final class StoreCopy implements AutoCloseable {
     }
   }
 
-  /** Runs at every start, and so completes what a kill interrupted. The note comes last. */
-  private void retire(String checksum, Path storeDirectory, boolean first) throws IOException {
+  /** Runs at every later start too, and so completes what a kill interrupted. */
+  private void retire(String checksum, Path storeDirectory) throws IOException {
     try {
-      if (!source.isRetired()) {
+      if (source.exists() && !source.isRetired()) {
         source.lock();
         if (!source.isStill(checksum)) {
           throw new IOException("It was used after the copy.");
@@ -423,28 +479,24 @@ public final class StoreCopy implements AutoCloseable {
         source.retire(checksum, storeDirectory);
       }
       StockDirectory.block(broker, storeDirectory);
+      new UnusedCopy(storeDirectory).end();
     } catch (Exception e) {
       throw cannotRetire(e instanceof FileSystemException ? e + "." : e.getMessage(), e);
     }
-    if (first) {
-      stores.gate().run(store -> MigrationNotes.write(store, RETIRED, Bytes.utf8(checksum)));
-    }
     source.close();
-    LOG.info(
-        "Retired {}. No broker can start on it. You can remove copyFrom and retireCopyFrom. Set createIfMissing=false if you have not yet.",
-        source);
+    LOG.info("Retired {}. No broker can start on it. You can remove copyFrom.", source);
   }
 
   private IOException cannotRetire(String reason, Exception cause) {
     return new IOException(
-        "Cannot retire %s: %s To start without this step, remove retireCopyFrom."
+        "Cannot retire %s: %s To go on without this step, set retireCopyFrom=false."
             .formatted(source, reason),
         cause);
   }
 
   /** Releases the lock of the former store. */
   @Override
-  public void close() throws IOException {
+  public synchronized void close() throws IOException {
     if (source != null) {
       source.close();
     }
@@ -474,7 +526,7 @@ public final class StoreCopy implements AutoCloseable {
   private void requireUnused() throws IOException {
     if (stores.gate().call(StoreCopy::isUsed)) {
       throw new IOException(
-          "Cannot copy %s: the Levee store has already held messages, subscriptions or scheduled messages. The old messages are not in it. Remove copyFrom and follow 'Move queues into a store that is in use' in migration-cases.md, or delete the Levee store if nothing in it is needed."
+          "Cannot copy %s: the Levee store has already held messages, subscriptions or scheduled messages. The old messages are not in it. Remove copyFrom and follow 'Move queues into a store that is in use' in migration-cases.md, or, if nothing in the Levee store is needed, move it away and set createIfMissing=true for one start."
               .formatted(source));
     }
   }

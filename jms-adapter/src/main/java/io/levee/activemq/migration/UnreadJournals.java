@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.apache.activemq.broker.BrokerService;
 
 /** Finds the stores and scheduler directories in and beside a source that its copy leaves out. */
-final class UnreadJournals {
+public final class UnreadJournals {
 
   /** Their journals hold transaction outcomes, consumed messages, or jobs that were converted. */
   private static final Set<String> WITHOUT_MESSAGES =
@@ -28,8 +28,11 @@ final class UnreadJournals {
   private final List<Path> ignored;
   private final Optional<Path> archive;
 
-  /** {@code broker} may be null. */
-  UnreadJournals(BrokerService broker, List<Path> ignored, Optional<Path> archive) {
+  /**
+   * A search that skips {@code ignored} and {@code archive}, the directory of the new store's
+   * archive. {@code broker} may be null.
+   */
+  public UnreadJournals(BrokerService broker, List<Path> ignored, Optional<Path> archive) {
     this.archive = archive.map(path -> path.toAbsolutePath().normalize());
     this.broker = broker;
     this.ignored = ignored.stream().map(path -> path.toAbsolutePath().normalize()).toList();
@@ -44,12 +47,12 @@ final class UnreadJournals {
   }
 
   /**
-   * Names them, with the remedy. {@code schedulerRead} says whether the copy covers {@link
-   * #scheduler}.
+   * Names them, with the remedy. Unless the source {@code exists}, nothing is read: then {@link
+   * #scheduler} and every store in the broker's data directory count too.
    */
-  Optional<String> around(FormerSource source, boolean schedulerRead) {
+  Optional<String> around(FormerSource source, boolean exists) {
     try {
-      return describe(candidates(source, schedulerRead));
+      return describe(candidates(source, exists));
     } catch (IOException e) {
       return Optional.of(
           "Cannot look for unread journals: %s. Fix that, or list the directory in copyFromIgnores."
@@ -57,14 +60,14 @@ final class UnreadJournals {
     }
   }
 
-  private Set<Path> candidates(FormerSource source, boolean schedulerRead) throws IOException {
+  private Set<Path> candidates(FormerSource source, boolean exists) throws IOException {
     Set<Path> found = new TreeSet<>();
     for (Path root : source.roots()) {
       addInside(root, DEPTH_INSIDE, found);
       addBeside(root.resolve("..").normalize(), true, found);
     }
     if (broker != null) {
-      addBeside(broker.getDataDirectoryFile().toPath(), false, found);
+      addBeside(broker.getDataDirectoryFile().toPath(), !exists, found);
       for (Path root : source.roots()) {
         if (isRollback(root)) {
           // Releases before 1.2 left no mark in the scheduler directory that they copied.
@@ -75,7 +78,7 @@ final class UnreadJournals {
     Optional<FormerDirectory> scheduler = scheduler(broker);
     if (scheduler.isPresent()) {
       Path path = real(scheduler.get().path());
-      if (schedulerRead) {
+      if (exists) {
         found.remove(path);
       } else {
         found.add(path);

@@ -2,10 +2,18 @@ package io.levee.activemq;
 
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreArchive;
+import io.levee.leveldb.StoreBackup;
 import io.levee.leveldb.archive.RestorePoint;
+import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.store.ProgressListener;
+import io.levee.system.TestBroker;
+import jakarta.jms.Connection;
+import jakarta.jms.Session;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,10 +81,21 @@ final class MissingStoreTest extends FaultCase {
   }
 
   @ParameterizedTest
-  @CsvSource({"archive, levee", "false, levee", "archive false, levee/store"})
+  @CsvSource({
+    "default, levee",
+    "default, levee/store",
+    "archive, levee",
+    "false, levee",
+    "archive false, levee/store"
+  })
   void refusedStartWritesNothingAndTheMountedStoreStarts(String settings, String mount)
       throws Exception {
-    firstStart();
+    if (settings.contains("archive")) {
+      firstStart();
+    } else {
+      Files.createDirectory(archive());
+      storeOneMessage();
+    }
     unmount(directory.resolve(mount));
     List<String> before = files();
 
@@ -121,10 +140,110 @@ final class MissingStoreTest extends FaultCase {
     firstStart();
     onLock(() -> Files.move(adapterDirectory(), directory.resolve("disk")));
     configure("archive");
-    assertThat(refusal()).hasMessageContaining("broker 'fault' had one");
+    assertThat(refusal()).hasMessageContaining("There is no store in " + store());
 
     onLock(() -> Files.move(directory.resolve("disk"), adapterDirectory()));
     assertThat(messagesWith("archive false")).containsExactly("kept");
+  }
+
+  private void forgetDataDirectory() throws IOException {
+    DurableFiles.deleteTree(directory.resolve("data"));
+  }
+
+  private void storeOneMessage() throws Exception {
+    start();
+    send("kept");
+    stop();
+  }
+
+  @Test
+  void archiveTellsOfAStoreToANewDataDirectory() throws Exception {
+    firstStart();
+    unmount(adapterDirectory());
+    forgetDataDirectory();
+
+    configure("archive");
+    assertThat(refusal()).hasMessageContaining("broker 'fault' had one");
+  }
+
+  @Test
+  void mistypedDirectoryIsRefusedUntilTheNewStartIsDeliberate() throws Exception {
+    storeOneMessage();
+    Path first = store();
+    moveTo(directory.resolve("levvee"));
+
+    assertThat(refusal()).hasMessageContainingAll("had one in " + first, "on the mount ");
+    assertThat(adapterDirectory()).doesNotExist();
+
+    adapter.setCreateIfMissing(true);
+    assertThat(messagesWith("")).isEmpty();
+    assertThat(messagesWith("")).isEmpty();
+  }
+
+  @Test
+  void newDataDirectoryAdoptsAndThenExpectsTheOldVolume() throws Exception {
+    storeOneMessage();
+    forgetDataDirectory();
+
+    assertThat(messagesWith("")).containsExactly("kept");
+
+    unmount(adapterDirectory());
+    assertThat(refusal()).hasMessageContaining("records that this broker had one");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void backupIsRestoredToTheSameOrANewMachine(boolean newMachine) throws Exception {
+    storeOneMessage();
+    StoreBackup.create(store(), directory.resolve("backup"), ProgressListener.NONE);
+    DurableFiles.deleteTree(adapterDirectory());
+    if (newMachine) {
+      forgetDataDirectory();
+    }
+
+    StoreBackup.restore(directory.resolve("backup"), adapterDirectory());
+
+    assertThat(messagesWith("")).containsExactly("kept");
+  }
+
+  @Test
+  void brokerInATestStartsAfreshEachTime() throws Exception {
+    storeOneMessage();
+    DurableFiles.deleteTree(adapterDirectory());
+    moveTo(directory.resolve("next temporary directory"));
+    storeOneMessage();
+
+    DurableFiles.deleteTree(adapterDirectory());
+    broker.setDeleteAllMessagesOnStartup(true);
+    assertThat(messagesWith("")).isEmpty();
+  }
+
+  @Test
+  void standbyWithItsOwnDataDirectoryTakesOverAndExpectsTheSharedStore() throws Exception {
+    start();
+    send("kept");
+    Path data = directory.resolve("standby");
+    try (TestBroker standby = TestBroker.levee(data).storeIn(adapterDirectory()).forked()) {
+      standby.launch();
+      await().until(() -> Files.exists(data.resolve("localhost/levee-store")));
+      standby.kill();
+      stop();
+      unmount(adapterDirectory());
+      assertThatThrownBy(() -> TestBroker.levee(data).storeIn(adapterDirectory()).start())
+          .hasMessageContaining("records that this broker had one");
+
+      Files.move(directory.resolve("disk"), adapterDirectory(), REPLACE_EXISTING);
+      start();
+      standby.launch();
+      stop();
+      standby.awaitStarted();
+      try (Connection connection = standby.connect("")) {
+        connection.start();
+        Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+        assertThat(session.createConsumer(QUEUE).receive(60_000).getBody(String.class))
+            .isEqualTo("kept");
+      }
+    }
   }
 
   private void onLock(Callable<Path> action) throws IOException {

@@ -50,7 +50,7 @@ final class CopyPreconditionsTest extends KahaDbCopyCase {
     startWithACopyOf(kahaDb());
     assertThat(drain()).containsExactly("before");
     stop();
-    Path journal = directory.resolve("kahadb").resolve("db-1.log");
+    Path journal = directory.resolve("kahadb").resolve("db-1.log.retired");
     Files.setLastModifiedTime(journal, FileTime.from(Instant.now().plusSeconds(60)));
 
     startWithACopyOf(kahaDb());
@@ -132,11 +132,7 @@ final class CopyPreconditionsTest extends KahaDbCopyCase {
     assertThat(refusal())
         .hasStackTraceContaining("store; a second copy would deliver its messages again");
 
-    moveTo(directory.resolve("levee"));
     sendBefore("after a step back");
-    adapter.setCopyFrom(kahaDb());
-    assertThat(refusal()).hasStackTraceContaining("has changed since the migration");
-
     moveTo(directory.resolve("one more"));
     startWithACopyOf(kahaDb());
     assertThat(drain()).containsExactly("before", "after a step back");

@@ -243,6 +243,7 @@ final class JdbcCopyTest extends MigrationCase {
 
     JDBCPersistenceAdapter store = jdbc();
     store.setMaxRows(7);
+    adapter.setRetireCopyFrom(false);
     migrate(store);
 
     assertThat(log.has("Copied 254 messages, 0 durable subscriptions and 1 scheduled")).isTrue();
@@ -568,17 +569,20 @@ final class JdbcCopyTest extends MigrationCase {
   @Test
   void itIsCopiedOnceAndLaterUseIsNoticed() throws Exception {
     sendThrough(jdbc(), "old");
-    migrate(jdbc());
-    assertThat(drain()).containsExactly("old");
-    stop();
-    migrate(jdbc());
-    assertThat(drain()).isEmpty();
-    stop();
+    for (List<String> expected : List.of(List.of("old"), List.<String>of())) {
+      adapter.setRetireCopyFrom(false);
+      migrate(jdbc());
+      assertThat(drain()).isEqualTo(expected);
+      stop();
+    }
 
     Path first = adapterDirectory();
     moveTo(directory.resolve("another"));
+    adapter.setCreateIfMissing(true);
     assertThat(refusalOf(jdbc())).hasMessageContaining("was already copied to " + first);
-    execute(documented("Give up a failed migration", "sql"));
+    execute(documented("Correct a migration", "sql", "migration-cases.md"));
+    adapter.setCreateIfMissing(true);
+    adapter.setRetireCopyFrom(false);
     migrate(jdbc());
     assertThat(drain()).containsExactly("old");
     stop();
@@ -586,6 +590,20 @@ final class JdbcCopyTest extends MigrationCase {
     sendThrough(jdbc(), "new");
     copyAndRetire(jdbc());
     assertThat(refusal()).hasMessageContaining("has changed since the migration");
+  }
+
+  @Test
+  void databaseCanBeUsedAgainUntilTheFirstCommit() throws Exception {
+    sendThrough(jdbc(), "old");
+    migrate(jdbc());
+    stop();
+    assertThat(refusal()).hasMessageContaining("Put copyFrom back, with retireCopyFrom=true");
+    sendThrough(jdbc(), "after going back");
+
+    migrate(jdbc());
+    assertThat(drain()).containsExactly("old", "after going back");
+
+    assertThat(oldRefusal(jdbc())).hasMessageContaining("were moved to Levee");
   }
 
   @Test

@@ -84,7 +84,11 @@ abstract class MigrationCase extends FaultCase {
 
   /** The first block in {@code language} after {@code heading} of rollback.md. */
   static String documented(String heading, String language) throws IOException {
-    String page = Checkout.page("operate/rollback.md");
+    return documented(heading, language, "rollback.md");
+  }
+
+  static String documented(String heading, String language, String name) throws IOException {
+    String page = Checkout.page("operate/" + name);
     Matcher block = Pattern.compile("(?s)```" + language + "\n(.*?)```").matcher(page);
     assertThat(block.find(page.indexOf("# " + heading + "\n"))).isTrue();
     return block.group(1);

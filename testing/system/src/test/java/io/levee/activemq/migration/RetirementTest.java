@@ -77,6 +77,7 @@ final class RetirementTest extends MigrationCase {
 
   private void migrate(PersistenceAdapter store) throws Exception {
     adapter.setCopyFrom(store);
+    adapter.setRetireCopyFrom(false);
     start();
     assertThat(drain()).containsExactly("old");
     stop();
@@ -97,7 +98,9 @@ final class RetirementTest extends MigrationCase {
     try (Stream<Path> files = Files.walk(directory.resolve("data/kahadb"))) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         if (file.getFileName().toString().startsWith("db")) {
-          hashes.put(file, Arrays.hashCode(Files.readAllBytes(file)));
+          hashes.put(
+              Path.of(file.toString().replace(JournalBlocker.SET_ASIDE, "")),
+              Arrays.hashCode(Files.readAllBytes(file)));
         }
       }
     }
@@ -183,6 +186,17 @@ final class RetirementTest extends MigrationCase {
   }
 
   @Test
+  void firstCommitRetiresAnMKahaDb() throws Exception {
+    sendThrough(withOutsideStore(), "old");
+    adapter.setCopyFrom(withOutsideStore());
+    start();
+
+    send("new");
+
+    assertThat(oldRefusal(withOutsideStore())).hasStackTraceContaining(JournalBlocker.NOTICE);
+  }
+
+  @Test
   void theDefaultDirectoryIsBlockedTooAndTheOldStoreCanBeRemoved() throws Exception {
     sendThrough(kahaDb("elsewhere"), "old");
     retire(kahaDb("elsewhere"));
@@ -232,12 +246,15 @@ final class RetirementTest extends MigrationCase {
     retire(stockKahaDb());
 
     moveTo(directory.resolve("unmounted"));
+    adapter.setCreateIfMissing(true);
     adapter.setCopyFrom(stockKahaDb());
     assertThat(refusal()).hasMessageContaining("was retired, but this Levee store is not its copy");
 
     for (Path file : storeFiles().keySet()) {
-      Files.delete(file);
+      Files.deleteIfExists(file);
+      Files.deleteIfExists(Path.of(file + JournalBlocker.SET_ASIDE));
     }
+    adapter.setCreateIfMissing(true);
     adapter.setCopyFrom(stockKahaDb());
     assertThat(refusal()).hasMessageContaining("was retired, but this Levee store is not its copy");
   }
@@ -264,6 +281,7 @@ final class RetirementTest extends MigrationCase {
     assertThat(refusal()).hasMessageContaining("has changed since the migration");
 
     moveTo(directory.resolve("again"));
+    adapter.setCreateIfMissing(true);
     retire(withOutsideStore());
     assertThat(oldRefusal(withOutsideStore())).hasStackTraceContaining(JournalBlocker.NOTICE);
     assertThat(oldRefusal(kahaDb(outside))).hasMessageContaining(JournalBlocker.NOTICE);

@@ -68,7 +68,6 @@ final class UnreadJournalsTest extends MigrationCase {
     start();
     assertThat(drain()).containsExactly("old");
     assertThat(log.has("Copied queue://orders: 1 messages")).isTrue();
-    assertThat(log.has("works, and set createIfMissing=false")).isTrue();
   }
 
   @ParameterizedTest
@@ -135,12 +134,30 @@ final class UnreadJournalsTest extends MigrationCase {
     sendThrough(kahaDb("far/away"), "old");
     sendThrough(stockKahaDb());
 
-    startOnce(kahaDb("far/typo"));
-    assertThat(log.lines()).anyMatch(line -> line.matches(".*WARN.*has no data.*away.*"));
+    adapter.setCopyFrom(kahaDb("far/typo"));
+    assertThat(refusal()).hasMessageContainingAll("has no data", "away", "copyFromIgnores");
+    assertThat(store()).doesNotExist();
     startOnce(stockKahaDb());
     assertThat(log.lines()).anyMatch(line -> line.matches(".*WARN.*Copied 0 messages.*"));
 
     assertMigrates(kahaDb("far/away"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"data/kahdb", "dta/kahadb"})
+  void mistypedSourceIsRefusedAlsoByAStoreInUse(String typo) throws Exception {
+    sendThrough(stockKahaDb(), "old");
+    start();
+    send("new");
+    stop();
+
+    adapter.setCopyFrom(kahaDb(typo));
+    assertThat(refusal()).hasMessageContainingAll("has no data", "data/kahadb");
+
+    adapter.setCopyFrom(kahaDb(typo));
+    adapter.setCopyFromIgnores(directory.resolve("data/kahadb").toString());
+    start();
+    assertThat(drain()).containsExactly("new");
   }
 
   @Test
@@ -203,6 +220,7 @@ final class UnreadJournalsTest extends MigrationCase {
     send("new");
     stop();
     broker = newBroker(renamed ? "renamed" : "fault");
+    adapter.setRetireCopyFrom(false);
     startOnce(element(renamed ? "plain" : "rest"));
     assertThat(log.has("may be incomplete")).isTrue();
 
@@ -233,7 +251,9 @@ final class UnreadJournalsTest extends MigrationCase {
   @ValueSource(booleans = {false, true})
   void refusedSecondCopyLeavesNoStoreBelowTheMountPoint(boolean retired) throws Exception {
     sendThrough(stockKahaDb(), "old");
-    adapter.setRetireCopyFrom(retired);
+    if (retired) {
+      adapter.setRetireCopyFrom(true);
+    }
     startOnce(stockKahaDb());
 
     moveTo(directory.resolve("unmounted"));
@@ -252,8 +272,7 @@ final class UnreadJournalsTest extends MigrationCase {
 
     assertThat(log.lines())
         .anyMatch(
-            line -> line.matches(".*WARN.*Copied 0 messages.* 1 scheduled.*Give up a failed.*"))
-        .noneMatch(line -> line.contains("Retire that store"));
+            line -> line.matches(".*WARN.*Copied 0 messages.* 1 scheduled.*Correct a migration.*"));
   }
 
   @Test
@@ -280,6 +299,7 @@ final class UnreadJournalsTest extends MigrationCase {
 
     moveTo(directory.resolve("unmounted"));
     adapter.setCopyFrom(element("each"));
+    adapter.setCreateIfMissing(true);
     assertThat(refusal()).hasMessageContaining("was already copied to");
   }
 

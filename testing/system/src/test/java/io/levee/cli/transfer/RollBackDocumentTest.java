@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.Checkout;
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.system.TestBroker;
 import jakarta.jms.Message;
 import jakarta.jms.Session;
 import java.io.IOException;
@@ -17,16 +18,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.activemq.ScheduledMessage;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the two procedures of docs/operate/rollback.md. */
 @Tag("slow")
 final class RollBackDocumentTest {
 
   private static final Path PAGE = Checkout.file("docs/operate/rollback.md");
+  private static final Path CASES = Checkout.file("docs/operate/migration-cases.md");
   private static final Path TUTORIAL = Checkout.file("docs/operate/start.md");
 
   @TempDir Path root;
@@ -101,7 +107,6 @@ final class RollBackDocumentTest {
     levee.setDirectory(root.resolve("data/levee").toFile());
     levee.setDiskReserve("0");
     levee.setCopyFrom(kahaDb);
-    levee.setRetireCopyFrom(true);
     return levee;
   }
 
@@ -118,13 +123,14 @@ final class RollBackDocumentTest {
     failing.setMaxMessageSize("4kb");
     assertThatThrownBy(failing::start).hasMessageContaining("MESSAGE_TOO_LARGE");
 
-    run(steps("Give up a failed migration"));
+    run(firstBlock(PAGE, "Go back before the first commit"));
 
     assertThat(conf.resolve("activemq.xml")).hasContent("with KahaDB");
-    assertThat(root.resolve("data/levee")).doesNotExist();
     try (TransferClient broker = TransferClient.onKahaDb(root.resolve("data/kahadb"))) {
       assertThat(orders(broker)).containsExactly("small", large);
+      send(broker, "later", 0);
     }
+    assertThat(migrate("kahadb")).containsExactly("later");
   }
 
   @Test
@@ -140,6 +146,7 @@ final class RollBackDocumentTest {
       Files.writeString(conf, LeveePersistenceAdapter.class.getName());
       run(firstBlock(TUTORIAL, "Migrate from KahaDB")); // a second attempt
       LeveePersistenceAdapter migration = migration(store);
+      migration.setRetireCopyFrom(true);
       migration.start();
       migration.stop();
       if (store.equals("kahadb")) {
@@ -148,7 +155,9 @@ final class RollBackDocumentTest {
     }
 
     run(
-        (steps("Give up a failed migration") + firstBlock(PAGE, "Undo the retirement"))
+        (firstBlock(PAGE, "Go back before the first commit")
+                + firstBlock(PAGE, "Undo the retirement")
+                + firstBlock(CASES, "Correct a migration"))
             .replace("OLD=data/kahadb", "OLD=data/kahadb-new"));
 
     assertThat(conf).hasContent("with kahadb-new");
@@ -160,14 +169,14 @@ final class RollBackDocumentTest {
     }
   }
 
-  @Test
-  void aRollBackServesTheCurrentMessagesAndNotTheOldOnes() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRollBackServesTheCurrentMessagesAndCanMigrateAgain(boolean storeMovedAway)
+      throws Exception {
     try (TransferClient broker = TransferClient.onKahaDb(root.resolve("data/kahadb"))) {
       send(broker, "old", 0);
     }
-    LeveePersistenceAdapter migration = migration("kahadb");
-    migration.start();
-    migration.stop();
+    assertThat(migrate("kahadb")).containsExactly("old");
     try (TransferClient broker = TransferClient.onLevee(root.resolve("data/levee"))) {
       assertThat(orders(broker)).containsExactly("old");
       send(broker, "current", 0);
@@ -177,13 +186,38 @@ final class RollBackDocumentTest {
     String steps = steps("Roll back to KahaDB");
     run(steps);
 
-    assertThat(root.resolve("data/levee")).doesNotExist();
+    assertThatThrownBy(() -> migrate("kahadb")).hasMessageContaining("was rolled back");
     try (TransferClient broker =
         TransferClient.onKahaDb(
             configured(steps, "kahaDB directory"), configured(steps, "schedulerDirectory"))) {
       assertThat(orders(broker)).containsExactly("current");
       assertThat(broker.service.getJobSchedulerStore().getJobScheduler("JMS").getAllJobs())
           .hasSize(1);
+      send(broker, "on KahaDB", 0);
+    }
+
+    if (storeMovedAway) {
+      Files.move(root.resolve("data/levee"), root.resolve("data/levee-rolled-back"));
+    }
+    assertThat(migrate("kahadb-new")).containsExactly("on KahaDB");
+    assertThat(migrate("kahadb-new")).containsExactly("on KahaDB");
+  }
+
+  /** Returns the orders that a broker with default settings has after its start. */
+  private List<String> migrate(String source) throws Exception {
+    BrokerService broker = TestBroker.bareService();
+    broker.setDataDirectoryFile(root.resolve("data").toFile());
+    broker.setSchedulerDirectoryFile(root.resolve("data/" + source + "/scheduler").toFile());
+    broker.setPersistenceAdapter(migration(source));
+    try {
+      broker.start();
+      List<String> texts = new ArrayList<>();
+      for (Object message : broker.getDestination(new ActiveMQQueue("orders")).browse()) {
+        texts.add(((Message) message).getBody(String.class));
+      }
+      return texts;
+    } finally {
+      broker.stop();
     }
   }
 }

@@ -1,0 +1,197 @@
+package io.levee.activemq.lifecycle;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+
+import io.levee.activemq.access.AdapterLog;
+import io.levee.leveldb.engine.directory.DurableFiles;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.util.IOHelper;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records outside a store that a broker has it, and on which mount. A record is a file of two
+ * lines: the store's path and its mount point.
+ *
+ * <p>One record is in the broker's data directory. That may be on the store's volume too, so a
+ * store on a volume of its own gets a second one: in ActiveMQ's {@code conf} if that is writable,
+ * or else in the user's state directory.
+ */
+final class StoreRecords {
+
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+
+  /**
+   * Where a record can be.
+   *
+   * @param forVolume whether it is written only if the store is on another mount
+   * @param shared whether tests may use it too, so that only a lost mount counts
+   */
+  private record Place(Path file, boolean forVolume, boolean shared) {}
+
+  private record Entry(Place place, Path store, Path mount) {
+
+    boolean isUnmounted() throws IOException {
+      return !mountOf(mount).equals(mount);
+    }
+  }
+
+  private final Path store;
+  private final List<Place> places = new ArrayList<>();
+
+  /** The records of {@code broker}, which may be null. */
+  StoreRecords(BrokerService broker, Path storeDirectory) {
+    store = storeDirectory.normalize();
+    if (broker == null) {
+      return;
+    }
+    Path data = absolute(broker.getDataDirectoryFile().getPath());
+    // All embedded brokers share the default directory.
+    if (!data.equals(absolute(IOHelper.getDefaultDataDirectory()))
+        && !data.startsWith(store.getParent())) {
+      Path own = absolute(broker.getBrokerDataDirectory().getPath());
+      places.add(new Place(own.resolve("levee-store"), false, false));
+    }
+    String name = "levee-store-" + UUID.nameUUIDFromBytes(store.toString().getBytes(UTF_8));
+    String conf = System.getProperty("activemq.conf", "");
+    if (!conf.isEmpty() && Files.isWritable(Path.of(conf))) {
+      places.add(new Place(absolute(conf).resolve(name), true, false));
+    } else if (!store.startsWith(absolute(System.getProperty("java.io.tmpdir")))) {
+      Optional.ofNullable(System.getenv("XDG_STATE_HOME"))
+          .map(Path::of)
+          .or(() -> Optional.of(Path.of(System.getProperty("user.home"), ".local", "state")))
+          .filter(Path::isAbsolute) // a user without an account has the home "?"
+          .ifPresent(state -> places.add(new Place(state.resolve("levee/" + name), true, true)));
+    }
+  }
+
+  private static Path absolute(String path) {
+    return Path.of(path).toAbsolutePath().normalize();
+  }
+
+  /** Names the mount of the recorded store if it is gone. */
+  Optional<String> lostMount() throws IOException {
+    for (Entry entry : entries()) {
+      if (entry.isUnmounted()) {
+        return Optional.of(describe(entry) + ", which is not mounted");
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Names the recorded store. One that was deleted, and is no longer configured, was given up. */
+  Optional<String> earlierStore() throws IOException {
+    return entries().stream()
+        .filter(entry -> !entry.place().shared())
+        .filter(entry -> entry.store().equals(store) || Files.exists(entry.store()))
+        .map(this::describe)
+        .findFirst();
+  }
+
+  private String describe(Entry entry) {
+    return "%s records that this broker had one %s, on the mount %s"
+        .formatted(
+            entry.place().file(),
+            entry.store().equals(store) ? "there" : "in " + entry.store(),
+            entry.mount());
+  }
+
+  /**
+   * Refuses a store that the recorded mount used to hide, such as the original of a move to that
+   * volume. A store that was restored or copied there is newer than the record.
+   */
+  void requireNotBeneathMount() throws IOException {
+    for (Entry entry : entries()) {
+      if (entry.store().equals(store)
+          && entry.isUnmounted()
+          && Files.exists(store)
+          && Files.getLastModifiedTime(store)
+                  .compareTo(Files.getLastModifiedTime(entry.place().file()))
+              < 0) {
+        throw new IOException(
+            ("The store in %s is outdated: %s, which is not mounted. Nothing was changed. Mount it."
+                    + " To use the outdated store deliberately, touch its directory.")
+                .formatted(store, describe(entry)));
+      }
+    }
+  }
+
+  private List<Entry> entries() throws IOException {
+    List<Entry> entries = new ArrayList<>();
+    for (Place place : places) {
+      if (Files.exists(place.file())) {
+        List<String> lines = read(place).lines().map(String::strip).toList();
+        // A damaged record still shows that there was a store.
+        boolean whole = lines.size() == 2 && lines.stream().noneMatch(line -> line.contains("\0"));
+        entries.add(
+            whole
+                ? new Entry(place, absolute(lines.get(0)), absolute(lines.get(1)))
+                : new Entry(place, store, mountOf(store)));
+      }
+    }
+    return entries;
+  }
+
+  private static String read(Place place) throws IOException {
+    return new String(Files.readAllBytes(place.file()), UTF_8);
+  }
+
+  /** Only warns of a failure, because a broker must also start on a full disk. */
+  void write() {
+    for (Place place : places) {
+      try {
+        Path mount = mountOf(store);
+        if (place.forVolume() && mount.equals(mountOf(place.file()))) {
+          Files.deleteIfExists(place.file());
+        } else {
+          replace(place, store + "\n" + mount + "\n");
+        }
+      } catch (IOException e) {
+        LOG.warn(
+            "Cannot record the store in {}: {}. Make that directory writable, or set"
+                + " createIfMissing=false, so that an unmounted disk cannot start an empty broker.",
+            place.file(),
+            e.toString());
+      }
+    }
+  }
+
+  private static void replace(Place place, String text) throws IOException {
+    Path file = place.file();
+    if (!Files.exists(file) || !read(place).equals(text)) {
+      Path next = file.resolveSibling(file.getFileName() + ".new");
+      if (!Files.isDirectory(file.getParent())) {
+        Files.createDirectories(file.getParent());
+      }
+      DurableFiles.sync(Files.writeString(next, text));
+      Files.move(next, file, ATOMIC_MOVE);
+      DurableFiles.sync(file.getParent());
+    }
+  }
+
+  /** The mount point of {@code path}, or of its nearest parent that exists. */
+  private static Path mountOf(Path path) throws IOException {
+    Path mount = path;
+    while (mount.getParent() != null && !Files.exists(mount)) {
+      mount = mount.getParent();
+    }
+    if (!Files.exists(mount)) {
+      return mount; // a missing drive, on which no store can be created
+    }
+    mount = mount.toRealPath();
+    FileStore disk = Files.getFileStore(mount);
+    while (mount.getParent() != null && Files.getFileStore(mount.getParent()).equals(disk)) {
+      mount = mount.getParent();
+    }
+    return mount;
+  }
+}
