@@ -14,6 +14,7 @@ import io.levee.activemq.topic.TopicStoreAdapter;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.edit.Edit;
 import io.levee.leveldb.edit.Editor;
+import io.levee.leveldb.edit.Operation;
 import io.levee.leveldb.edit.StoreEditor;
 import io.levee.leveldb.edit.Subject;
 import io.levee.store.StoreException;
@@ -190,7 +191,11 @@ public final class BrokerEditor implements Editor {
     boolean purge = edits.get(0).subject() instanceof Subject.Whole;
     if (region instanceof Queue queue && store instanceof QueueStoreAdapter own) {
       QueueEditor editor = new QueueEditor(broker, handle.opened(), queue, own, client);
-      if (purge) {
+      if (edits.get(0).operation().action() == Operation.Action.COUNT) {
+        if (queue instanceof EditableQueue editable) {
+          edits.get(0).found(editable.countUnstored());
+        }
+      } else if (purge) {
         editor.purge(edits.get(0));
       } else {
         editor.apply(edits);

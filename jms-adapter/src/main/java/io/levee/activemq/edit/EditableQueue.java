@@ -4,11 +4,14 @@ import io.levee.activemq.edit.QueueClaims.Action;
 import io.levee.activemq.memory.BudgetedQueue;
 import io.levee.activemq.queue.QueueStoreAdapter;
 import io.levee.activemq.reflect.CursorMembers;
+import io.levee.leveldb.edit.Subject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.activemq.broker.BrokerService;
@@ -114,6 +117,28 @@ final class EditableQueue extends BudgetedQueue {
         ? find(both.getNonPersistent(), message -> message.getMessageId().equals(id), 0).stream()
             .findFirst()
         : Optional.empty();
+  }
+
+  /** Counts the non-persistent messages that have been sent so far. */
+  Subject.Unstored countUnstored() {
+    long end = nextSequence();
+    AtomicInteger count = new AtomicInteger();
+    Consumer<MessageReference> counter = each -> count.addAndGet(isUnstored(each, end) ? 1 : 0);
+    synchronized (paging()) {
+      pagedIn().stream().filter(each -> !each.isDropped()).forEach(counter);
+      find(
+          messages instanceof StoreQueueCursor both ? both.getNonPersistent() : messages,
+          each -> {
+            counter.accept(each);
+            return false; // they need not fit into the heap
+          },
+          0);
+    }
+    return new Subject.Unstored(count.get(), end);
+  }
+
+  static boolean isUnstored(MessageReference message, long beforeSequence) {
+    return !message.isPersistent() && message.getMessageId().getBrokerSequenceId() < beforeSequence;
   }
 
   /** As {@link CursorScan#find}, for a part of this queue's cursor. */

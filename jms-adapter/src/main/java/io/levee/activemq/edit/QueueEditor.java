@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.region.DestinationStatistics;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.Message;
 
@@ -103,42 +102,25 @@ final class QueueEditor {
 
   /**
    * Removes the stored messages in batches, which needs no room in the broker's memory and lets
-   * producers go on. Like the queue's own purge, it also takes non-persistent and dispatched ones.
+   * producers go on. Like the queue's own purge, it also takes non-persistent and dispatched ones,
+   * but none that has arrived since the plan.
    */
   void purge(Edit purge) throws Exception {
+    Subject.Whole planned = (Subject.Whole) purge.subject();
     Optional<DestinationInfo> info = store.read(open -> open.find(store.storeDestination()));
     for (int lane = 0; info.isPresent() && lane < info.get().options().lanes(); lane++) {
-      purgeLane(new LaneScan(store::page, lane, 0), info.get().lastSequence(), purge);
+      purgeLane(new LaneScan(store::page, lane, 0), planned.lastSequence(), purge);
     }
-    client.requireWaiting();
-    if (isUndoable()) { // the queue's own purge would take new arrivals without the label
-      int unstored =
-          queue.removeMatchingMessages((context, message) -> !message.isPersistent(), -1);
-      purge.count(unstored);
-      purge.countUnstored(unstored);
-    } else {
-      purgeRest(purge);
+    Subject.Unstored unstored = planned.unstored();
+    if (unstored.count() > 0) {
+      client.requireWaiting();
+      int removed =
+          queue.removeMatchingMessages(
+              (context, message) -> EditableQueue.isUnstored(message, unstored.beforeSequence()),
+              unstored.count());
+      purge.count(removed);
+      purge.countUnstored(removed);
     }
-  }
-
-  private boolean isUndoable() {
-    return client.label() != EditMark.NO_LABEL;
-  }
-
-  private void purgeRest(Edit purge) throws Exception {
-    DestinationStatistics statistics = queue.getDestinationStatistics();
-    long rest = statistics.getMessages().getCount();
-    long dequeued = statistics.getDequeues().getCount();
-    queue.purge();
-    // It ends early if another thread has taken the last page out of the cursor.
-    queue.removeMatchingMessages((context, message) -> !message.isPersistent(), -1);
-    store.read(
-        open -> {
-          open.flush();
-          return open;
-        });
-    // Consumers may have taken some of them meanwhile.
-    purge.count(Math.max(0, Math.min(rest, statistics.getDequeues().getCount() - dequeued)));
   }
 
   /** Uses a label of their own, because their consumers may still process them. */
@@ -156,7 +138,10 @@ final class QueueEditor {
         transaction.remove(queue, item.message());
       }
       client.requireWaiting();
-      transaction.commit(new Editor.LabelledClient(EditMark.dispatched(client.label()), client));
+      transaction.commit(
+          client.label() == EditMark.NO_LABEL
+              ? client
+              : new Editor.LabelledClient(EditMark.dispatched(client.label()), client));
     }
     for (Item item : dispatched) {
       if (!isStored(item) && claims.dropDispatched(item.message())) {
@@ -183,9 +168,7 @@ final class QueueEditor {
         } finally {
           items.forEach(item -> purge.count(item.edit().changed()));
         }
-        if (isUndoable()) {
-          purgeDispatched(items, purge);
-        }
+        purgeDispatched(items, purge);
         items.clear();
         bytes = 0;
       }

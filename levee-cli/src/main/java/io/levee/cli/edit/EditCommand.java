@@ -4,17 +4,16 @@ import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.OnlineEditor;
 import io.levee.cli.admin.OnlineOption;
 import io.levee.cli.admin.StorePlace;
-import io.levee.cli.console.Confirmation;
 import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.Printable;
 import io.levee.cli.console.ProgressBar;
+import io.levee.cli.console.YesOption;
 import io.levee.cli.message.Bookmark;
 import io.levee.cli.message.DelayFilter;
 import io.levee.cli.message.DestinationSource;
-import io.levee.cli.message.FoundMessage;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Selection;
 import io.levee.cli.option.StoreConverter;
@@ -32,7 +31,6 @@ import io.levee.leveldb.read.DelayedJobs;
 import io.levee.store.Destination.Kind;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
-import io.levee.store.Position;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;
 import java.io.IOException;
@@ -77,8 +75,7 @@ abstract class EditCommand implements Callable<Integer> {
   @Option(names = "--dry-run", description = "Report what would change, and write nothing.")
   private boolean dryRun;
 
-  @Option(names = "--yes", description = "Skip the confirmation. Required without a terminal.")
-  private boolean yes;
+  @Mixin private YesOption yes;
 
   @Mixin private OnlineOption online;
 
@@ -91,10 +88,11 @@ abstract class EditCommand implements Callable<Integer> {
   private final Verb verb;
   private EditRun writing;
   private Edit purge;
-  private Optional<DestinationInfo> planned = Optional.empty();
+  private final EditRun.Plan planned = new EditRun.Plan();
+  private Optional<Subject> shortcut = Optional.empty();
+  private long plannedCommit;
+  private EditReport plan;
   private Optional<Undo> undo = Optional.empty();
-  private boolean inOneStep;
-  private boolean purgesQueue;
 
   EditCommand(Verb verb) {
     this.verb = verb;
@@ -129,21 +127,22 @@ abstract class EditCommand implements Callable<Integer> {
   public final Integer call() throws IOException {
     Selection selection = selection(spec);
     filter.validate(spec);
-    if (!dryRun && !yes && !Confirmation.isPossible()) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "Cannot ask for confirmation without a terminal. Pass --yes, or --dry-run");
+    if (!dryRun) {
+      yes.requireAnswerable("Pass --yes, or --dry-run");
     }
     StorePlace place = StorePlace.in(directory, output::warn);
     boolean running;
-    EditReport plan;
+    boolean isFinal;
     try (Inspection inspection = open(place);
         LevelDbMessageStore store = inspection.openStore()) {
       running = inspection.isRunning();
       boolean labels =
           !dryRun && (!running || new OnlineEditor(inspection).requireAccepting().isPresent());
       inspect(inspection.engine());
-      plan = run(store, selection, Optional.empty(), running);
+      plannedCommit = store.status().commitNumber();
+      shortcut = planShortcut(source(store), inspection);
+      plan = run(store, selection, Optional.empty());
+      isFinal = verb.equals(Verb.DELETE) && store.archiveStatus().isEmpty();
       if (labels && verb.equals(Verb.DELETE) && store.archiveStatus().isPresent()) {
         undo = Optional.of(new Undo(inspection, address(source(store)), plan.delayed() > 0));
         if (!store.archiveStatus().get().restorable()) {
@@ -152,11 +151,13 @@ abstract class EditCommand implements Callable<Integer> {
         }
       }
     }
-    // A running broker can have messages that are not stored.
-    if (dryRun || (plan.changed() == 0 && !(running && purgesQueue))) {
-      return print(dryRun ? plan : plan.asDone());
+    if (plan.changed() == 0) {
+      return print(dryRun ? plan : plan.asDone(0), false);
     }
-    if (!yes && !confirm(plan, running)) {
+    if (dryRun) {
+      return print(plan, isFinal);
+    }
+    if (!yes.isGiven() && !confirm(isFinal)) {
       output.warn("Cancelled. No message was changed.");
       return Exit.FAILED;
     }
@@ -180,17 +181,11 @@ abstract class EditCommand implements Callable<Integer> {
     return OnlineOption.whileStopped(() -> Inspection.ofStopped(place));
   }
 
-  private boolean confirm(EditReport plan, boolean running) throws IOException {
+  private boolean confirm(boolean isFinal) throws IOException {
     PrintWriter err = spec.commandLine().getErr();
-    plan.print(verb, err);
-    if (running && inOneStep) {
-      err.println(
-          "The store is running. Messages that arrive until the purge ends may be deleted too.");
-    }
-    return Confirmation.given(
-        undo.isPresent() ? "Only the archive keeps a copy." : "This cannot be undone.",
-        System.in,
-        err);
+    print(plan, isFinal, err);
+    return yes.confirms(
+        undo.isPresent() ? "Only the archive keeps a copy." : "This cannot be undone.");
   }
 
   private int write(StorePlace place, Selection selection, boolean running) throws IOException {
@@ -202,7 +197,8 @@ abstract class EditCommand implements Callable<Integer> {
           undo.isPresent() && done.changed() > unstored
               ? done.undoneBy(
                   undo.get().steps(done.changed() > unstored + dispatched, dispatched, unstored))
-              : done);
+              : done,
+          false);
     } catch (IOException | UncheckedIOException | StoreException | EngineException e) {
       long done =
           Math.max(writing == null ? 0 : writing.committed(), purge == null ? 0 : purge.changed());
@@ -226,9 +222,13 @@ abstract class EditCommand implements Callable<Integer> {
   private EditReport writeOffline(StorePlace place, Selection selection) throws IOException {
     // What is due was planned as delayed, so it must not join its queue or log topic meanwhile.
     try (MessageStore store = place.open(DelayedJobs::pauseAll)) {
+      // The lock was released during the question, so that it could not keep a broker waiting.
+      if (store.status().commitNumber() != plannedCommit) {
+        throw new IOException(
+            "Another process has changed the store since the plan. Nothing was edited. Run the command again.");
+      }
       Editor.Client client = new Editor.LabelledClient(beginAfter(store), () -> {});
-      EditReport done =
-          run(store, selection, Optional.of(new EditWriter.Offline(store, client)), false);
+      EditReport done = run(store, selection, Optional.of(new EditWriter.Offline(store, client)));
       undo.ifPresent(it -> it.end(new Owner(store.status().commitNumber(), Optional.empty())));
       return done;
     }
@@ -239,7 +239,7 @@ abstract class EditCommand implements Callable<Integer> {
     try (Inspection inspection = OnlineOption.openRunning(place);
         MessageStore store = inspection.openStore()) {
       OnlineEditor editor = new OnlineEditor(inspection, beginAfter(store));
-      EditReport done = run(store, selection, Optional.of(new EditWriter.Online(editor)), true);
+      EditReport done = run(store, selection, Optional.of(new EditWriter.Online(editor)));
       try {
         if (undo.isPresent()) {
           editor.requireAccepting().ifPresent(undo.get()::end);
@@ -263,22 +263,19 @@ abstract class EditCommand implements Callable<Integer> {
   }
 
   /** Without a {@code writer} it only plans. */
-  private EditReport run(
-      MessageStore store, Selection selection, Optional<EditWriter> writer, boolean running)
+  private EditReport run(MessageStore store, Selection selection, Optional<EditWriter> writer)
       throws IOException {
     boolean planning = writer.isEmpty();
-    MessageSource source = source(store);
-    if (planning && running && source instanceof DestinationSource destination) {
-      planned = Optional.of(destination.info());
+    if (!planning && shortcut.isPresent()) {
+      try (ProgressBar bar = output.progressBar()) {
+        bar.progress("Editing " + plan.source(), 0, 0);
+        return plan.asDone(purge(shortcut.get(), writer.get()));
+      }
     }
+    MessageSource source = source(store);
     Optional<MessageSource> narrowed = filter.narrow(source);
     List<MessageSource> parts =
         narrowed.isPresent() ? List.of(narrowed.get()) : parts(source, selection);
-    // A broker has to take a topic's messages from each subscription.
-    Optional<Subject> shortcut =
-        shortcut(source).filter(all -> narrowed.isEmpty() && !(running && isKind(all, Kind.TOPIC)));
-    inOneStep = shortcut.isPresent();
-    purgesQueue = shortcut.filter(all -> isKind(all, Kind.QUEUE)).isPresent();
     Optional<MessageSource> unselected =
         source
             .delayed()
@@ -292,29 +289,48 @@ abstract class EditCommand implements Callable<Integer> {
         long all = parts.stream().mapToLong(MessageSource::count).sum();
         long delayed = all - source.count();
         long retries = source.retries().map(MessageSource::count).orElse(0L);
-        long count = planning ? all : purge(shortcut.get(), writer.get());
-        return EditReport.ofPurge(source.name(), planning, count, delayed, retries)
+        long unstored =
+            shortcut.get() instanceof Subject.Whole whole ? whole.unstored().count() : 0;
+        return EditReport.ofPurge(source.name(), all + unstored, delayed, retries)
             .keepingDelayed(kept);
       }
-      EditRun run = new EditRun(store, action(store, source), writer);
+      EditRun run = new EditRun(store, action(store, source), planned, writer);
       writing = planning ? null : run;
       select(selection, parts, progress, run);
       return run.finish(source.name()).keepingDelayed(kept);
     }
   }
 
-  /** The operator has not confirmed what a running store has received since the plan. */
-  private boolean isNewerThanThePlan(FoundMessage message) {
-    if (planned.isEmpty() || message.stored().isEmpty()) {
-      return false;
+  /** Empty if the edit must name each message. */
+  private Optional<Subject> planShortcut(MessageSource source, Inspection inspection)
+      throws IOException {
+    Optional<Subject> all = filter.narrow(source).isPresent() ? Optional.empty() : shortcut(source);
+    if (!inspection.isRunning() || !(all.orElse(null) instanceof Subject.Whole whole)) {
+      return all;
     }
-    Position position = message.stored().get().position();
-    return position.destinationId() != planned.get().id()
-        || position.sequence() > planned.get().lastSequence();
+    DestinationInfo info = ((DestinationSource) source).info();
+    // A broker has to take a topic's messages from each subscription, and no sequence number
+    // tells a new job from a planned one.
+    if (whole.destination().kind() == Kind.TOPIC || info.delayedCount() > 0) {
+      return Optional.empty();
+    }
+    return Optional.of(whole.through(info.lastSequence(), countUnstored(whole, inspection)));
   }
 
-  private static boolean isKind(Subject subject, Kind kind) {
-    return subject instanceof Subject.Whole whole && whole.destination().kind() == kind;
+  private Subject.Unstored countUnstored(Subject.Whole queue, Inspection inspection)
+      throws IOException {
+    Edit count = new Edit(Operation.of(Operation.Action.COUNT, queue));
+    try {
+      if (inspection.isBrokers()) {
+        new OnlineEditor(inspection).apply(List.of(count));
+      }
+    } catch (IOException | EngineException e) {
+      if (!dryRun) {
+        throw e;
+      }
+      output.warn("Cannot count the non-persistent messages: " + ErrorLine.of(e));
+    }
+    return count.counted();
   }
 
   private long purge(Subject all, EditWriter writer) throws IOException {
@@ -332,9 +348,7 @@ abstract class EditCommand implements Callable<Integer> {
             Bookmark.START,
             progress,
             message -> {
-              if (!isNewerThanThePlan(message)) {
-                run.add(message);
-              }
+              run.add(message);
               return run.changed() < limit();
             });
     if (!missing.isEmpty()) {
@@ -350,8 +364,15 @@ abstract class EditCommand implements Callable<Integer> {
     }
   }
 
-  private int print(EditReport report) {
-    output.print(report, out -> report.print(verb, out));
+  private void print(EditReport report, boolean isFinal, PrintWriter out) {
+    report.print(verb, out);
+    if (isFinal) {
+      out.println("The store has no archive, so the deletion is final.");
+    }
+  }
+
+  private int print(EditReport report, boolean isFinal) {
+    output.print(report, out -> print(report, isFinal, out));
     return report.left().isEmpty() ? Exit.DONE : Exit.BAD;
   }
 }

@@ -34,9 +34,10 @@ record EditReport(
     long delayedKept,
     @JsonInclude(JsonInclude.Include.NON_NULL) Undo.Steps undo) {
 
-  static EditReport ofPurge(String source, boolean dryRun, long count, long delayed, long retries) {
+  /** The plan of a purge in one step. */
+  static EditReport ofPurge(String source, long count, long delayed, long retries) {
     return new EditReport(
-        source, dryRun, count, delayed, retries, Map.of(), 0, List.of(), Map.of(), 0, null);
+        source, true, count, delayed, retries, Map.of(), 0, List.of(), Map.of(), 0, null);
   }
 
   /** The same report, with the delayed messages that were not selected. */
@@ -45,12 +46,12 @@ record EditReport(
         source, dryRun, changed, delayed, retries, targets, duplicates, created, left, kept, undo);
   }
 
-  /** The same as the result of a real run, for a plan that changes nothing. */
-  EditReport asDone() {
+  /** The same as the result of a real run that has changed {@code count} messages. */
+  EditReport asDone(long count) {
     return new EditReport(
         source,
         false,
-        changed,
+        count,
         delayed,
         retries,
         targets,

@@ -24,6 +24,13 @@ import java.util.TreeSet;
  */
 final class EditRun {
 
+  /** What a dry run has selected, and the part of it that it would change. */
+  record Plan(PlannedMessages selected, PlannedMessages changed) {
+    Plan() {
+      this(new PlannedMessages(), new PlannedMessages());
+    }
+  }
+
   private static final long BATCH_BYTES = 4 << 20;
 
   /** Each in-doubt branch is a reason of its own, and there may be very many. */
@@ -31,6 +38,7 @@ final class EditRun {
 
   private final MessageStore store;
   private final Action action;
+  private final Plan plan;
   private final Optional<EditWriter> writer;
   private final Map<String, Long> targets = new TreeMap<>();
   private final Set<String> created = new TreeSet<>();
@@ -43,8 +51,9 @@ final class EditRun {
   private long retries;
   private long duplicates;
 
-  /** Without a {@code writer} it is a dry run. */
-  EditRun(MessageStore store, Action action, Optional<EditWriter> writer) {
+  /** Without a {@code writer} it is a dry run, which fills {@code plan}. A real run keeps to it. */
+  EditRun(MessageStore store, Action action, Plan plan, Optional<EditWriter> writer) {
+    this.plan = plan;
     this.store = store;
     this.action = action;
     this.writer = writer;
@@ -61,12 +70,21 @@ final class EditRun {
   }
 
   void add(FoundMessage message) throws IOException {
+    if (writer.isEmpty()) {
+      plan.selected().add(message);
+    } else if (!plan.selected().contains(message)) {
+      return;
+    }
     Step step =
         message.heldBy().isPresent()
             ? new Leave("held by the in-doubt XA branch " + message.heldBy().get())
             : action.plan(message);
     if (step instanceof Change change) {
-      apply(change, message);
+      if (writer.isEmpty() || plan.changed().contains(message)) {
+        apply(change, message);
+      } else {
+        leave("not available when the edit was planned; run it again");
+      }
     } else if (step instanceof Leave leave) {
       leave(leave.reason());
     }
@@ -84,6 +102,7 @@ final class EditRun {
         .filter(target -> store.find(target).isEmpty())
         .ifPresent(target -> created.add(target.toString()));
     if (writer.isEmpty()) {
+      plan.changed().add(message);
       count(change, message.delay().orElse(null));
       return;
     }

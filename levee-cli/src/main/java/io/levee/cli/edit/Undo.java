@@ -98,7 +98,7 @@ final class Undo {
     }
     if (resends) {
       commands.add(
-          "levee resend %s --queue %s --once --keep-repeats --expired skip%s"
+          "levee resend %s --queue %s --keep-repeats --expired skip%s"
               .formatted(file, quote(source), url.map(it -> " --url " + quote(it)).orElse("")));
       if (url.isEmpty()) {
         notes.add("Add --url unless the broker listens on this machine's port 61616.");

@@ -7,6 +7,7 @@ import io.levee.store.topic.DelayedMessage;
 import io.levee.store.topic.Seek;
 import io.levee.store.topic.StoredTopicMessage;
 import io.levee.store.topic.Topic;
+import io.levee.store.topic.TopicInfo;
 import io.levee.store.topic.TopicMessage;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -54,7 +55,8 @@ final class LogSource implements MessageSource {
 
   @Override
   public Optional<Subject> whole() {
-    return Optional.of(new Subject.Log(topic.name()));
+    TopicInfo info = topic.info();
+    return Optional.of(new Subject.Log(info.name(), info.createdAtMillis(), info.last()));
   }
 
   @Override

@@ -231,8 +231,12 @@ final class DelayEditTest {
         new StoreEditor(store).add(Operation.of(Operation.Action.RUN_NOW, wait), meanwhile);
       }
       meanwhile.commit();
+      EditRun.Plan plan = new EditRun.Plan();
+      selected.forEach(plan.selected()::add);
+      selected.forEach(plan.changed()::add);
       EditRun run =
-          new EditRun(store, Action.DELETE, Optional.of(new EditWriter.Offline(store, () -> {})));
+          new EditRun(
+              store, Action.DELETE, plan, Optional.of(new EditWriter.Offline(store, () -> {})));
 
       for (FoundMessage message : selected) {
         run.add(message);

@@ -16,15 +16,20 @@ import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.cluster.Leadership;
 import io.levee.leveldb.cluster.Replica;
 import io.levee.leveldb.edit.StoreEditor;
+import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
+import io.levee.store.Position;
 import io.levee.store.QueueDelivery;
 import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
 import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaOptions;
+import io.levee.store.topic.Topic;
+import io.levee.store.topic.TopicMessage;
+import io.levee.store.topic.TopicOptions;
 import io.levee.testkit.process.Ports;
 import java.io.FilterWriter;
 import java.io.IOException;
@@ -39,6 +44,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** The edits with {@code --online} on an application's store. */
@@ -46,6 +53,8 @@ final class OnlineEditTest {
 
   private static final StoreOptions OPTIONS = StoreOptions.DEFAULT.withDiskReserveBytes(0);
   private static final Destination PARKED = Destination.queue("parked");
+
+  private static final long HOUR = 3_600_000;
 
   @TempDir private Path directory;
 
@@ -152,6 +161,111 @@ final class OnlineEditTest {
 
       assertThat(bodies(store, ORDERS)).containsExactly("later");
     }
+  }
+
+  /** Confirms an edit after {@code meanwhile} has run. */
+  private Levee.Result confirm(String line, Runnable meanwhile) {
+    return Levee.answering(
+        () -> {
+          meanwhile.run();
+          return "yes";
+        },
+        Stream.of(line.split(" ")).map(word -> word.equals("DIR") ? directory : word).toArray());
+  }
+
+  private static void delay(MessageStore store, String body, long millis) {
+    StoreTransaction later = store.begin();
+    later.enqueueAfter(ORDERS, message(body), millis);
+    later.commit();
+  }
+
+  private static long delayedCount(MessageStore store) {
+    return store.find(ORDERS).orElseThrow().delayedCount();
+  }
+
+  @Test
+  void aPurgeKeepsWhatArrivesDuringTheQuestion() {
+    try (MessageStore store = open("a", "b")) {
+      Levee.Result first = confirm("purge DIR orders --online", () -> fill(store, "later"));
+      assertThat(first.out()).containsExactly("Deleted 2 messages from queue://orders.");
+      assertThat(bodies(store, ORDERS)).containsExactly("later");
+
+      Levee.Result second = confirm("purge DIR orders --online", () -> delay(store, "job", HOUR));
+      assertThat(second.out()).containsExactly("Deleted 1 message from queue://orders.");
+      assertThat(bodies(store, ORDERS)).isEmpty();
+      assertThat(delayedCount(store)).isOne();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "purge DIR orders",
+        "purge DIR orders --delayed",
+        "delete DIR orders --delayed --selector redeliveries=0",
+        "move DIR orders --delayed --all --to parked",
+        "run-now DIR orders --all"
+      })
+  void aJobThatIsScheduledDuringTheQuestionStays(String line) {
+    try (MessageStore store = open()) {
+      delay(store, "planned", 2 * HOUR);
+
+      Levee.Result result = confirm(line + " --online", () -> delay(store, "new", HOUR));
+
+      assertThat(result.text()).contains(" 1 message ");
+      assertThat(delayedCount(store)).isOne();
+      assertThat(run("browse DIR orders --delayed").text())
+          .contains("new")
+          .doesNotContain("planned");
+    }
+  }
+
+  @Test
+  void aLogTopicKeepsWhatIsAppendedDuringTheQuestion() {
+    try (MessageStore store = open()) {
+      Topic log = store.topics().create("log", TopicOptions.KEEP_ALL);
+      Runnable append = () -> log.append(TopicMessage.of(Bytes.utf8("x")));
+      append.run();
+
+      assertThat(confirm("purge DIR log --online", append).text()).startsWith("Deleted 1 ");
+      assertThat(log.info().first()).isEqualTo(2);
+      assertThat(log.info().count()).isOne();
+    }
+  }
+
+  @Test
+  void aMessageThatThePlanLeftStaysAlthoughItsBranchHasEnded() {
+    try (MessageStore store = open("free")) {
+      Position held = BranchStore.put(store, ORDERS, message("held"));
+      BranchStore.prepare(store, branch(1), work -> work.acknowledge(held));
+
+      Levee.Result result =
+          confirm("purge DIR orders --online", () -> store.dtx().rollback(branch(1)));
+
+      assertThat(result.text()).contains("Deleted 1 ", "Left 1 message: not available when");
+      assertThat(bodies(store, ORDERS)).containsExactly("held");
+    }
+  }
+
+  @Test
+  void aStoppedStoreThatIsWrittenDuringTheQuestionIsNotEdited() {
+    open("a").close();
+
+    Levee.Result result = confirm("purge DIR orders", () -> open("later").close());
+
+    assertThat(result.status()).isEqualTo(Exit.FAILED);
+    assertThat(result.err().toString()).contains("changed the store since the plan");
+    assertThat(confirm("purge DIR orders", () -> open().close()).text()).startsWith("Deleted 2 ");
+  }
+
+  @Test
+  void thePlanSaysThatADeletionWithoutAnArchiveIsFinal() {
+    open("a").close();
+    String line = "The store has no archive, so the deletion is final.";
+
+    assertThat(run("purge DIR orders --dry-run").out()).contains(line);
+    assertThat(run("move DIR orders --all --to parked --dry-run").out()).doesNotContain(line);
+    assertThat(confirm("delete DIR orders --id 1", () -> {}).err()).contains(line);
   }
 
   /** The test plays the pager, and closes the store when it gets the first output. */

@@ -12,6 +12,7 @@ public final class Edit {
   private long changed;
   private long dispatched;
   private long unstored;
+  private Subject.Unstored counted = Subject.Unstored.NONE;
   private String reason;
 
   public Edit(Operation operation) {
@@ -44,6 +45,16 @@ public final class Edit {
   /** Records that {@code count} of the changed messages were not persistent. */
   public void countUnstored(long count) {
     unstored += count;
+  }
+
+  /** Records the result of {@link Operation.Action#COUNT}. */
+  public void found(Subject.Unstored messages) {
+    counted = messages;
+  }
+
+  /** The non-persistent messages that a queue had, which no snapshot of the store shows. */
+  public Subject.Unstored counted() {
+    return counted;
   }
 
   public long dispatched() {

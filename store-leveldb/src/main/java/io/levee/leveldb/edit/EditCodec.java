@@ -26,11 +26,13 @@ import java.util.Optional;
  *   request   = version u8, in version 2 a label u64, count u32, operation*
  *   operation = action, subject's tag u8, subject's fields, target?
  *   result    = error?, 1 if its outcome is unknown u8, count u32, (changed u64, reason?)*,
- *               (dispatched u64, not persistent u64)*, last commit u64, URL?
+ *               (dispatched u64, not persistent u64)*, last commit u64, URL?,
+ *               (counted u32, their broker sequence limit u64)*
  * </pre>
  *
  * <p>A text is its length, a u32, and UTF-8. An optional field starts with 1, or is only 0. Release
- * 1.1 knows only version 1, and neither writes nor reads the second line of a result.
+ * 1.1 knows only version 1, and neither writes nor reads the second line of a result. Release 1.2
+ * has no third line, and its purges, with the tags W and L, have no end and are refused.
  */
 public final class EditCodec {
 
@@ -131,6 +133,9 @@ public final class EditCodec {
     }
     out.writeLong(owner.commit());
     write(out, owner.url().map(Bytes::utf8));
+    for (Edit edit : edits) {
+      write(out, edit.counted());
+    }
     return bytes.toByteArray();
   }
 
@@ -162,6 +167,11 @@ public final class EditCodec {
           edit.countUnstored(in.readLong());
         }
         owner = Optional.of(new Owner(in.readLong(), optional(in).map(Bytes::toUtf8)));
+      }
+      if (in.available() > 0) {
+        for (Edit edit : edits.subList(0, count)) {
+          edit.found(unstored(in));
+        }
       }
     } catch (IOException e) {
       throw new UnknownOutcomeException(
@@ -201,12 +211,16 @@ public final class EditCodec {
       out.writeLong(job.dueAtMillis());
       out.writeLong(job.number());
     } else if (subject instanceof Subject.Whole whole) {
-      out.writeByte('W');
+      out.writeByte('P');
       write(out, whole.destination());
       out.writeInt(whole.id());
+      out.writeLong(whole.lastSequence());
+      write(out, whole.unstored());
     } else if (subject instanceof Subject.Log log) {
-      out.writeByte('L');
+      out.writeByte('T');
       write(out, log.topic());
+      out.writeLong(log.createdAtMillis());
+      out.writeLong(log.lastPosition());
     } else {
       out.writeByte('B');
       write(out, ((Subject.Branch) subject).id().toString());
@@ -222,8 +236,8 @@ public final class EditCodec {
           new Subject.Job(destination(in), new DelayedJob.Key(in.readLong(), in.readLong()));
       case 'A' -> new Subject.Append(new DelayedAppend(text(in), in.readLong(), in.readLong()));
       case 'S' -> new Subject.Scheduled(text(in), text(in), in.readLong(), in.readLong());
-      case 'W' -> new Subject.Whole(destination(in), in.readInt());
-      case 'L' -> new Subject.Log(text(in));
+      case 'P' -> new Subject.Whole(destination(in), in.readInt(), in.readLong(), unstored(in));
+      case 'T' -> new Subject.Log(text(in), in.readLong(), in.readLong());
       case 'B' -> new Subject.Branch(BranchId.parse(text(in)));
       default -> throw new IOException("a subject has the unknown kind " + tag);
     };
@@ -236,6 +250,15 @@ public final class EditCodec {
 
   private static Destination destination(DataInputStream in) throws IOException {
     return new Destination(Destination.Kind.valueOf(text(in)), text(in));
+  }
+
+  private static void write(DataOutputStream out, Subject.Unstored unstored) throws IOException {
+    out.writeInt(unstored.count());
+    out.writeLong(unstored.beforeSequence());
+  }
+
+  private static Subject.Unstored unstored(DataInputStream in) throws IOException {
+    return new Subject.Unstored(in.readInt(), in.readLong());
   }
 
   private static void write(DataOutputStream out, Position position) throws IOException {

@@ -105,6 +105,9 @@ public final class EditRequests {
   private static void report(List<Edit> edits) {
     Map<String, long[]> counts = new LinkedHashMap<>();
     for (Edit edit : edits) {
+      if (edit.operation().action() == Operation.Action.COUNT) {
+        continue;
+      }
       long[] count = counts.computeIfAbsent(describe(edit.operation()), any -> new long[2]);
       count[0] += edit.changed();
       count[1] += edit.reasonLeft().isPresent() ? 1 : 0;
@@ -131,6 +134,7 @@ public final class EditRequests {
           case COMMIT -> "commit";
           case ROLLBACK -> "roll back";
           case FORGET -> "forget";
+          case COUNT -> "count";
         };
     return verb + " " + subject.location() + operation.target().map(it -> " to " + it).orElse("");
   }

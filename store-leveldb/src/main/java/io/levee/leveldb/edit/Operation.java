@@ -18,7 +18,9 @@ public record Operation(Action action, Subject subject, Optional<Destination> ta
     RUN_NOW,
     COMMIT,
     ROLLBACK,
-    FORGET;
+    FORGET,
+    /** Changes nothing, and finds the {@link Edit#counted} messages. */
+    COUNT;
 
     private boolean fits(Subject subject) {
       return switch (this) {
@@ -31,6 +33,7 @@ public record Operation(Action action, Subject subject, Optional<Destination> ta
         case RUN_NOW ->
             List.of(Subject.Job.class, Subject.Retry.class, Subject.Append.class)
                 .contains(subject.getClass());
+        case COUNT -> subject instanceof Subject.Whole;
         case COMMIT, ROLLBACK, FORGET -> subject instanceof Subject.Branch;
       };
     }

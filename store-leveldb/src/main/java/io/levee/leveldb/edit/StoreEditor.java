@@ -9,13 +9,17 @@ import io.levee.store.Destination.Kind;
 import io.levee.store.DestinationInfo;
 import io.levee.store.DestinationOptions;
 import io.levee.store.MessageStore;
+import io.levee.store.PageRequest;
+import io.levee.store.Position;
 import io.levee.store.Receipt;
 import io.levee.store.StoreTransaction;
+import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Edits a store directly, as its application could. */
@@ -36,11 +40,14 @@ public final class StoreEditor implements Editor {
     Map<Integer, Edit> byOutcome = new LinkedHashMap<>();
     for (Edit edit : edits) {
       if (edit.subject() instanceof Subject.Whole whole) {
-        client.requireWaiting();
-        edit.count(isDeclared(whole) ? purge(whole.destination(), client) : 0);
+        if (edit.operation().action() == Action.DELETE) { // a store has nothing unstored to count
+          purge(whole, edit, client);
+        }
       } else if (edit.subject() instanceof Subject.Log log) {
         client.requireWaiting();
-        edit.count(((StoredTopics) store.topics()).purge(log.topic(), client.label()));
+        edit.count(
+            ((StoredTopics) store.topics())
+                .purge(log.topic(), log.createdAtMillis(), log.lastPosition(), client.label()));
       } else if (edit.subject() instanceof Subject.Branch branch) {
         client.requireWaiting();
         end(edit.operation().action(), branch.id());
@@ -59,12 +66,54 @@ public final class StoreEditor implements Editor {
     }
   }
 
-  private long purge(Destination destination, Client client) {
+  /** Takes one commit, unless the destination has messages or jobs that must stay. */
+  private void purge(Subject.Whole whole, Edit edit, Client client) throws IOException {
+    client.requireWaiting();
+    Optional<DestinationInfo> info =
+        store.find(whole.destination()).filter(it -> it.id() == whole.id());
+    if (info.isEmpty()) {
+      return;
+    }
     AtomicLong count = new AtomicLong();
     BufferedTransaction purge = (BufferedTransaction) client.labelled(store.begin());
-    purge.purge(destination, count::set);
-    purge.commit();
-    return count.get();
+    purge.purge(
+        whole.destination(),
+        whole.lastSequence() == Subject.Whole.ALL
+            ? OptionalLong.empty()
+            : OptionalLong.of(whole.lastSequence()),
+        count::set);
+    if (purge.commit().outcomes().get(0).status() == Receipt.Status.APPLIED) {
+      edit.count(count.get());
+      return;
+    }
+    for (int lane = 0; lane < info.get().options().lanes(); lane++) {
+      purgeInBatches(whole, lane, edit, client);
+    }
+  }
+
+  private void purgeInBatches(Subject.Whole whole, int lane, Edit edit, Client client)
+      throws IOException {
+    long after = 0;
+    while (true) {
+      PageRequest next = PageRequest.after(after, EditCodec.MAX_OPERATIONS).inLane(lane);
+      List<Position> batch =
+          store.browse(whole.destination(), next).items().stream()
+              .map(StoredMessage::position)
+              .filter(
+                  at -> at.destinationId() == whole.id() && at.sequence() <= whole.lastSequence())
+              .toList();
+      if (batch.isEmpty()) {
+        return;
+      }
+      StoreTransaction transaction = client.labelled(store.begin());
+      batch.forEach(transaction::acknowledge);
+      client.requireWaiting();
+      edit.count(
+          transaction.commit().outcomes().stream()
+              .filter(outcome -> outcome.status() == Receipt.Status.APPLIED)
+              .count());
+      after = batch.get(batch.size() - 1).sequence();
+    }
   }
 
   /** Records the outcome of the edit's first store operation. */
@@ -76,13 +125,12 @@ public final class StoreEditor implements Editor {
     }
   }
 
-  private boolean isDeclared(Subject.Whole whole) {
-    return store.find(whole.destination()).filter(it -> it.id() == whole.id()).isPresent();
-  }
-
   /** A subscription acknowledges by name and sequence, which a later topic can have too. */
   private boolean isDeclared(Subject.Stored stored) {
-    return isDeclared(new Subject.Whole(stored.source(), stored.position().destinationId()));
+    return store
+        .find(stored.source())
+        .filter(it -> it.id() == stored.position().destinationId())
+        .isPresent();
   }
 
   private void end(Action action, BranchId id) {

@@ -58,16 +58,40 @@ public sealed interface Subject {
     }
   }
 
-  /** All messages and delayed jobs of a destination. A later one of that name has another ID. */
-  record Whole(Destination destination, int id) implements Subject {
+  /**
+   * The messages of a destination. A later one of that name has another ID.
+   *
+   * @param lastSequence that of the last message; {@link #ALL} also includes the delayed jobs
+   * @param unstored a broker's non-persistent messages
+   */
+  record Whole(Destination destination, int id, long lastSequence, Unstored unstored)
+      implements Subject {
+
+    public static final long ALL = Long.MAX_VALUE;
+
+    /** All its stored messages and delayed jobs, for a store that nothing else writes to. */
+    public Whole(Destination destination, int id) {
+      this(destination, id, ALL, Unstored.NONE);
+    }
+
+    /** Only the messages that it had at one moment. */
+    public Whole through(long sequence, Unstored counted) {
+      return new Whole(destination, id, sequence, counted);
+    }
+
     @Override
     public String location() {
       return destination.toString();
     }
   }
 
-  /** All retained messages of a log topic. */
-  record Log(String topic) implements Subject {
+  /** The first {@code count} non-persistent messages, of those before a broker sequence number. */
+  record Unstored(int count, long beforeSequence) {
+    public static final Unstored NONE = new Unstored(0, 0);
+  }
+
+  /** The retained messages of a log topic, through a position. */
+  record Log(String topic, long createdAtMillis, long lastPosition) implements Subject {
     @Override
     public String location() {
       return "log://" + topic;

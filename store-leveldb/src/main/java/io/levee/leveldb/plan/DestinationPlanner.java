@@ -102,6 +102,13 @@ final class DestinationPlanner {
 
   static void purge(Intent.Purge intent, Draft draft) {
     DestinationImage destination = draft.require(intent.destination());
+    if (intent.lastSequence().isPresent()
+        && (destination.lastSequence() > intent.lastSequence().getAsLong()
+            || destination.schedule().jobs() > 0
+            || draft.image().branches().firstNeeding(destination.id()).isPresent())) {
+      draft.outcome(Status.ABSENT, null);
+      return;
+    }
     requireNoBranch(destination, draft);
     intent.counted().accept(destination.toRecord().count() + destination.schedule().jobs());
     draft.add(new DestinationPurged(destination.id()));

@@ -329,9 +329,14 @@ public final class StoredTopics implements Topics {
         });
   }
 
-  /** Removes all retained messages for an operator's edit, and returns their number. */
-  public long purge(String name, long label) {
+  /**
+   * Removes the messages through {@code last} for an operator's edit, and returns their number. A
+   * later topic of that name keeps its own.
+   */
+  public long purge(String name, long createdAtMillis, long last, long label) {
     StoredTopic topic = (StoredTopic) get(name);
-    return topic.removeBefore(topic.info().last() + 1, label);
+    return topic.info().createdAtMillis() == createdAtMillis
+        ? topic.removeBefore(last + 1, label)
+        : 0;
   }
 }

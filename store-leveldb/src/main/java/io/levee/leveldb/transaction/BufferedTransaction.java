@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -397,9 +398,9 @@ public final class BufferedTransaction implements StoreTransaction {
     label = edit;
   }
 
-  /** Purges a destination. It must be the only operation. */
-  public void purge(Destination destination, LongConsumer counted) {
-    add(new Intent.Purge(destination, counted));
+  /** Adds an {@link Intent.Purge}. It must be the only operation. */
+  public void purge(Destination destination, OptionalLong lastSequence, LongConsumer counted) {
+    add(new Intent.Purge(destination, lastSequence, counted));
   }
 
   /** Ends the transaction and returns its intents, for {@code owner} to prepare as an XA branch. */

@@ -31,7 +31,7 @@ public final class EditFuzzer {
           Operation.of(Action.RUN_NOW, new Subject.Append(new DelayedAppend("log", 4, 5))),
           Operation.of(Action.DELETE, new Subject.Scheduled("JMS", "ID:1", 6, 7)),
           Operation.of(Action.DELETE, new Subject.Whole(ORDERS, 8)),
-          Operation.of(Action.DELETE, new Subject.Log("log")),
+          Operation.of(Action.DELETE, new Subject.Log("log", 9, 10)),
           Operation.of(Action.FORGET, new Subject.Branch(BranchId.parse("7:01:02"))));
 
   private EditFuzzer() {}

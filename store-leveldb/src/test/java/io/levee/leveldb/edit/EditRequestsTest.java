@@ -40,7 +40,8 @@ final class EditRequestsTest {
           delete(new Subject.Append(new DelayedAppend("log", 4, 5))),
           delete(new Subject.Scheduled("JMS", "ID:1", 6, 7)),
           delete(new Subject.Whole(ORDERS, 8)),
-          delete(new Subject.Log("log")),
+          Operation.of(Action.COUNT, new Subject.Whole(ORDERS, 8, 9, new Subject.Unstored(10, 11))),
+          delete(new Subject.Log("log", 9, 10)),
           Operation.of(Action.FORGET, new Subject.Branch(BranchId.parse("7:01:"))));
 
   private static Operation delete(Subject subject) {
