@@ -67,7 +67,7 @@ public final class ResendCommand implements Callable<Integer> {
    *
    * @param messages how many sends the broker has confirmed
    * @param expired how many messages were skipped as expired
-   * @param repeated how many were skipped because another line has their ID
+   * @param repeated how many were skipped because another line has their ID and content
    * @param nextLine the value for {@code --from-line}; null if the run is complete
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -100,7 +100,7 @@ public final class ResendCommand implements Callable<Integer> {
 
   @Option(
       names = "--keep-repeats",
-      description = "Send all messages that share a source and ID, not just one.")
+      description = "Send all messages that share a source, an ID and their content, not just one.")
   private boolean keepRepeats;
 
   @Option(
@@ -113,8 +113,12 @@ public final class ResendCommand implements Callable<Integer> {
   @Option(
       names = "--once",
       description =
-          "Record the progress in FILE.sent, so that another run with --once sends only the rest.")
+          "Record the progress in FILE.sent, so that another run sends only the rest. This is the"
+              + " default, except for a pipe.")
   private boolean once;
+
+  @Option(names = "--again", description = "Ignore FILE.sent, and do not write it.")
+  private boolean again;
 
   @Mixin private Output output;
 
@@ -132,21 +136,25 @@ public final class ResendCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, JMSException, PartialFailureException {
     firstLine = fromLine;
+    if (once && again) {
+      throw new ParameterException(spec.commandLine(), "Specify --once or --again, not both");
+    }
+    boolean pipe = file.equals(FileBodySource.STANDARD_INPUT) || !Files.isRegularFile(file);
     try (ResendInput input = new ResendInput(file, keepRepeats)) {
-      if (!once) {
+      if (again || (pipe && !once)) {
         check(input);
         return connectAndSend(input, line -> {});
       }
-      if (file.equals(FileBodySource.STANDARD_INPUT) || !Files.isRegularFile(file)) {
+      if (pipe) {
         throw new ParameterException(spec.commandLine(), "--once needs a file, not a pipe");
       }
-      try (SentLines sent = new SentLines(file)) {
+      try (SentLines sent = new SentLines(file, target.destination().getQualifiedName())) {
         long unsent = sent.nextLine();
         firstLine = Math.max(firstLine, unsent);
         check(input);
         if (unsent > 1 && !anyToSend) {
           throw new IOException(
-              "%s was already sent, as %s records. To send every message a second time, leave out --once."
+              "%s was already sent, as %s records. To send every message a second time, add --again."
                   .formatted(file, sent.path));
         }
         if (unsent > fromLine) {
@@ -275,7 +283,10 @@ public final class ResendCommand implements Callable<Integer> {
       output.warn("Skipped " + Plural.of(skipped, "expired message") + ".");
     }
     if (repeated > 0) {
-      output.warn("Skipped " + Plural.of(repeated, "message") + " with the ID of another line.");
+      output.warn(
+          "Skipped "
+              + Plural.of(repeated, "message")
+              + " with the ID and content of another line.");
     }
     Report report = report(sender, watch, true);
     String summary =

@@ -3,6 +3,7 @@ package io.levee.cli.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.levee.cli.message.JmsMessage;
+import io.levee.cli.message.RawBody;
 import io.levee.cli.transfer.format.Address;
 import io.levee.cli.transfer.format.Fields;
 import io.levee.cli.transfer.format.JmsFields;
@@ -19,11 +20,16 @@ import java.io.Closeable;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -31,7 +37,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -43,7 +51,7 @@ final class ResendInput implements Closeable {
    * A message as it is sent again.
    *
    * @param source the destination that its record names
-   * @param repeated whether another line with the same source and message ID is sent instead
+   * @param repeated whether another line with the same source, ID and content is sent instead
    * @param readAt the time that decides whether it has expired, in epoch milliseconds
    */
   record Entry(long line, String source, JmsMessage message, boolean repeated, long readAt) {
@@ -53,7 +61,7 @@ final class ResendInput implements Closeable {
     }
   }
 
-  /** One of the lines that share a source and message ID. */
+  /** One of the lines that share a source, a message ID and their content. */
   private record Copy(long line, long expiresAt) {
     Copy longerLived(Copy other) {
       return other.expiresAt > expiresAt ? other : this;
@@ -102,6 +110,27 @@ final class ResendInput implements Closeable {
           ScheduledMessage.AMQ_SCHEDULED_REPEAT,
           ScheduledMessage.AMQ_SCHEDULED_CRON,
           ScheduledMessage.AMQ_SCHEDULED_ID);
+
+  /** With the properties and a raw body, these tell a copy from another message. */
+  private static final List<String> CONTENT =
+      List.of(
+          "destination",
+          "id",
+          "correlationId",
+          "jmsType",
+          "replyTo",
+          "groupId",
+          "rawProperties",
+          "blobUrl",
+          "body");
+
+  /** The properties that a broker adds to a dead letter or a redelivery. */
+  private static final Set<String> DELIVERY_NOTES =
+      Set.of(
+          ActiveMQMessage.DLQ_DELIVERY_FAILURE_CAUSE_PROPERTY,
+          "originalExpiration",
+          "originalDeliveryMode",
+          "redeliveryDelay");
 
   private final Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
   private final FileChannel file;
@@ -167,22 +196,52 @@ final class ResendInput implements Closeable {
    * Chooses the first of the copies that expire last. Neither the clock nor {@code --expired} may
    * decide, or a continued run could choose another copy than the interrupted one did.
    */
-  private boolean isRepeated(Line line) throws InvalidLine {
+  private boolean isRepeated(Line line) throws IOException {
     Fields fields = line.fields();
     if (!fields.has("id") || !fields.has("destination")) {
       return false;
     }
     try {
-      String name =
-          fields.peek("destination").orElseThrow().text()
-              + '\n'
-              + fields.peek("id").orElseThrow().text();
-      UUID id = UUID.nameUUIDFromBytes(name.getBytes(UTF_8));
+      UUID id = fingerprint(fields);
       long expiration = fields.peek("expiration").map(Value::time).orElse(0L);
       Copy copy = new Copy(line.number(), expiration > 0 ? expiration : Long.MAX_VALUE);
       return chosen.merge(id, copy, Copy::longerLived).line() != line.number();
     } catch (IllegalArgumentException e) {
       throw new InvalidLine(line.number(), e);
+    }
+  }
+
+  /** Hashes what a producer chose, and not what brokers add between two stays of a message. */
+  private static UUID fingerprint(Fields fields) throws IOException {
+    MessageDigest digest = sha256();
+    Consumer<Object> add =
+        value -> digest.update((String.valueOf(value).length() + ":" + value).getBytes(UTF_8));
+    CONTENT.forEach(name -> add.accept(fields.peek(name).map(Value::json).orElse(null)));
+    new TreeMap<>(fields.peek("properties").map(Value::map).orElse(Map.of()))
+        .forEach(
+            (name, value) -> {
+              if (!SCHEDULING.contains(name) && !DELIVERY_NOTES.contains(name)) {
+                add.accept(name);
+                add.accept(value.json());
+              }
+            });
+    Object raw = fields.peek("rawBody").map(Value::json).orElse(null);
+    if (raw instanceof RawBody body) {
+      try (InputStream in = body.open()) {
+        in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+      }
+    } else {
+      add.accept(raw);
+    }
+    ByteBuffer hash = ByteBuffer.wrap(digest.digest());
+    return new UUID(hash.getLong(), hash.getLong());
+  }
+
+  private static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("Every JDK has SHA-256.", e);
     }
   }
 

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
@@ -158,7 +159,7 @@ final class ResendTest {
     Path file = export("events");
 
     assertThat(resend(file).out()).containsExactly("Resent 4 messages to queue://q.");
-    assertThat(resend(file).status()).as("a second run is no duplicate").isZero();
+    assertThat(resend(file, "--again").status()).as("a second run is no duplicate").isZero();
     List<Message> received = drain(broker, "q");
     assertThat(received).hasSize(8);
     for (int i = 0; i < received.size(); i++) {
@@ -228,12 +229,13 @@ final class ResendTest {
     assertThat(lines).filteredOn(line -> line.contains("returns")).hasSize(2);
 
     Levee.Result whole = resend(file, "--json");
-    assertThat(whole.err()).containsExactly("Skipped 1 message with the ID of another line.");
+    assertThat(whole.err())
+        .containsExactly("Skipped 1 message with the ID and content of another line.");
     assertThat(new ObjectMapper().readTree(whole.text()).get("repeated").asInt()).isEqualTo(1);
     assertThat(drainTexts(broker, "q")).containsExactly("returns", "stays");
 
     long secondMessage = lines.stream().takeWhile(line -> !line.contains("stays")).count() + 1;
-    assertThat(resend(file, "--from-line", secondMessage).status()).isZero();
+    assertThat(resend(file, "--again", "--from-line", secondMessage).status()).isZero();
     assertThat(drainTexts(broker, "q")).as("a continued run").containsExactly("stays");
   }
 
@@ -258,11 +260,58 @@ final class ResendTest {
     String first = copy.formatted("a", "first", 0);
 
     resend(write(first, copy.formatted("b", "other source", 0)), "--merge");
-    resend(write(first, copy.formatted("a", "kept", 0)), "--keep-repeats");
-    resend(write(copy.formatted("a", "expired", 1000), first), "--expired", "skip");
+    resend(write(first, first), "--keep-repeats");
+    resend(write(copy.formatted("a", "first", 1000), first), "--expired", "skip");
 
     assertThat(drainTexts(broker, "q"))
-        .containsExactly("first", "other source", "first", "kept", "first");
+        .containsExactly("first", "other source", "first", "first", "first");
+  }
+
+  @Test
+  void differentMessagesThatShareAnIdAreAllSent() throws Exception {
+    String line = "{'destination':'a','id':'ID:host-1-1-1:1:1:1:1',%s}";
+    Stream<String> contents =
+        Stream.of(
+            "'body':'a'",
+            "'body':'b'",
+            "'body':'a','properties':{'n':1}",
+            "'body':'a','properties':{'dlqDeliveryFailureCause':'a copy'}",
+            "'rawBody':'AQ=='",
+            "'rawBody':'Ag=='",
+            "'rawBody':'Ag=='",
+            "'body':{'n':1}",
+            "'body':{'n':1}");
+
+    Levee.Result result = resend(write(contents.map(line::formatted).toArray(String[]::new)));
+
+    assertThat(result.err()).singleElement().asString().startsWith("Skipped 3 messages");
+    assertThat(drain(broker, "q")).hasSize(6);
+  }
+
+  @Test
+  void aFileIsSentOnceToEachDestination() throws Exception {
+    Path file = write("{'destination':'a','body':'x'}");
+    Object[] elsewhere = {"resend", file, "--queue", "other", "--url", broker.url()};
+
+    assertThat(resend(file).status()).isZero();
+    assertThat(Levee.run(elsewhere).status()).isZero();
+
+    assertThat(resend(file).err()).singleElement().asString().contains("already sent", "--again");
+    assertThat(Levee.run(elsewhere).status()).isEqualTo(Exit.FAILED);
+    assertThat(drainTexts(broker, "q")).containsExactly("x");
+    assertThat(drainTexts(broker, "other")).containsExactly("x");
+  }
+
+  @Test
+  void aRecordWithoutADestinationAppliesToAll() throws Exception {
+    Path file = write("{'destination':'a','body':'1'}", "{'destination':'a','body':'2'}");
+    CRC32C checksum = new CRC32C();
+    checksum.update(Files.readAllBytes(file));
+    Files.writeString(Path.of(file + ".sent"), "%08x 2\n".formatted(checksum.getValue()));
+
+    assertThat(resend(file).status()).isZero();
+    assertThat(resend(file).status()).isEqualTo(Exit.FAILED);
+    assertThat(drainTexts(broker, "q")).containsExactly("2");
   }
 
   @Test
@@ -272,7 +321,7 @@ final class ResendTest {
     Path file =
         write(
             "{'destination':'a','body':'slow'}",
-            copy.formatted("expiring", sendsBlockedUntil),
+            copy.formatted("lasting", sendsBlockedUntil),
             copy.formatted("lasting", 0));
 
     assertThat(resend(file, "--expired", "skip").err())
@@ -317,10 +366,10 @@ final class ResendTest {
   void onceSendsOnlyWhatNoEarlierRunHasSent() throws Exception {
     Path file = copiesAroundACommit(0);
     refusedCorrelationId = "refused";
-    assertThat(resend(file, "--once").status()).isEqualTo(Exit.BAD);
+    assertThat(resend(file).status()).isEqualTo(Exit.BAD);
     refusedCorrelationId = "";
 
-    Levee.Result rest = resend(file, "--once");
+    Levee.Result rest = resend(file);
     Levee.Result repeated = resend(file, "--once", "--from-line", 101);
 
     assertThat(rest.status()).isZero();
@@ -330,11 +379,11 @@ final class ResendTest {
     assertThat(drainTexts(broker, "q")).hasSize(102).containsOnlyOnce("copy");
 
     Files.writeString(file, "{\"destination\":\"a\",\"body\":\"new\"}\n".repeat(110));
-    assertThat(resend(file, "--once").err())
+    assertThat(resend(file).err())
         .singleElement()
         .asString()
         .contains("an earlier file of this name");
-    assertThat(resend(file).status()).isZero();
+    assertThat(resend(file, "--again").status()).isZero();
     assertThat(drainTexts(broker, "q")).hasSize(110);
   }
 
