@@ -32,7 +32,7 @@ public final class AckPath {
     this.store = store;
     this.transactions = store.session().transactions();
     this.oneWay = new OneWayAcks(store.gate(), inFlight);
-    this.dropped = new DroppedMessages(oneWay, transactions.prepared()::dismiss);
+    this.dropped = new DroppedMessages(oneWay, transactions.prepared().dismissed()::addLater);
   }
 
   /** Removes a message. An acknowledgement without a consumer is the broker's own, as at expiry. */
@@ -95,7 +95,7 @@ public final class AckPath {
         throw e;
       }
       // The broker itself is dropping the message. If this threw, a purge would retry forever.
-      transactions.prepared().dismiss(position);
+      transactions.prepared().dismissed().add(position);
     }
   }
 

@@ -27,17 +27,11 @@ public final class LiveStatistics extends MessageStoreStatistics {
     return count;
   }
 
+  /** Includes the messages that prepared branches hold, which still take their space. */
   @Override
   public SizeStatisticImpl getMessageSize() {
     SizeStatisticImpl size = super.getMessageSize();
-    figures
-        .get()
-        .ifPresent(
-            now ->
-                show(
-                    size,
-                    now.messageCount() - now.heldCount(),
-                    now.messageBytes() - now.heldBytes()));
+    figures.get().ifPresent(now -> show(size, now.messageCount(), now.messageBytes()));
     return size;
   }
 

@@ -22,11 +22,14 @@ public final class BrokerCollections {
    */
   public static final String FENCES = "activemq.fences";
 
+  /** The positions of purged messages that prepared branches still hold. */
+  public static final String DISMISSED = "activemq.dismissed";
+
   /** The name of the one scheduler that a broker uses. */
   public static final String BROKER_SCHEDULER = "JMS";
 
   private static final String SCHEDULER_PREFIX = "activemq.scheduler.";
-  private static final Set<String> FIXED = Set.of(MIGRATION, SEQUENCE, PARTS, FENCES);
+  private static final Set<String> FIXED = Set.of(MIGRATION, SEQUENCE, PARTS, FENCES, DISMISSED);
 
   private BrokerCollections() {}
 

@@ -65,6 +65,7 @@ public final class BranchRecovery {
       gate.run(store -> forceAll(store, inDoubt));
     }
     gate.run(BranchParts::recover);
+    gate.run(prepared.dismissed()::recover);
   }
 
   private static void forceAll(MessageStore store, InDoubt outcome) {
@@ -119,7 +120,7 @@ public final class BranchRecovery {
       }
       if (operation.kind() == Kind.ENQUEUE) {
         additions.add(addition(operation, xid));
-      } else {
+      } else if (operation.position().filter(prepared.dismissed()::contains).isEmpty()) {
         acks.add(ack(operation, xid));
       }
       if (operation.destination().orElseThrow().kind() == Destination.Kind.QUEUE) {

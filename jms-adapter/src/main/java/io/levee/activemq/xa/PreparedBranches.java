@@ -14,7 +14,6 @@ import io.levee.store.Receipt;
 import io.levee.store.Receipt.Status;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
-import io.levee.store.StoreTransaction;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -64,12 +63,13 @@ public final class PreparedBranches {
   private final QueueCursors cursors;
   private final Map<BranchId, Branch> known = new ConcurrentHashMap<>();
   private final BranchTurns turns = new BranchTurns();
-  private final Set<Position> dismissed = ConcurrentHashMap.newKeySet();
+  private final DismissedMessages dismissed;
   private final Set<BranchId> unlisted = ConcurrentHashMap.newKeySet();
 
   public PreparedBranches(StoreGate gate, QueueCursors cursors) {
     this.gate = gate;
     this.cursors = cursors;
+    this.dismissed = new DismissedMessages(gate);
   }
 
   /** Prepares {@code work}. The branch is not tracked if it has nothing to commit. */
@@ -205,7 +205,7 @@ public final class PreparedBranches {
     unlessEnded(() -> gate.run(store -> end.accept(store.dtx(), announcement)));
     finishParts(id, branch);
     known.remove(id);
-    gone.forEach(dismissed::remove);
+    dismissed.remove(gone);
   }
 
   /** Rolls a branch back; does nothing for one that had nothing to store. */
@@ -227,19 +227,21 @@ public final class PreparedBranches {
       return;
     }
     List<Position> unwanted = dismissedBy(id, branch);
-    branch.heldInQueues().forEach(cursors::expect);
+    List<Position> returning =
+        branch.heldInQueues().stream().filter(position -> !dismissed.contains(position)).toList();
+    returning.forEach(cursors::expect);
     boolean back = false;
     try {
       unlessEnded(() -> gate.run(store -> end.accept(store.dtx())));
       finishParts(id, branch);
       back = true;
     } finally {
-      for (Position position : branch.heldInQueues()) {
+      for (Position position : returning) {
         cursors.settle(position, back);
       }
     }
     known.remove(id);
-    remove(unwanted);
+    dismissed.remove(unwanted);
   }
 
   private void finishParts(BranchId id, Branch branch) throws IOException {
@@ -296,13 +298,8 @@ public final class PreparedBranches {
     }
   }
 
-  /**
-   * Records that the broker dropped a message which a branch holds, as in a purge. The message is
-   * removed if the branch rolls back. The record is only in memory, so after a broker restart the
-   * message stays.
-   */
-  public void dismiss(Position position) {
-    dismissed.add(position);
+  public DismissedMessages dismissed() {
+    return dismissed;
   }
 
   private List<Position> dismissedBy(BranchId id, Branch branch) throws IOException {
@@ -314,15 +311,6 @@ public final class PreparedBranches {
         .flatMap(operation -> operation.position().stream())
         .filter(dismissed::contains)
         .toList();
-  }
-
-  private void remove(List<Position> unwanted) throws IOException {
-    if (!unwanted.isEmpty()) {
-      StoreTransaction removal = gate.call(MessageStore::begin);
-      unwanted.forEach(removal::acknowledge);
-      gate.run(store -> removal.commit());
-      unwanted.forEach(dismissed::remove);
-    }
   }
 
   public Set<BranchId> ids() {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.XaBrokerCase;
+import io.levee.cli.Levee;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -14,6 +16,7 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import jakarta.jms.Topic;
+import java.nio.file.Path;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import javax.transaction.xa.XAResource;
@@ -21,13 +24,19 @@ import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of a branch's messages when consumers go, and when somebody tidies up. */
 final class XaHousekeepingTest extends XaBrokerCase {
 
   private void purge() throws Exception {
-    ((org.apache.activemq.broker.region.Queue) broker.getDestination(new ActiveMQQueue(QUEUE)))
-        .purge();
+    queue().purge();
+  }
+
+  private org.apache.activemq.broker.region.Queue queue() throws Exception {
+    return (org.apache.activemq.broker.region.Queue)
+        broker.getDestination(new ActiveMQQueue(QUEUE));
   }
 
   @Test
@@ -78,6 +87,54 @@ final class XaHousekeepingTest extends XaBrokerCase {
     assertThat(drain()).isEmpty();
     restart("0");
     assertThat(drain()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void whatWasPurgedDoesNotComeBackAfterARestart(boolean commit) throws Exception {
+    put("taken", "free");
+    prepareTake(1, "taken");
+    purge();
+    restart("0");
+    put("later");
+    if (commit) {
+      resource.commit(xid(1), false);
+    } else {
+      resource.rollback(xid(1));
+    }
+    assertThat(queue().getDestinationStatistics().getMessages().getCount()).isOne();
+    assertThat(drain()).containsExactly("later");
+    restart("0");
+    assertThat(drain()).isEmpty();
+    assertThat(storedBytes()).isZero();
+  }
+
+  @Test
+  void whatWasPurgedDoesNotComeBackWithARollbackOfTheStoppedStore() throws Exception {
+    put("taken");
+    prepareTake(1, "taken");
+    purge();
+    Path store = ((LeveePersistenceAdapter) broker.getPersistenceAdapter()).getDirectory().toPath();
+    connection.close();
+    broker.stop();
+    assertThat(Levee.run("xa", "rollback", store, "--all", "--yes").status()).isZero();
+    restart("0");
+    assertThat(drain()).isEmpty();
+    assertThat(storedBytes()).isZero();
+  }
+
+  @Test
+  void aQueueCountsTheBytesThatABranchHolds() throws Exception {
+    put("taken");
+    long bytes = storedBytes();
+    prepareTake(1, "taken");
+    assertThat(storedBytes()).isPositive().isEqualTo(bytes);
+    resource.commit(xid(1), false);
+    assertThat(storedBytes()).isZero();
+  }
+
+  private long storedBytes() throws Exception {
+    return queue().getMessageStore().getMessageStoreStatistics().getMessageSize().getTotalSize();
   }
 
   @Test
