@@ -5,6 +5,7 @@ import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.PartialFailureException;
 import io.levee.cli.option.DecodedArguments;
+import io.levee.store.PlainText;
 import jakarta.jms.JMSSecurityException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -95,7 +96,7 @@ class RootCommand implements Callable<Integer> {
     }
     command.getErr().printf("%s: %s%n", name, Target.withoutPasswords(line));
     if (verbose) {
-      e.printStackTrace(command.getErr());
+      PlainText.trace(e).printStackTrace(command.getErr());
     }
     return partial ? Exit.BAD : Exit.FAILED;
   }

@@ -29,4 +29,9 @@ public final class PlainText {
             });
     return plain.toString();
   }
+
+  /** Returns {@code failure}, or a stand-in for a log whose stack trace prints escaped messages. */
+  public static Throwable trace(Throwable failure) {
+    return PlainTrace.of(failure);
+  }
 }

@@ -12,7 +12,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.activemq.broker.SuppressReplyException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The open store as the broker's stores reach it. Every call of the store goes through here, so
@@ -26,7 +25,7 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
     MessageStore open() throws IOException;
   }
 
-  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+  private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
 
   private final Consumer<IOException> whenFailed;
   private final boolean skipDamaged;

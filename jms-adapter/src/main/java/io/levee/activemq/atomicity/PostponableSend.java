@@ -1,6 +1,7 @@
 package io.levee.activemq.atomicity;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.limit.Refusals;
 import io.levee.activemq.reflect.ReplyInterceptor;
@@ -20,7 +21,6 @@ import org.apache.activemq.command.ProducerAck;
 import org.apache.activemq.command.Response;
 import org.apache.activemq.transaction.Transaction;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A send in a transaction that producer flow control may postpone. A full destination then returns
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PostponableSend {
 
-  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+  private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
 
   private final Transaction transaction;
   private final Message message;

@@ -1,7 +1,7 @@
 package io.levee.activemq.config;
 
 import io.levee.activemq.access.AdapterLog;
-import io.levee.activemq.access.LogText;
+import io.levee.store.PlainText;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
@@ -28,7 +28,7 @@ public final class BadProperty {
   public static void log(String line) {
     if (StackWalker.getInstance()
         .walk(calls -> calls.anyMatch(call -> BURYING.matcher(call.getClassName()).lookingAt()))) {
-      LoggerFactory.getLogger(AdapterLog.NAME).error("{}", LogText.printable(line));
+      LoggerFactory.getLogger(AdapterLog.NAME).error("{}", PlainText.of(line));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.levee.activemq.destination;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.access.RemovalLocks;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.cursor.CursorFeed;
@@ -35,7 +36,6 @@ import org.apache.activemq.store.MessageRecoveryContext;
 import org.apache.activemq.store.MessageRecoveryListener;
 import org.apache.activemq.store.MessageStoreStatistics;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The broker's {@code MessageStore} for one destination, as far as queues and topics share it.
@@ -52,7 +52,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   /** The sequence assigned to a duplicate, which tells the broker not to dispatch it. */
   public static final long SEQUENCE_OF_DUPLICATE = -1L;
 
-  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+  private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
 
   protected static final Page<StoredMessage> NOTHING = new Page<>(List.of(), false);
 

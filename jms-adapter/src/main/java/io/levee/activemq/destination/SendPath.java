@@ -1,6 +1,7 @@
 package io.levee.activemq.destination;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.atomicity.PostponableSend;
 import io.levee.activemq.cursor.CursorFeed;
 import io.levee.activemq.limit.DeadLetterSends;
@@ -40,7 +41,6 @@ import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.transaction.Synchronization;
 import org.apache.activemq.transaction.Transaction;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores the messages that are sent to one destination. Every send enters at {@link #send}, and
@@ -59,7 +59,7 @@ public final class SendPath {
     AFTER_WAIT
   }
 
-  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+  private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
 
   /** A larger body is streamed into the store first. A smaller one may never need a write. */
   private static final int MAX_CONCURRENT_BYTES = 4 << 20;

@@ -1,5 +1,6 @@
 package io.levee.activemq.failover;
 
+import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.schema.codec.MessageKey;
 import io.levee.activemq.xa.OverlappingAcks;
@@ -14,7 +15,6 @@ import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageDispatch;
 import org.apache.activemq.transaction.Synchronization;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Takes from a queue what its client acknowledges, and nothing that lies between.
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class AcknowledgedRanges {
 
-  private static final Logger LOG = LoggerFactory.getLogger(AcknowledgedRanges.class);
+  private static final Logger LOG = PlainLogger.of(AcknowledgedRanges.class);
 
   private final Broker broker;
   private final Clients clients;

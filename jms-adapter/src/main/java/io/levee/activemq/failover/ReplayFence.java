@@ -1,6 +1,7 @@
 package io.levee.activemq.failover;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.PlainLogger;
 import io.levee.store.Receipt;
 import java.io.IOException;
 import java.util.OptionalLong;
@@ -8,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.activemq.command.ConnectionId;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The command number up to which a client's XA branches must not be rebuilt from a replay. A replay
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ReplayFence {
 
-  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+  private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
 
   private interface AsyncWrite {
     CompletableFuture<Receipt> submit() throws IOException;

@@ -1,6 +1,7 @@
 package io.levee.activemq.failover;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.PlainLogger;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -10,7 +11,6 @@ import org.apache.activemq.command.ConsumerControl;
 import org.apache.activemq.command.ConsumerId;
 import org.apache.activemq.command.MessageAck;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Rolls back the XA branches of a consumer that has stopped acknowledging, and then closes it.
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SilentConsumers {
 
-  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+  private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
 
   /** Long enough for a working consumer to acknowledge, and for a rollback to arrive. */
   private static final Duration GRACE = Duration.ofSeconds(10);

@@ -1,6 +1,7 @@
 package io.levee.activemq.fanout;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.transaction.TransactionStoreAdapter;
 import io.levee.store.CommitDurability;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.transaction.Synchronization;
 import org.apache.activemq.transaction.Transaction;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The transaction of one {@link FanOut}. Unlike the broker's local transaction, it syncs only if
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class FanOutTransaction extends Transaction {
 
-  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+  private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
   private static final ConnectionId OWNER = new ConnectionId("levee");
   private static final AtomicLong NUMBERS = new AtomicLong();
 

@@ -1,6 +1,7 @@
 package io.levee.activemq.fanout;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.limit.InternalSend;
 import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
@@ -13,7 +14,6 @@ import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.scheduler.SchedulerBroker;
 import org.apache.activemq.command.Message;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends the message of a scheduled job as a {@link FanOut}, and tells the {@link FiredJob} the
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 final class JobSender extends BrokerFilter {
 
-  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+  private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
 
   private final FanOuts fanOuts;
 

@@ -1,5 +1,6 @@
 package io.levee.activemq.fanout;
 
+import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.limit.DestinationSettings;
 import io.levee.activemq.limit.StrandedSends;
 import io.levee.activemq.queue.QueueStoreAdapter;
@@ -13,12 +14,11 @@ import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.DestinationInfo;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Looks after the sends that are under way when the broker removes their destination. */
 final class RemovalFilter extends BrokerFilter {
 
-  private static final Logger log = LoggerFactory.getLogger(RemovalFilter.class);
+  private static final Logger log = PlainLogger.of(RemovalFilter.class);
 
   private final FanOuts.Store store;
 

@@ -1,5 +1,6 @@
 package io.levee.activemq.logtopic;
 
+import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.schema.codec.BrokerXid;
 import io.levee.activemq.transaction.BrokerTransaction;
@@ -24,7 +25,6 @@ import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.transaction.Synchronization;
 import org.apache.activemq.transaction.Transaction;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Appends the messages of JMS transactions to log topics in bounded memory. The first {@link
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StagedAppends {
 
-  private static final Logger LOG = LoggerFactory.getLogger(StagedAppends.class);
+  private static final Logger LOG = PlainLogger.of(StagedAppends.class);
   private static final long INLINE_BYTES = 2 << 20;
 
   private record Total(long messages, long bytes) {

@@ -1,5 +1,6 @@
 package io.levee.activemq.logtopic;
 
+import io.levee.activemq.access.PlainLogger;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.Bytes;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A log topic that holds the messages of one large transaction until it ends. The transaction
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StagingTopic {
 
-  private static final Logger LOG = LoggerFactory.getLogger(StagingTopic.class);
+  private static final Logger LOG = PlainLogger.of(StagingTopic.class);
   private static final String PREFIX = "levee-staging://";
   private static final String READER = "published";
   private static final String COMMIT_MARKER = "committed";

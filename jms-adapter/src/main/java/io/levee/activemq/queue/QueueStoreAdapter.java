@@ -1,5 +1,6 @@
 package io.levee.activemq.queue;
 
+import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.cursor.DeliveredWatermark;
 import io.levee.activemq.cursor.LaneScan;
 import io.levee.activemq.cursor.QueueCursor;
@@ -28,7 +29,6 @@ import org.apache.activemq.store.ListenableFuture;
 import org.apache.activemq.store.MessageRecoveryListener;
 import org.apache.activemq.usage.MemoryUsage;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The message store of one queue, with the queue's read position.
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class QueueStoreAdapter extends DestinationStore {
 
-  private static final Logger LOG = LoggerFactory.getLogger(QueueStoreAdapter.class);
+  private static final Logger LOG = PlainLogger.of(QueueStoreAdapter.class);
 
   private final QueueCursor cursor;
   private final DeliveredWatermark delivered = feed().delivered();

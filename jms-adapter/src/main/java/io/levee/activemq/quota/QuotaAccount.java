@@ -1,6 +1,7 @@
 package io.levee.activemq.quota;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.PlainLogger;
 import io.levee.store.PlainText;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -9,7 +10,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The stored bytes of the destinations that share one limit, read from the store's counters. A send
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 final class QuotaAccount {
 
-  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+  private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
 
   /** Sends leave this multiple of a recount's duration until the next one. */
   private static final int RECOUNT_PAUSE_FACTOR = 50;

@@ -1,6 +1,7 @@
 package io.levee.activemq.quota;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.limit.DestinationSettings;
 import io.levee.activemq.transaction.ScheduledSends;
@@ -28,12 +29,11 @@ import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.usage.SystemUsage;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Gives each destination its quota before it starts, for one start of a broker. */
 final class QuotaInterceptor implements DestinationInterceptor {
 
-  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+  private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
 
   private final BrokerService broker;
   private final StoreAccess store;

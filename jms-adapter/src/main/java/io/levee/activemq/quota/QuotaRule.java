@@ -1,8 +1,8 @@
 package io.levee.activemq.quota;
 
 import io.levee.activemq.access.AdapterLog;
-import io.levee.activemq.access.LogText;
 import io.levee.activemq.config.BadProperty;
+import io.levee.store.PlainText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -71,7 +71,7 @@ public record QuotaRule(
                   + " name. Put commas between names, and use > for the rest of a name, as in"
                   + " orders.>,invoices.>",
               property,
-              LogText.printable(list));
+              PlainText.of(list));
     }
     return names;
   }

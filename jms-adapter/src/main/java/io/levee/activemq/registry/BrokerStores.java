@@ -1,6 +1,7 @@
 package io.levee.activemq.registry;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.destination.BrokerSequence;
 import io.levee.activemq.destination.DestinationStore;
@@ -34,7 +35,6 @@ import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.ProducerId;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The broker's view of one opening of the store: a store for each destination, the same however
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class BrokerStores implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+  private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
   private static final String FOREIGN =
       " was created in the store by another program, not by a broker. Give that program"
           + " its own store, or use another name.";

@@ -1,5 +1,6 @@
 package io.levee.activemq.replay;
 
+import io.levee.activemq.access.PlainLogger;
 import io.levee.leveldb.heap.OomSafeFuture;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -12,12 +13,11 @@ import org.apache.activemq.command.ConnectionError;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.transaction.Transaction;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Appends one topic's messages to its log and reports failures to their producers. */
 final class Appender {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Appender.class);
+  private static final Logger LOG = PlainLogger.of(Appender.class);
 
   private final MessageLog log;
   private final Runnable wakeTopic;

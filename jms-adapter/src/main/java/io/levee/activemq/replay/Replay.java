@@ -1,5 +1,6 @@
 package io.levee.activemq.replay;
 
+import io.levee.activemq.access.PlainLogger;
 import io.levee.store.topic.Seek;
 import io.levee.store.topic.StoredTopicMessage;
 import io.levee.store.topic.TopicPage;
@@ -16,7 +17,6 @@ import org.apache.activemq.filter.MessageEvaluationContext;
 import org.apache.activemq.filter.NonCachedMessageEvaluationContext;
 import org.apache.activemq.usage.MemoryUsage;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Gives one consumer the messages of one topic from the log, as fast as it takes them. It works
@@ -28,7 +28,7 @@ final class Replay {
   /** The property by which a consumer learns where it is in the log. */
   static final String POSITION = "levee_position";
 
-  private static final Logger LOG = LoggerFactory.getLogger(Replay.class);
+  private static final Logger LOG = PlainLogger.of(Replay.class);
   private static final int PAGE = 200;
 
   /** What may wait for the network; the broker's own memory is for those who send. */

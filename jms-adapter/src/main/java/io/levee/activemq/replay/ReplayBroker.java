@@ -1,5 +1,6 @@
 package io.levee.activemq.replay;
 
+import io.levee.activemq.access.PlainLogger;
 import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -25,7 +26,6 @@ import org.apache.activemq.filter.DestinationFilter;
 import org.apache.activemq.security.AuthorizationBroker;
 import org.apache.activemq.security.SecurityContext;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Understands what consumers ask for, and hears when they take more. They are consumers like all
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplayBroker extends BrokerFilter {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ReplayBroker.class);
+  private static final Logger LOG = PlainLogger.of(ReplayBroker.class);
   private static final long PUBLISH_RETRY_MILLIS = 5_000;
 
   private final Runnable publishRetry = this::publishPending;

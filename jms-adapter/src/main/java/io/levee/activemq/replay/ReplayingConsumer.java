@@ -1,5 +1,6 @@
 package io.levee.activemq.replay;
 
+import io.levee.activemq.access.PlainLogger;
 import io.levee.store.topic.Seek;
 import java.io.IOException;
 import java.util.List;
@@ -11,12 +12,11 @@ import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.TransactionId;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A consumer that asked for a replay: of one topic, or of all that its wildcards match. */
 final class ReplayingConsumer {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ReplayingConsumer.class);
+  private static final Logger LOG = PlainLogger.of(ReplayingConsumer.class);
 
   private final Seek from;
   private final Map<ActiveMQDestination, Replay> replays = new ConcurrentHashMap<>();

@@ -1,5 +1,6 @@
 package io.levee.activemq.replay;
 
+import io.levee.activemq.access.PlainLogger;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +15,6 @@ import java.util.function.Consumer;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ConsumerId;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The consumers of a broker that asked for a replay, and the threads that serve them. */
 final class ReplayingConsumers {
@@ -24,7 +24,7 @@ final class ReplayingConsumers {
   /** A consumer that lost its connection, and a topic in which its position is kept. */
   private record Lost(ActiveMQDestination topic, String consumer) {}
 
-  private static final Logger LOG = LoggerFactory.getLogger(ReplayingConsumers.class);
+  private static final Logger LOG = PlainLogger.of(ReplayingConsumers.class);
 
   private final Executor afterReconnect;
   private final Map<ConsumerId, ReplayingConsumer> all = new ConcurrentHashMap<>();

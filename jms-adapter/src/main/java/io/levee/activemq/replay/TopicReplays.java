@@ -1,5 +1,6 @@
 package io.levee.activemq.replay;
 
+import io.levee.activemq.access.PlainLogger;
 import io.levee.store.topic.Seek;
 import jakarta.jms.InvalidSelectorException;
 import java.io.IOException;
@@ -15,12 +16,11 @@ import org.apache.activemq.broker.region.TopicSubscription;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ConsumerId;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The subscriptions of one topic that read from its log. */
 final class TopicReplays {
 
-  private static final Logger LOG = LoggerFactory.getLogger(TopicReplays.class);
+  private static final Logger LOG = PlainLogger.of(TopicReplays.class);
 
   /** Nothing that waits is thrown away: what a consumer does not take yet stays in the log. */
   private static final int NO_LIMIT = -1;

@@ -1,5 +1,6 @@
 package io.levee.activemq.scheduler;
 
+import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.schema.DueJob;
 import io.levee.activemq.schema.JobKey;
 import io.levee.store.ItemRequest;
@@ -13,7 +14,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The thread that fires the jobs of one scheduler when they are due, one after another in their
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class JobDispatcher {
 
-  private static final Logger LOG = LoggerFactory.getLogger(JobDispatcher.class);
+  private static final Logger LOG = PlainLogger.of(JobDispatcher.class);
 
   private static final int PAGE = 100;
   private static final long PAUSE_MILLIS = 1_000;

@@ -1,5 +1,6 @@
 package io.levee.activemq.temporary;
 
+import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.temporary.Segment.Locator;
 import io.levee.store.PlainText;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import org.apache.activemq.store.PList;
 import org.apache.activemq.store.PListEntry;
 import org.apache.activemq.util.ByteSequence;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A list of byte sequences, each with an id. A segment is deleted with its last entry. Segment
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TemporaryList implements PList {
 
-  private static final Logger LOG = LoggerFactory.getLogger(TemporaryLists.class);
+  private static final Logger LOG = PlainLogger.of(TemporaryLists.class);
 
   private static final long SEGMENT_BYTES = 1 << 20;
   private static final long REPORT_NANOS = TimeUnit.MINUTES.toNanos(1);

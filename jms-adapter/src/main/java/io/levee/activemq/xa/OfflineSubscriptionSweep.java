@@ -1,6 +1,7 @@
 package io.levee.activemq.xa;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.reflect.PrivateMembers;
 import java.util.TimerTask;
 import org.apache.activemq.broker.ConnectionContext;
@@ -10,7 +11,6 @@ import org.apache.activemq.broker.region.TopicRegion;
 import org.apache.activemq.command.RemoveSubscriptionInfo;
 import org.apache.activemq.util.SubscriptionKey;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies {@code offlineDurableSubscriberTimeout} in place of the broker's own task, which passes
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class OfflineSubscriptionSweep extends TimerTask {
 
-  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+  private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
 
   private final RegionBroker broker;
   private final TopicRegion topics;

@@ -8,8 +8,17 @@ import io.levee.cli.Levee;
 import io.levee.cli.Main;
 import io.levee.cli.broker.StoreBroker.Settings;
 import io.levee.cli.console.Exit;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.Destination;
+import io.levee.store.MessageStore;
 import io.levee.testkit.ForkedJvm;
 import io.levee.testkit.process.Platform;
+import jakarta.jms.Connection;
+import jakarta.jms.Message;
+import jakarta.jms.Queue;
+import jakarta.jms.Session;
+import jakarta.jms.TextMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.activemq.ActiveMQConnectionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -240,6 +250,18 @@ final class BrokerTest {
   }
 
   @Test
+  void aQueuesNameCannotSplitALogLine() throws Exception {
+    try (MessageStore store =
+        LevelDbMessageStore.open(directory.resolve("store"), StoreOptions.DEFAULT)) {
+      store.declare(Destination.queue("a\nforged")); // the broker warns of a foreign queue
+    }
+    try (ForkedJvm broker = start()) {
+      assertThat(broker.awaitLineWith("The broker ignores this destination"))
+          .contains("queue://a\\u000aforged");
+    }
+  }
+
+  @Test
   void withJsonEachEventIsOneLine() throws Exception {
     startInProcess();
     try (ForkedJvm standby = start("--json")) {
@@ -275,6 +297,23 @@ final class BrokerTest {
 
     try (ForkedJvm broker = start("--create-if-missing", "true")) {
       assertDone(Levee.run("send", "--url", url(broker), "--queue", "q", "--count", 1), "sent 1");
+    }
+  }
+
+  @Test
+  void aDelayedMessageIsNotDeliveredEarly() throws Exception {
+    try (Connection connection =
+        new ActiveMQConnectionFactory(startInProcess().address()).createConnection()) {
+      connection.start();
+      Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+      Queue queue = session.createQueue("q");
+      Message delayed = session.createTextMessage("delayed");
+      delayed.setLongProperty("AMQ_SCHEDULED_DELAY", 3_600_000);
+      session.createProducer(queue).send(delayed);
+      session.createProducer(queue).send(session.createTextMessage("plain"));
+
+      assertThat(((TextMessage) session.createConsumer(queue).receive(60_000)).getText())
+          .isEqualTo("plain");
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.levee.store.worker;
 
+import io.levee.store.PlainText;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.lang.System.Logger.Level;
@@ -44,21 +45,7 @@ public final class ConsumerLog {
 
   private static void log(Level level, String message, Throwable cause) {
     if (LOG.isLoggable(level)) {
-      LOG.log(level, escape(message), cause);
+      LOG.log(level, PlainText.of(message), cause == null ? null : PlainText.trace(cause));
     }
-  }
-
-  /** Names and reasons come from users, and must not break the line. */
-  private static String escape(String text) {
-    StringBuilder escaped = new StringBuilder(text.length());
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (Character.isISOControl(c)) {
-        escaped.append("\\u%04x".formatted((int) c));
-      } else {
-        escaped.append(c);
-      }
-    }
-    return escaped.toString();
   }
 }
