@@ -1,6 +1,7 @@
 package io.levee.shell;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.levee.shell.grammar.ShellLexer;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Category;
 import java.io.StringReader;
@@ -72,6 +73,10 @@ final class Conversation {
     try {
       StatementSource statements = new StatementSource(new StringReader(typed));
       for (List<Token> next = statements.next(); !next.isEmpty(); next = statements.next()) {
+        if (dropsData(next) && !confirmed()) {
+          terminal.writer().println("Cancelled. The rest of the line was not run.");
+          break;
+        }
         ObjectNode answer = session.run(next, terminal.writer()::println);
         if (answer.has(Help.FIELD)) {
           answer.get(Help.FIELD).forEach(line -> terminal.writer().println(line.asText()));
@@ -90,6 +95,24 @@ final class Conversation {
       terminal.flush();
     }
     return true;
+  }
+
+  private static boolean dropsData(List<Token> statement) {
+    return statement.size() > 3
+        && statement.get(0).getType() == ShellLexer.DROP
+        && (statement.get(1).getType() == ShellLexer.COLLECTION
+            || (statement.get(1).getType() == ShellLexer.TOPIC
+                && !(statement.get(2).getType() == ShellLexer.CONSUMER && statement.size() > 4)));
+  }
+
+  /** A reader of its own, because the statements' reader waits for a semicolon. */
+  private boolean confirmed() {
+    return LineReaderBuilder.builder()
+        .terminal(terminal)
+        .build()
+        .readLine("DROP removes all that it holds, for good. Type yes to continue: ")
+        .strip()
+        .equalsIgnoreCase("yes");
   }
 
   private void printError(RuntimeException e) {

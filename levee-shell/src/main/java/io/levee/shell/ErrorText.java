@@ -1,21 +1,18 @@
 package io.levee.shell;
 
+import io.levee.store.PlainText;
 import io.levee.store.StoreException;
-import java.util.regex.Pattern;
 
 /** Formats an error for people and scripts: its name, and what is wrong. */
 final class ErrorText {
 
-  private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cs}\\p{Zl}\\p{Zp}]");
   private static final int QUOTED_LENGTH = 60;
 
   private ErrorText() {}
 
   /** One line, in which users' text cannot control a terminal. */
   static String of(Throwable e) {
-    return CONTROL
-        .matcher(unescaped(e))
-        .replaceAll(found -> "\\\\u%04x".formatted((int) found.group().charAt(0)));
+    return PlainText.of(unescaped(e));
   }
 
   /** The start of a text that may be megabytes long. */

@@ -19,6 +19,9 @@ final class StatementParser {
 
   private static final int MOST_WORDS = 12;
 
+  /** The parser recurses. With a result around it, a value stays below Jackson's limit of 1,000. */
+  private static final int MAX_DEPTH = 990;
+
   private StatementParser() {}
 
   /**
@@ -28,16 +31,30 @@ final class StatementParser {
    */
   static Statement parse(List<Token> tokens, Consumer<String> warnings) {
     requireClosed(tokens.get(tokens.size() - 1));
+    requireShallow(tokens);
     ShellParser parser = new ShellParser(new CommonTokenStream(new ListTokenSource(tokens)));
     parser.removeErrorListeners();
     parser.addErrorListener(new FirstError(tokens));
-    try {
-      ShellParser.StatementContext tree = parser.statement();
-      Statement statement = new StatementBuilder().visit(tree);
-      Durations.warnOfCapitalM(tree, warnings);
-      return statement;
-    } catch (StackOverflowError e) {
-      throw Refusal.SYNTAX_ERROR.because("The value is nested too deeply.");
+    ShellParser.StatementContext tree = parser.statement();
+    Statement statement = new StatementBuilder().visit(tree);
+    Durations.warnOfCapitalM(tree, warnings);
+    return statement;
+  }
+
+  private static void requireShallow(List<Token> tokens) {
+    int depth = 0;
+    for (Token token : tokens) {
+      depth +=
+          switch (token.getType()) {
+            case ShellLexer.LEFT_BRACE, ShellLexer.LEFT_BRACKET -> 1;
+            case ShellLexer.RIGHT_BRACE, ShellLexer.RIGHT_BRACKET -> -1;
+            default -> 0;
+          };
+      if (depth > MAX_DEPTH) {
+        throw Refusal.SYNTAX_ERROR.because(
+            "The value is nested more than %d levels deep. Flatten it, or write it as a string."
+                .formatted(MAX_DEPTH));
+      }
     }
   }
 

@@ -126,6 +126,15 @@ final class ScriptTest extends ShellCase {
   }
 
   @Test
+  void theLimitOnNestingIsStated() {
+    String deepest = "{a:".repeat(990) + 1 + "}".repeat(990);
+    does("DEFINE TOPIC t; CREATE t = " + deepest + ";");
+
+    assertThat(reads("READ FROM t;")).isEqualTo("1");
+    assertThat(errorsOf("CREATE t = [" + deepest + "];")).contains("more than 990 levels");
+  }
+
+  @Test
   void namesAndValuesInOtherScriptsStayAsTheyAre() {
     does("DEFINE TOPIC größe; CREATE größe = { 'ключ': '\uD83D\uDE00 it\\'s', näme: 1e2 };");
     assertThat(says("READ FROM größe;")).contains("{'ключ':'\uD83D\uDE00 it's','näme':1E+2}");

@@ -86,6 +86,22 @@ final class TerminalTest extends ShellCase {
   }
 
   @Test
+  void aDropAsksFirst(@TempDir Path home) throws IOException {
+    does("DEFINE TOPIC kept; CREATE kept = 1; DEFINE TOPIC dropped;");
+    String typed =
+        "USE NAMESPACE shop; USE DATABASE orders;\nDROP TOPIC kept;\nno\ndrop topic dropped;\nyes\n";
+    try (Terminal terminal =
+        new DumbTerminal(
+            new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)),
+            new ByteArrayOutputStream())) {
+      shell.talk(terminal, home.resolve("history"), true);
+    }
+
+    assertThat(reads("READ FROM kept;")).isEqualTo("1");
+    assertThat(offers("READ FROM ")).containsExactly("kept");
+  }
+
+  @Test
   void whatIsTypedIsAnswered(@TempDir Path home) throws IOException {
     ByteArrayOutputStream shown = new ByteArrayOutputStream();
     String typed = "DEFINE NAMESPACE\n other; READ FROM t;\nUSE NAMESPACE other;\n";
