@@ -32,7 +32,7 @@ public record Limits(
       String start = name.toUtf8();
       throw new StoreException(
           Code.NAME_TOO_LONG,
-          "The %s is %d bytes long: the limit is %d bytes. It starts with %s"
+          "The %s is %d bytes long: the limit is %d bytes (StoreOptions.maxNameBytes). It starts with %s"
               .formatted(
                   what,
                   name.size(),
