@@ -59,7 +59,7 @@ final class TypedInputTest {
         Files.writeString(
             root.resolve("in.jsonl"),
             "{\"destination\":\"queue://orders\",\"body\":\"hello\",\"priority\":null}\n");
-    succeed("import", file, data.resolve("localhost/levee"));
+    succeed("import", file, data.resolve("localhost/levee"), "--create");
     Files.writeString(data.resolve("activemq.log"), "");
 
     assertThat(succeed("export", data, root.resolve("out"))).contains("1 message");

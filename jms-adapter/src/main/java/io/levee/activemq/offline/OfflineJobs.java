@@ -14,7 +14,9 @@ import io.levee.store.Page;
 import io.levee.store.StoreTransaction;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Lists and adds the jobs of one scheduler while no broker runs, for export and import. */
 public final class OfflineJobs {
@@ -59,21 +61,29 @@ public final class OfflineJobs {
     forEachPage(
         page -> {
           for (DueJob due : page) {
-            StoredJob job = due.job();
-            visitor.visit(
-                new Job(
-                    job.id(),
-                    due.key().dueAtMillis(),
-                    job.cron(),
-                    job.startMillis(),
-                    job.delayMillis(),
-                    job.periodMillis(),
-                    job.repeat(),
-                    job.fired(),
-                    job.payload()),
-                !table.storedIn(due.key()).isEmpty());
+            visitor.visit(toJob(due), !table.storedIn(due.key()).isEmpty());
           }
         });
+  }
+
+  /** The jobs with this id, by their {@linkplain #mark numbers}. */
+  public Map<Long, Job> withId(String id) throws IOException {
+    return table.findAll(id).stream()
+        .collect(Collectors.toMap(due -> due.key().number(), OfflineJobs::toJob));
+  }
+
+  private static Job toJob(DueJob due) {
+    StoredJob job = due.job();
+    return new Job(
+        job.id(),
+        due.key().dueAtMillis(),
+        job.cron(),
+        job.startMillis(),
+        job.delayMillis(),
+        job.periodMillis(),
+        job.repeat(),
+        job.fired(),
+        job.payload());
   }
 
   private void forEachPage(PageVisitor visitor) throws IOException {
@@ -89,12 +99,11 @@ public final class OfflineJobs {
   }
 
   /**
-   * Adds a job without syncing.
+   * Adds a job without syncing, even if another has its id.
    *
-   * @return false if a job has that id already
    * @throws IllegalArgumentException if the cron expression is invalid
    */
-  public boolean add(Job job) throws IOException {
+  public void add(Job job) throws IOException {
     StoredJob stored =
         new StoredJob(
             job.id(),
@@ -112,12 +121,8 @@ public final class OfflineJobs {
       throw new IllegalArgumentException(
           "Invalid cron expression '" + job.cron() + "': " + e.getMessage(), e);
     }
-    if (table.find(job.id()).isPresent()) {
-      return false;
-    }
     long due = job.dueAtMillis() < 0 ? first : job.dueAtMillis();
     table.add(stored, due, Optional.empty(), CommitDurability.BUFFERED);
-    return true;
   }
 
   /** Returns a number above that of every job so far, and below that of every later one. */

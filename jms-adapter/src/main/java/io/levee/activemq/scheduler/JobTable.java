@@ -175,6 +175,15 @@ public final class JobTable {
     return Optional.empty();
   }
 
+  /** All jobs of that id. */
+  public List<DueJob> findAll(String id) throws IOException {
+    List<DueJob> jobs = new ArrayList<>();
+    for (JobKey key : keys(id)) {
+      get(key).ifPresent(jobs::add);
+    }
+    return jobs;
+  }
+
   /** The job of that key, or empty when it is gone. */
   Optional<DueJob> get(JobKey key) throws IOException {
     return store

@@ -104,6 +104,7 @@ public final class Inspection implements AutoCloseable {
 
   private static Inspection shown(StorePlace place, OpenedSnapshot opened) {
     place.warnings().accept("Showing " + SnapshotInfo.from(opened).describe(place.path()) + ".");
+    opened.backup().flatMap(BackupManifest::warning).ifPresent(place.warnings());
     return new Inspection(place, opened.engine(), Optional.of(opened));
   }
 

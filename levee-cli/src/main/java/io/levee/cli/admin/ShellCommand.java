@@ -2,18 +2,22 @@ package io.levee.cli.admin;
 
 import io.levee.cli.console.Confirmation;
 import io.levee.cli.console.Exit;
+import io.levee.cli.console.Printable;
 import io.levee.cli.console.Utf8Reader;
 import io.levee.cli.option.StoreConverter;
+import io.levee.leveldb.engine.directory.PrivateFiles;
 import io.levee.shell.Shell;
 import io.levee.store.MessageStore;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Reader;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -27,7 +31,7 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Reads a script from standard input, or prompts for statements at a terminal.",
-      "Each result is one line of JSON. Creates a store if DIR is missing or empty.",
+      "Each result is one line of JSON. Creates a store if DIR is missing or empty; see --create.",
       "Run the statement HELP; to list the statements.",
       "",
       "Example:",
@@ -60,13 +64,22 @@ public final class ShellCommand implements Callable<Integer> {
       description = "Read a script and print only JSON lines, even at a terminal.")
   private boolean json;
 
+  @Mixin private CreateOption create;
+
   @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {
     StorePlace place = StorePlace.in(directory, spec.commandLine().getErr()::println);
+    boolean vacant = place.isVacant();
+    if (vacant) {
+      create.confirm(directory);
+    }
     try (MessageStore store = place.openOrMake();
         Shell shell = new Shell(store)) {
+      if (vacant) {
+        place.warnings().accept("Created a new store in " + Printable.of(place.path().toString()));
+      }
       return Confirmation.isPossible() && !json ? talk(shell) : run(shell);
     }
   }
@@ -74,6 +87,13 @@ public final class ShellCommand implements Callable<Integer> {
   private int talk(Shell shell) throws IOException {
     try (Terminal terminal = TerminalBuilder.terminal()) {
       Path history = Path.of(System.getProperty("user.home"), ".levee_history");
+      try {
+        PrivateFiles.createFile(history); // statements contain messages
+      } catch (FileAlreadyExistsException e) {
+        // It keeps its mode.
+      } catch (IOException e) {
+        spec.commandLine().getErr().println("Cannot keep a history in " + history + ": " + e);
+      }
       shell.talk(terminal, history, !anonymous);
     }
     return Exit.DONE;

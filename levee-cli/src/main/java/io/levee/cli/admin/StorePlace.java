@@ -183,7 +183,7 @@ public record StorePlace(Path path, Consumer<String> warnings) {
    */
   public MessageStore openOrMake() throws IOException {
     requireSingleStore();
-    boolean toMake = !Files.isDirectory(path) || DurableFiles.list(path).isEmpty();
+    boolean toMake = isVacant();
     if (toMake) {
       TargetChecks.requireOutsideStores(path);
     }
@@ -195,6 +195,11 @@ public record StorePlace(Path path, Consumer<String> warnings) {
                     toMake
                         ? LevelDbMessageStore.open(path, StoreOptions.DEFAULT)
                         : LevelDbMessageStore.open(openExisting(), StoreOptions.DEFAULT)));
+  }
+
+  /** Whether {@link #openOrMake} would make a store. */
+  boolean isVacant() throws IOException {
+    return !Files.isDirectory(path) || DurableFiles.list(path).isEmpty();
   }
 
   /**

@@ -20,6 +20,7 @@ import io.levee.cli.transfer.kahadb.Retirement;
 import io.levee.cli.transfer.scan.ExportSource;
 import io.levee.cli.transfer.scan.InDoubt;
 import io.levee.engine.EngineException;
+import io.levee.leveldb.engine.backup.Rescue;
 import io.levee.leveldb.engine.directory.StagedTarget;
 import io.levee.store.ProgressListener;
 import java.io.BufferedOutputStream;
@@ -29,6 +30,7 @@ import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -126,6 +128,12 @@ public final class ExportCommand implements Callable<Integer> {
           "With --kahadb: go on although log topics, an application's data or other destinations are left out.")
   private boolean allowIncomplete;
 
+  @Option(
+      names = "--rescue",
+      description =
+          "Accept a cluster's node that is stopped or has no leader, although it may lack confirmed commits.")
+  private boolean rescue;
+
   @Mixin private ArchiveSelection archive;
 
   @Mixin private Output output;
@@ -157,6 +165,7 @@ public final class ExportCommand implements Callable<Integer> {
     }
     Path target;
     Optional<Retirement> retirement;
+    Optional<Rescue> rescued = Rescue.unlessCurrent(place.path(), rescue);
     Inspection inspection = open(place);
     try (inspection;
         ExportSource source = ExportSource.open(inspection, destinations, inDoubt, totals);
@@ -165,6 +174,7 @@ public final class ExportCommand implements Callable<Integer> {
       target = export(source, inspection, retirement, piped, totals, progress);
     }
     inspection.warnings().forEach(totals::warn);
+    rescued.ifPresent(each -> totals.warn(each.warning(Instant.now())));
     if (!archive.isOfEdit()) {
       inspection.snapshot().ifPresent(taken -> totals.warn(taken.staleness()));
     }
@@ -172,7 +182,7 @@ public final class ExportCommand implements Callable<Integer> {
       spec.commandLine().setOut(spec.commandLine().getErr());
     }
     TransferReport report =
-        TransferReport.of(place.path(), inspection.snapshot(), target, retirement, totals);
+        TransferReport.of(place.path(), inspection.snapshot(), target, retirement, false, totals);
     report.warnings().forEach(output::warn);
     output.print(report, out -> print(report, piped, out));
     return Exit.DONE;
@@ -262,7 +272,7 @@ public final class ExportCommand implements Callable<Integer> {
           kahaDb
               + " is the KahaDB directory from before the migration, and its messages are outdated. Choose a new directory.");
     }
-    StagedTarget staged = StagedTarget.at(json ? file : kahaDb);
+    StagedTarget staged = StagedTarget.at(json ? file : kahaDb).copyOf(inspection.place().path());
     try (Ownership owner = Ownership.ofCopy(inspection.place().path(), staged.path());
         staged) {
       owner.include(staged.partial());

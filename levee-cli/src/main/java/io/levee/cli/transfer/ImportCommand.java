@@ -1,5 +1,6 @@
 package io.levee.cli.transfer;
 
+import io.levee.cli.admin.CreateOption;
 import io.levee.cli.admin.Ownership;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
@@ -31,7 +32,7 @@ import picocli.CommandLine.Spec;
         "Adds the records of a JSON Lines file to a new or stopped store: all of them, or none.",
     mixinStandardHelpOptions = true,
     customSynopsis = {
-      "levee import [--again] [--json] [--layout=LAYOUT] FILE DIR",
+      "levee import [--again] [--create] [--json] [--layout=LAYOUT] FILE DIR",
       "       levee import [--json] --undo=DIR"
     },
     footer = {
@@ -59,7 +60,8 @@ public final class ImportCommand implements Callable<Integer> {
       arity = "0..1",
       paramLabel = "DIR",
       converter = StoreConverter.class,
-      description = "Broker data directory or store directory. Created if it is missing.")
+      description =
+          "Broker data directory or store directory. Created if it is missing; see --create.")
   private Path directory;
 
   @Option(names = "--again", description = "Import a file that this store has imported before.")
@@ -78,6 +80,8 @@ public final class ImportCommand implements Callable<Integer> {
       converter = StoreConverter.class,
       description = "Only remove what an interrupted import wrote to this store.")
   private Path undo;
+
+  @Mixin private CreateOption create;
 
   @Mixin private Output output;
 
@@ -103,6 +107,10 @@ public final class ImportCommand implements Callable<Integer> {
   private void load() throws IOException {
     Totals totals = new Totals();
     StorePlace.in(directory, output::warn).requireNoBackup();
+    boolean vacant = JsonImport.createsStore(directory);
+    if (vacant) {
+      create.confirm(directory);
+    }
     Path store;
     try (Ownership owner = Ownership.of(directory, file);
         ProgressBar progress = output.progressBar();
@@ -116,12 +124,16 @@ public final class ImportCommand implements Callable<Integer> {
       totals.warn("Skipped " + Plural.of(duplicates, "record") + " that the store already had.");
     }
     TransferReport report =
-        TransferReport.of(file, Optional.empty(), store, Optional.empty(), totals);
+        TransferReport.of(file, Optional.empty(), store, Optional.empty(), vacant, totals);
     report.warnings().forEach(output::warn);
     output.print(
         report,
-        out ->
-            out.println("Imported " + report.summary() + " into " + Printable.of(report.target())));
+        out -> {
+          out.println("Imported " + report.summary() + " into " + Printable.of(report.target()));
+          if (vacant) {
+            out.println("Created that store, because there was none.");
+          }
+        });
   }
 
   @SuppressWarnings("try") // the owner is applied when it is closed

@@ -16,6 +16,7 @@ record TransferReport(
     @JsonInclude(JsonInclude.Include.NON_NULL) SnapshotInfo snapshot,
     String target,
     @JsonInclude(JsonInclude.Include.NON_NULL) String retired,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean created,
     long destinations,
     long messages,
     @JsonIgnore long delayedJobs,
@@ -30,12 +31,14 @@ record TransferReport(
       Optional<SnapshotInfo> snapshot,
       Object target,
       Optional<Retirement> retirement,
+      boolean created,
       Totals totals) {
     return new TransferReport(
         source.toString(),
         snapshot.orElse(null),
         target.toString(),
         retirement.map(done -> done.marker().toString()).orElse(null),
+        created,
         totals.of(Unit.DESTINATIONS),
         totals.of(Unit.MESSAGES),
         totals.of(Unit.DELAYED_JOBS),

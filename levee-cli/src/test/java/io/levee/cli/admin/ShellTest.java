@@ -35,7 +35,8 @@ final class ShellTest {
 
   private void define() {
     String script = "DEFINE NAMESPACE shop; USE NAMESPACE shop; DEFINE DATABASE orders;\n";
-    assertThat(run(script + USE + "DEFINE TOPIC events; CREATE events:'a' = 1;").err()).isEmpty();
+    assertThat(run(script + USE + "DEFINE TOPIC events; CREATE events:'a' = 1;").err())
+        .containsExactly("Created a new store in " + directory.resolve("store"));
   }
 
   @Test
@@ -43,6 +44,7 @@ final class ShellTest {
     define();
     Levee.Result result = run(USE + "READ FROM events;");
     assertThat(result.status()).isEqualTo(Exit.DONE);
+    assertThat(result.err()).isEmpty();
     assertThat(result.lastLine())
         .isEqualTo("{\"messages\":[{\"identity\":\"a\",\"position\":1,\"value\":1}]}");
     assertThat(Levee.run("check", directory.resolve("store")).lastLine()).startsWith("no faults");

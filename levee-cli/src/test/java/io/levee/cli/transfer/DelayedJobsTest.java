@@ -335,14 +335,15 @@ final class DelayedJobsTest {
   void anIdentityIsStoredOnceButHidesNoDeadLetter() throws IOException {
     fillWithEachKind();
     String reserved = ",'producer':'p','producerSequence':7";
+    String stored = ",'header':'head','body':'future'";
     String fresh = ",'producer':'p','producerSequence':8";
     Path file =
         write(
             root,
-            job(reserved + ",'body':'" + "x".repeat(2 << 20) + "'"),
+            job(reserved + stored),
             job(fresh),
             job(fresh),
-            "{'type':'entry','destination':'work'" + reserved + "}",
+            "{'type':'entry','destination':'work'" + reserved + stored + "}",
             "{'type':'dead-letter','destination':'dead','origin':'work'" + reserved + "}");
 
     assertThat(json("import", file, source(), "--json").get("duplicates").asLong()).isEqualTo(3);
@@ -362,7 +363,7 @@ final class DelayedJobsTest {
     assertThat(succeed("export", source(), file).out())
         .containsExactly("Exported " + counts + " to " + file);
     assertThat(succeed("import", file, copy).out())
-        .containsExactly("Imported " + counts + " into " + copy);
+        .startsWith("Imported " + counts + " into " + copy);
     // The job with an identity is now a duplicate.
     assertThat(succeed("import", file, copy, "--again").text())
         .startsWith("Imported 2 messages (including 1 delayed job), ");
@@ -409,13 +410,15 @@ final class DelayedJobsTest {
   }
 
   @Test
-  void anExpirationInSecondsGetsOneWarning() throws IOException {
+  void anExpirationInSecondsInAnExportGetsOneWarning() throws IOException {
     String line = "{'destination':'work','body':'b','expiration':1900000000}";
 
-    assertThat(succeed("import", write(root, line, line), source()).err())
+    String header = "{'type':'header','format':'levee-export','version':1,'exportedAt':1}";
+
+    assertThat(succeed("import", write(root, header, line, line, "{'type':'end'}"), source()).err())
         .singleElement()
         .asString()
-        .contains("Line 1", "\"expiration\" is 1900000000, which looks like seconds");
+        .contains("Line 2", "\"expiration\" is 1900000000, which looks like seconds");
   }
 
   @Test

@@ -129,8 +129,9 @@ final class RollbackTest {
   void aNodeOfAClusterIsDetachedFirst() throws IOException {
     Files.createFile(data.resolve(NODE_FILE));
 
-    assertThat(fail("export", data, "--kahadb", kahaDb)).contains("levee cluster detach");
-    assertRetiresNothing(succeed("export", data, "--kahadb", kahaDb, "--trial"));
+    assertThat(fail("export", data, "--kahadb", kahaDb, "--rescue"))
+        .contains("levee cluster detach");
+    assertRetiresNothing(succeed("export", data, "--kahadb", kahaDb, "--rescue", "--trial"));
   }
 
   @Test

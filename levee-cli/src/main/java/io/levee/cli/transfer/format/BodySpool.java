@@ -1,6 +1,7 @@
 package io.levee.cli.transfer.format;
 
 import io.levee.cli.message.RawBody;
+import io.levee.leveldb.engine.directory.PrivateFiles;
 import io.levee.store.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.FilterInputStream;
@@ -51,8 +52,7 @@ final class BodySpool extends OutputStream {
     if (channel == null) {
       channel =
           FileChannel.open(
-              file,
-              StandardOpenOption.CREATE_NEW,
+              PrivateFiles.createFile(file),
               StandardOpenOption.READ,
               StandardOpenOption.WRITE,
               StandardOpenOption.DELETE_ON_CLOSE);

@@ -32,6 +32,9 @@ public final class RecordReader implements Closeable {
   /** Bounds the heap that a line of many small values takes. */
   private static final int MAX_VALUES = 300_000;
 
+  /** Each level of a typed value takes two, and a record adds a few. */
+  private static final int MAX_JSON_DEPTH = 2 * TypedValues.MAX_DEPTH + 10;
+
   private static final JsonFactory JSON =
       new JsonFactoryBuilder()
           .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
@@ -138,6 +141,9 @@ public final class RecordReader implements Closeable {
       throw new IllegalArgumentException(
           "The line has more than %d values. Put a large body into \"%s\"."
               .formatted(MAX_VALUES, STREAMED));
+    }
+    if (json.getParsingContext().getNestingDepth() > MAX_JSON_DEPTH) {
+      throw new IllegalArgumentException(TypedValues.TOO_DEEP);
     }
     return switch (json.currentToken()) {
       case START_OBJECT -> object(json, false);

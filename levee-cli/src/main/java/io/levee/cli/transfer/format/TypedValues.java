@@ -17,7 +17,11 @@ import org.apache.activemq.util.MarshallingSupport;
  */
 final class TypedValues {
 
-  private static final int MAX_DEPTH = 100;
+  static final int MAX_DEPTH = 100;
+
+  static final String TOO_DEEP =
+      "A value is nested more than %d levels deep. Flatten it, or write it as text."
+          .formatted(MAX_DEPTH);
 
   private TypedValues() {}
 
@@ -38,7 +42,7 @@ final class TypedValues {
 
   static Object decode(ByteBuffer in, int depth) throws IOException {
     if (depth > MAX_DEPTH) {
-      throw new IOException("The value is nested too deeply");
+      throw new IOException(TOO_DEEP);
     }
     byte type = in.get();
     return switch (type) {
@@ -123,7 +127,7 @@ final class TypedValues {
   private static Object fromJson(Value value, int depth) {
     Object json = value.json();
     if (depth > MAX_DEPTH) {
-      throw value.expected("nested at most " + MAX_DEPTH + " levels deep");
+      throw new IllegalArgumentException(TOO_DEEP);
     }
     if (json == null || json instanceof String || json instanceof Boolean) {
       return json;

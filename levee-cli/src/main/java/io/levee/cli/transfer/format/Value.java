@@ -101,6 +101,12 @@ public record Value(String name, Object json) {
 
   /** Reads a time at which something becomes due. One in seconds would make it due at once. */
   public long dueTime() {
+    requireNoSeconds();
+    return time();
+  }
+
+  /** Refuses a time that {@link #isInSeconds}. */
+  public void requireNoSeconds() {
     if (isInSeconds()) {
       throw new IllegalArgumentException(
           secondsProblem()
@@ -108,7 +114,6 @@ public record Value(String name, Object json) {
               + Instant.ofEpochSecond(time())
               + "\".");
     }
-    return time();
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.levee.cli.transfer.load;
 
+import io.levee.cli.transfer.format.ContentDigest;
 import io.levee.store.Bytes;
 import io.levee.store.ProgressListener;
 import java.io.FilterInputStream;
@@ -9,7 +10,6 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
 
@@ -18,7 +18,7 @@ public final class ImportInput extends FilterInputStream {
 
   private final Optional<Path> file;
   private final long size;
-  private final MessageDigest digest = sha256();
+  private final MessageDigest digest = ContentDigest.sha256();
   private final ProgressListener progress;
   private long done;
 
@@ -65,6 +65,11 @@ public final class ImportInput extends FilterInputStream {
     return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
   }
 
+  /** Empty for a stream. */
+  Optional<Path> file() {
+    return file;
+  }
+
   /** The digest of the whole input, read in a separate pass; empty for a stream. */
   Optional<Bytes> digestAhead() throws IOException {
     if (file.isEmpty()) {
@@ -83,13 +88,5 @@ public final class ImportInput extends FilterInputStream {
   /** The digest of what was read. Call it once, at the end. */
   Bytes digest() {
     return Bytes.utf8(HexFormat.of().formatHex(digest.digest()));
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every JDK has SHA-256", e);
-    }
   }
 }

@@ -22,11 +22,16 @@ final class JobLoader {
   /** The only scheduler that the broker uses. */
   private static final String BROKER_SCHEDULER = "JMS";
 
+  /** A scheduler, and its mark from before the import. */
+  private record Scheduler(OfflineJobs jobs, long mark) {}
+
   private final LoadContext context;
   private final OfflineStore offline;
-  private final Map<String, OfflineJobs> schedulers = new HashMap<>();
+  private final IdConflicts conflicts;
+  private final Map<String, Scheduler> schedulers = new HashMap<>();
 
-  JobLoader(LoadContext context, OfflineStore offline) {
+  JobLoader(LoadContext context, OfflineStore offline, IdConflicts conflicts) {
+    this.conflicts = conflicts;
     this.context = context;
     this.offline = offline;
   }
@@ -65,9 +70,14 @@ final class JobLoader {
             repeat,
             in.integer("fired", 0, Integer.MAX_VALUE),
             payload);
-    boolean added =
-        scheduler(Objects.requireNonNullElse(in.text("scheduler"), BROKER_SCHEDULER)).add(job);
-    context.totals().add(added ? Totals.Unit.JOBS : Totals.Unit.DUPLICATES);
+    Scheduler scheduler =
+        scheduler(Objects.requireNonNullElse(in.text("scheduler"), BROKER_SCHEDULER));
+    if (conflicts.isDuplicate(job, scheduler.jobs(), scheduler.mark())) {
+      context.totals().add(Totals.Unit.DUPLICATES);
+    } else {
+      scheduler.jobs().add(job);
+      context.totals().add(Totals.Unit.JOBS);
+    }
   }
 
   private static long duration(Fields in, String name) {
@@ -87,13 +97,14 @@ final class JobLoader {
     }
   }
 
-  private OfflineJobs scheduler(String name) throws IOException {
-    OfflineJobs jobs = schedulers.get(name);
-    if (jobs == null) {
-      jobs = offline.openJobs(name);
-      context.undo().beforeScheduling(name, jobs.mark());
-      schedulers.put(name, jobs);
+  private Scheduler scheduler(String name) throws IOException {
+    Scheduler scheduler = schedulers.get(name);
+    if (scheduler == null) {
+      OfflineJobs jobs = offline.openJobs(name);
+      scheduler = new Scheduler(jobs, jobs.mark());
+      context.undo().beforeScheduling(name, scheduler.mark());
+      schedulers.put(name, scheduler);
     }
-    return jobs;
+    return scheduler;
   }
 }

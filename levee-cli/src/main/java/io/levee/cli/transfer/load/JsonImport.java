@@ -48,6 +48,12 @@ public final class JsonImport {
     this.progress = progress;
   }
 
+  /** Whether an import into {@code directory} would create a store. */
+  public static boolean createsStore(Path directory) throws IOException {
+    return !Files.isRegularFile(directory)
+        && isVacant(isBrokers(directory, Layout.EMBEDDED) ? directory.resolve(STORE) : directory);
+  }
+
   /** Removes what an interrupted import left. Returns whether there was one. */
   public boolean undo() throws IOException {
     StorePlace place = StorePlace.in(directory, totals::warn);
@@ -72,14 +78,14 @@ public final class JsonImport {
       throw new IOException(
           directory + " is not a directory. The arguments are FILE DIR, in this order.");
     }
-    try (StagedTarget root = target(directory);
+    try (StagedTarget root = target(directory, input);
         RecordSequence records =
             new RecordSequence(new RecordReader(input, root.createDirectories()), totals)) {
       Line first = records.next().orElseThrow(() -> new IOException("The input has no records."));
       Path named = Files.exists(directory) ? directory : root.path();
       Path path =
           isBrokers(root.path(), layout.orElse(records.layout())) ? named.resolve(STORE) : named;
-      try (StagedTarget store = target(path)) {
+      try (StagedTarget store = target(path, input)) {
         store.createDirectories();
         importInto(path, first, records, input, again);
       }
@@ -88,10 +94,12 @@ public final class JsonImport {
   }
 
   /** An import may add to a store, but creates none inside another. */
-  private static StagedTarget target(Path path) throws IOException {
-    return StoreDirectory.holdsStore(path) || StoreDirectory.holdsStore(path.resolve(STORE))
-        ? StagedTarget.unchecked(path)
-        : StagedTarget.at(path);
+  private static StagedTarget target(Path path, ImportInput input) throws IOException {
+    StagedTarget target =
+        StoreDirectory.holdsStore(path) || StoreDirectory.holdsStore(path.resolve(STORE))
+            ? StagedTarget.unchecked(path)
+            : StagedTarget.at(path);
+    return input.file().map(target::copyOf).orElse(target);
   }
 
   /** Whether the store is, or is to be, in the subdirectory {@code store}. */

@@ -6,6 +6,7 @@ import io.levee.cli.message.JmsMessage;
 import io.levee.cli.message.RawBody;
 import io.levee.cli.transfer.format.Address;
 import io.levee.cli.transfer.format.Address.Kind;
+import io.levee.cli.transfer.format.ContentDigest;
 import io.levee.cli.transfer.format.Fields;
 import io.levee.cli.transfer.format.JmsCodec;
 import io.levee.cli.transfer.format.Totals.Unit;
@@ -41,15 +42,20 @@ final class MessageLoader {
   private final ImportBatch batch;
   private final DestinationLoader destinations;
   private final SubscriptionLoader subscriptions;
+  private final IdConflicts conflicts;
 
   /** The queues whose delayed jobs the undo log covers. */
   private final Set<Destination> delaying = new HashSet<>();
 
-  /** The identities in the open batch. The store refuses a delayed job that repeats one. */
+  /** The identities in the open batch, which a lookup in the store would miss. */
   private final Set<MessageIdentity> uncommitted = new HashSet<>();
 
   MessageLoader(
-      LoadContext context, DestinationLoader destinations, SubscriptionLoader subscriptions) {
+      LoadContext context,
+      DestinationLoader destinations,
+      SubscriptionLoader subscriptions,
+      IdConflicts conflicts) {
+    this.conflicts = conflicts;
     this.context = context;
     this.store = context.store();
     this.batch = context.batch();
@@ -65,6 +71,9 @@ final class MessageLoader {
     ActiveMQMessage headers = jms.headers();
     PriorityBand band =
         in.flag("prioritized") ? PriorityBand.of(headers.getPriority()) : PriorityBand.DEFAULT;
+    if (needsNewId(destination, identity(headers), () -> ContentDigest.of(jms))) {
+      context.jms().renewId(headers);
+    }
     Optional<Delivery> delivery = subscriptions.before(destination, in, identity(headers), true);
     if (delivery.isPresent()) {
       if (delivery.get().asCopy()) {
@@ -86,6 +95,15 @@ final class MessageLoader {
     return Optional.of(JmsMessages.identity(headers.getMessageId()));
   }
 
+  private boolean needsNewId(
+      Destination destination, Optional<MessageIdentity> identity, IdConflicts.Digest content)
+      throws IOException {
+    if (identity.filter(uncommitted::contains).isPresent()) {
+      batch.commit();
+    }
+    return identity.isPresent() && conflicts.needsNewId(destination, identity.get(), content);
+  }
+
   void entry(Fields in) throws IOException {
     Destination destination = in.address(Kind.QUEUE, Kind.TOPIC).toDestination();
     destinations.open(destination, DestinationOptions.DEFAULT);
@@ -96,14 +114,7 @@ final class MessageLoader {
     if (delivery.isPresent()) {
       enqueue(
           destination,
-          delivery.get().asCopy()
-              ? new Message(
-                  message.header(),
-                  message.body(),
-                  Optional.empty(),
-                  message.expiresAtMillis(),
-                  message.lane())
-              : message,
+          delivery.get().asCopy() ? withoutIdentity(message) : message,
           delivery
               .get()
               .then()
@@ -118,7 +129,7 @@ final class MessageLoader {
    */
   private Message readAtStoredTime(Destination destination, Fields in) throws IOException {
     long storedAt = in.time("storedAt");
-    Message message = read(in, body(in.body()));
+    Message message = readFor(destination, in);
     long expiration = message.expiresAtMillis();
     if (expiration <= 0 || storedAt < expiration || keepsExpired(destination)) {
       batch.at(storedAt);
@@ -155,9 +166,6 @@ final class MessageLoader {
       context.undo().beforeDelaying(queue);
     }
     Message job = readAtStoredTime(queue, in);
-    if (job.identity().filter(uncommitted::contains).isPresent()) {
-      batch.commit();
-    }
     if (isStored(queue, job)) {
       if (job.body() instanceof Content content) {
         store.discard(content);
@@ -182,7 +190,7 @@ final class MessageLoader {
     destinations.openOrigin(origin);
     batch.commit();
     batch.at(in.time("deadLetteredAt"));
-    Message letter = read(in, body(in.body()));
+    Message letter = readFor(channel, in);
     if (isStored(channel, letter)) {
       context.totals().add(Unit.DUPLICATES);
       return;
@@ -225,6 +233,24 @@ final class MessageLoader {
           destination + " has another retained message, and an import replaces nothing.");
     }
     context.totals().add(existing.isEmpty() ? Unit.MESSAGES : Unit.DUPLICATES);
+  }
+
+  private Message readFor(Destination destination, Fields in) throws IOException {
+    RawBody body = in.body();
+    Message message = read(in, body(body));
+    return needsNewId(
+            destination, message.identity(), () -> conflicts.digest(message.header(), body))
+        ? withoutIdentity(message)
+        : message;
+  }
+
+  private static Message withoutIdentity(Message message) {
+    return new Message(
+        message.header(),
+        message.body(),
+        Optional.empty(),
+        message.expiresAtMillis(),
+        message.lane());
   }
 
   private static Message read(Fields in, Message.Body body) {

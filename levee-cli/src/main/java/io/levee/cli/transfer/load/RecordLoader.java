@@ -16,6 +16,7 @@ final class RecordLoader {
   private final DestinationLoader destinations;
   private final SubscriptionLoader subscriptions;
   private final MessageLoader messages;
+  private final IdConflicts conflicts;
   private final JobLoader jobs;
   private final LogTopicLoader logs;
   private final CollectionLoader collections;
@@ -34,14 +35,16 @@ final class RecordLoader {
     collections = new CollectionLoader(context);
     subscriptions =
         new SubscriptionLoader(context, destinations, new NoLocalLoader(context, collections));
-    messages = new MessageLoader(context, destinations, subscriptions);
-    jobs = new JobLoader(context, target.offline());
+    conflicts = new IdConflicts(context);
+    messages = new MessageLoader(context, destinations, subscriptions, conflicts);
+    jobs = new JobLoader(context, target.offline(), conflicts);
     logs = new LogTopicLoader(context);
   }
 
   void load(Line line) throws IOException {
     Fields fields = line.fields();
     batch.from(line.number());
+    conflicts.from(line.exported());
     try {
       switch (line.type()) {
         case HEADER, END -> subscriptions.finish();
@@ -80,6 +83,7 @@ final class RecordLoader {
   /** Writes what was deferred to the end of the input, and the record of this import. */
   void finish(Bytes digest) throws IOException {
     subscriptions.finish();
+    conflicts.finish();
     logs.finish();
     batch.at(0);
     collections.recordImport(digest);

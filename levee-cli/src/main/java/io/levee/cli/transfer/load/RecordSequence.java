@@ -10,18 +10,38 @@ import io.levee.cli.transfer.format.Value;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
+import java.util.List;
 import java.util.Optional;
 
 /** Reads the records of an import and checks that every header has its end record. */
 public final class RecordSequence implements Closeable {
 
-  /** A record with its type, which was taken from its fields. */
-  public record Line(long number, RecordType type, Fields fields) {}
+  /**
+   * A record with its type, which was taken from its fields.
+   *
+   * @param exported whether it follows a header that {@code levee export} wrote
+   */
+  public record Line(long number, RecordType type, Fields fields, boolean exported) {}
+
+  /** The times that an export can have in any range. A due time is checked where it is read. */
+  private static final List<String> TIMES =
+      List.of(
+          "expiration",
+          "timestamp",
+          "storedAt",
+          "deadLetteredAt",
+          "scheduledAt",
+          "appendedAt",
+          "eventAt",
+          "brokerInTime",
+          "brokerOutTime",
+          "arrival");
 
   private final RecordReader reader;
   private final Totals totals;
   private Layout layout = Layout.BROKER;
   private long headerLine;
+  private boolean exported;
   private long records;
   private boolean warnedOfSeconds;
 
@@ -53,8 +73,12 @@ public final class RecordSequence implements Closeable {
         case END -> end(fields.get());
         default -> records++;
       }
-      fields.get().peek("expiration").filter(Value::isInSeconds).ifPresent(this::warnOfSeconds);
-      return Optional.of(new Line(reader.line(), type, fields.get()));
+      if (exported) {
+        fields.get().peek("expiration").filter(Value::isInSeconds).ifPresent(this::warnOfSeconds);
+      } else {
+        TIMES.forEach(name -> fields.get().peek(name).ifPresent(Value::requireNoSeconds));
+      }
+      return Optional.of(new Line(reader.line(), type, fields.get(), exported));
     } catch (IllegalArgumentException e) {
       throw new InvalidLine(reader.line(), e);
     } catch (CharacterCodingException e) {
@@ -85,7 +109,7 @@ public final class RecordSequence implements Closeable {
           "The export has format version %d, but this release reads versions %d to %d. Use the release that wrote it."
               .formatted(version, RecordType.FIRST_VERSION, RecordType.VERSION));
     }
-    fields.time("exportedAt");
+    exported = fields.time("exportedAt") != 0;
     layout =
         fields.optional("layout").map(value -> value.constant(Layout.class)).orElse(Layout.BROKER);
     fields.requireAllRead();
@@ -94,13 +118,14 @@ public final class RecordSequence implements Closeable {
   }
 
   private void end(Fields fields) {
-    long exported = fields.optional("records").map(Value::count).orElse(records);
+    long written = fields.optional("records").map(Value::count).orElse(records);
     fields.requireAllRead();
-    if (exported != records) {
+    if (written != records) {
       totals.warn(
           "The input was filtered or edited: it has %s, and the export had %s."
-              .formatted(Plural.of(records, "record"), Plural.of(exported, "record")));
+              .formatted(Plural.of(records, "record"), Plural.of(written, "record")));
     }
+    exported = false;
     headerLine = 0;
     records = 0;
   }

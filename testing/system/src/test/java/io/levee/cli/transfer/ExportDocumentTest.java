@@ -50,7 +50,7 @@ final class ExportDocumentTest {
     succeed(
         "import",
         Files.writeString(root.resolve("hand.jsonl"), blocks(FORMAT, "json").get(0)),
-        root.resolve("data/levee"));
+        Files.createDirectory(root.resolve("data")).resolve("levee"));
     for (String line :
         blocks(PAGE, "sh").stream()
             .filter(chosen)

@@ -1,0 +1,139 @@
+package io.levee.cli.transfer.load;
+
+import io.levee.activemq.offline.OfflineJobs;
+import io.levee.cli.console.Plural;
+import io.levee.cli.message.JmsMessage;
+import io.levee.cli.message.RawBody;
+import io.levee.cli.transfer.format.ContentDigest;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.store.Bytes;
+import io.levee.store.DelayedJob;
+import io.levee.store.Destination;
+import io.levee.store.MessageIdentity;
+import io.levee.store.StoredMessage;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Decides about a record whose id is taken. Equal content is a duplicate, and other content is
+ * refused. But a store or an archive can hold different messages with one id, so those of an export
+ * are all stored.
+ */
+final class IdConflicts {
+
+  /** Computes a {@link ContentDigest}, which few records need. */
+  interface Digest {
+    Bytes get() throws IOException;
+  }
+
+  private final LoadContext context;
+  private final LevelDbMessageStore store;
+  private final long delayedMark;
+
+  /** The last sequence of each destination before the import added to it. */
+  private final Map<Destination, Long> marks = new HashMap<>();
+
+  private boolean exported;
+  private long renamed;
+
+  IdConflicts(LoadContext context) {
+    this.context = context;
+    this.store = context.store();
+    this.delayedMark = store.delayedJobs().mark();
+  }
+
+  /** Sets whether the following records come from an export. */
+  void from(boolean export) {
+    exported = export;
+  }
+
+  /**
+   * Returns whether a message must be stored under another identity. Earlier records with its
+   * identity must have been committed.
+   */
+  boolean needsNewId(Destination destination, MessageIdentity identity, Digest content)
+      throws IOException {
+    long mark =
+        marks.computeIfAbsent(destination, name -> store.find(name).orElseThrow().lastSequence());
+    Optional<StoredMessage> message = store.locate(destination, identity).flatMap(store::read);
+    Optional<DelayedJob> job =
+        message.isEmpty() && destination.kind() == Destination.Kind.QUEUE
+            ? store.delays().findJob(destination, identity)
+            : Optional.empty();
+    if (message.isEmpty() && job.isEmpty()) {
+      return false;
+    }
+    Bytes stored =
+        message.isPresent()
+            ? digest(message.get().header(), RawBody.of(store, message.get()))
+            : digest(job.get().header(), RawBody.of(store.delays(), destination, job.get()));
+    if (stored.equals(content.get())) {
+      return false;
+    }
+    requireOneExport(
+        message.isPresent()
+            ? message.get().position().sequence() > mark
+            : job.get().key().number() > delayedMark,
+        "message for %s with the id %s:%d"
+            .formatted(destination, identity.producer().toUtf8(), identity.sequence()));
+    renamed++;
+    return true;
+  }
+
+  /** The digest of a stored header and body. */
+  Bytes digest(Bytes header, RawBody body) throws IOException {
+    Optional<JmsMessage> jms = context.codec().decode(header, body);
+    return jms.isPresent() ? ContentDigest.of(jms.get()) : ContentDigest.of(header, body);
+  }
+
+  /**
+   * Returns whether a scheduler has this job already. It can hold several with one id.
+   *
+   * @param mark the scheduler's mark from before the import
+   */
+  boolean isDuplicate(OfflineJobs.Job job, OfflineJobs scheduler, long mark) throws IOException {
+    Map<Long, OfflineJobs.Job> stored = scheduler.withId(job.id());
+    for (OfflineJobs.Job other : stored.values()) {
+      if (content(other).equals(content(job))) {
+        return true;
+      }
+    }
+    if (!stored.isEmpty()) {
+      requireOneExport(
+          stored.keySet().stream().allMatch(number -> number > mark),
+          "job with the id " + job.id());
+    }
+    return false;
+  }
+
+  /** The due time and the remaining repeats change as a job fires. */
+  private List<Object> content(OfflineJobs.Job job) throws IOException {
+    Optional<JmsMessage> message = context.codec().decodeJob(job.payload());
+    return List.of(
+        job.cron(),
+        job.periodMillis(),
+        message.map(jms -> jms.headers().getDestination()),
+        message.isPresent() ? ContentDigest.of(message.get()) : job.payload());
+  }
+
+  private void requireOneExport(boolean otherIsImported, String what) {
+    if (!otherIsImported || !exported) {
+      throw new IllegalArgumentException(
+          "%s has a different %s. To import both, change or remove the id of this one."
+              .formatted(otherIsImported ? "An earlier line" : "The store", what));
+    }
+  }
+
+  void finish() {
+    if (renamed > 0) {
+      context
+          .totals()
+          .warn(
+              "The export has different messages with one id. Stored %s with a new id, or with none."
+                  .formatted(Plural.of(renamed, "message")));
+    }
+  }
+}
