@@ -270,8 +270,10 @@ public class Embedded implements Topology {
   final String inspect(Path other) throws IOException, InterruptedException {
     String read = newRead();
     StoreChild child = take(false);
+    // A copy of an archived store does not start without an archive, and must not share one.
+    String ownArchive = archive.isEmpty() ? "" : scratch(read + "-archive").toString();
     child
-        .call("open", other, settings.with(Setting.SKIP_DAMAGED, false))
+        .call("open", other, settings.with(Setting.SKIP_DAMAGED, false), ownArchive)
         .require("opening " + other);
     child.call("read", read).require("reading " + other);
     child.call("close").require("closing " + other);

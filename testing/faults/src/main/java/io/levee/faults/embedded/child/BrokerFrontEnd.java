@@ -58,7 +58,8 @@ final class BrokerFrontEnd implements FrontEnd {
   BrokerFrontEnd(Path home, Settings settings, Optional<Path> archive) throws Exception {
     adapter = settings.is(Setting.KAHADB) ? kahaDb(home, settings) : levee(home, settings, archive);
     broker.setPersistenceAdapter(adapter);
-    broker.setDataDirectoryFile(home.resolveSibling("broker-data").toFile());
+    // A broker that has had a store refuses to create another, so each store has its own broker.
+    broker.setDataDirectoryFile(home.resolveSibling(home.getFileName() + "-broker").toFile());
     broker.setUseJmx(false);
     broker.setUseShutdownHook(false);
     broker.setAdvisorySupport(false);
