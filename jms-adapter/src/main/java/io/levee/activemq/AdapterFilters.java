@@ -5,6 +5,7 @@ import io.levee.activemq.failover.Clients;
 import io.levee.activemq.failover.InactivityTimeouts;
 import io.levee.activemq.failover.ReconnectFilter;
 import io.levee.activemq.fanout.FanOutFilter;
+import io.levee.activemq.jmx.RecoveredBranchMBeans;
 import io.levee.activemq.lifecycle.StoreLifecycle;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.RefusalFilter;
@@ -21,7 +22,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerPlugin;
@@ -44,13 +44,12 @@ final class AdapterFilters {
       BrokerService broker,
       StoreHandle handle,
       LeaderFence.Leader leader,
-      BooleanSupplier strictXaSends,
+      AdapterSettings settings,
       Supplier<Optional<Duration>> inactivityTimeout,
       StoreLifecycle lifecycle) {
     Clients clients = new Clients(handle);
     List<BrokerPlugin> all = new ArrayList<>();
-    all.add(
-        (Own) next -> lifecycle.guardMigration(belowPlugins(next, handle, clients, strictXaSends)));
+    all.add((Own) next -> lifecycle.guardMigration(belowPlugins(next, handle, clients, settings)));
     all.addAll(userPlugins(broker));
     all.add(
         (Own)
@@ -85,7 +84,7 @@ final class AdapterFilters {
 
   /** These filters act on requests, so security plug-ins must see each request first. */
   private static Broker belowPlugins(
-      Broker next, StoreHandle handle, Clients clients, BooleanSupplier strictXaSends) {
+      Broker next, StoreHandle handle, Clients clients, AdapterSettings settings) {
     Broker chain = new BrokerChain(new FanOutFilter(next, handle::transactions));
     // The broker has just added its scheduler to the chain by the same setting.
     if (next.getBrokerService().isSchedulerSupport()) {
@@ -93,9 +92,10 @@ final class AdapterFilters {
       chain = new ScheduledSends(chain, handle);
     }
     chain = new DurableAuditSize(chain);
+    chain = new RecoveredBranchMBeans(chain, settings::allowsJmxAdmin);
     chain = new UnknownNoLocal(chain, handle::current);
     chain = new InDoubtRemovalGuard(chain, handle);
-    return new TransactionFilter(chain, handle, clients, strictXaSends);
+    return new TransactionFilter(chain, handle, clients, settings::hasStrictXaSends);
   }
 
   /** These filters must see failures and events before plug-ins do, and hide aliases from them. */

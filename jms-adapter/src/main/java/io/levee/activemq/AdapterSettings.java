@@ -48,6 +48,7 @@ abstract class AdapterSettings extends ArchiveSettings {
   private long maxMessageBytes = Long.MAX_VALUE;
   private boolean storeAndDispatch = true;
   private volatile boolean strictXaSends;
+  private volatile boolean allowJmxAdmin;
   private Optional<MonitorAddress> monitorAddress = Optional.empty();
   private int monitorMaxDestinations = 500;
   private volatile List<QuotaRule> quotaRules = List.of();
@@ -344,6 +345,19 @@ abstract class AdapterSettings extends ArchiveSettings {
 
   final boolean hasStrictXaSends() {
     return strictXaSends;
+  }
+
+  /**
+   * Sets whether JMX clients may write backups and complete XA branches. The default is false,
+   * because the web console offers every operation over HTTP. The {@code levee} command does not
+   * need it.
+   */
+  public void setAllowJmxAdmin(boolean allow) {
+    allowJmxAdmin = allow;
+  }
+
+  final boolean allowsJmxAdmin() {
+    return allowJmxAdmin;
   }
 
   /**

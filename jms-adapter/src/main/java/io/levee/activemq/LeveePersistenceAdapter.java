@@ -435,8 +435,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   public TransactionStore createTransactionStore() throws IOException {
     if (brokerService != null) {
       // The broker calls this just before it installs its plug-ins, whether it has started or not.
-      AdapterFilters.install(
-          brokerService, handle, node, this::hasStrictXaSends, this::inactivityTimeout, lifecycle);
+      AdapterFilters.install(brokerService, handle, node, this, this::inactivityTimeout, lifecycle);
     }
     Optional<BrokerStores> open = handle.current();
     return open.isPresent() ? open.get().transactions() : new LazyTransactionStore(handle);
