@@ -2,6 +2,7 @@ package io.levee.activemq.lifecycle;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.leveldb.engine.directory.BrokerLayout;
+import io.levee.store.PlainText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -59,9 +60,7 @@ public enum OtherBroker {
       return "";
     }
     // A damaged name counts as another broker's, which is refused or adopted with a warning.
-    return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
-        .strip()
-        .replaceAll("\\p{Cc}", "?");
+    return PlainText.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8).strip());
   }
 
   /** On a full disk the broker starts all the same, and is told of next time. */

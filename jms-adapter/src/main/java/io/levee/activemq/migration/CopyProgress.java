@@ -1,7 +1,7 @@
 package io.levee.activemq.migration;
 
 import io.levee.activemq.access.AdapterLog;
-import io.levee.activemq.access.LogText;
+import io.levee.store.PlainText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Timer;
@@ -47,14 +47,14 @@ final class CopyProgress implements AutoCloseable {
   }
 
   void begin(Object part) {
-    step = "copying " + LogText.printable(part);
+    step = "copying " + PlainText.of(part.toString());
   }
 
   /** Logs what was counted since the previous destination. */
   void end(ActiveMQDestination destination) {
     LOG.info(
         "Copied {}: {} messages{}",
-        LogText.printable(destination),
+        PlainText.of(destination.toString()),
         messages.get() - loggedMessages,
         destination.isTopic()
             ? ", " + (subscriptions - loggedSubscriptions) + " durable subscriptions"

@@ -1,6 +1,7 @@
 package io.levee.activemq.migration;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.store.PlainText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.sql.Connection;
@@ -112,7 +113,7 @@ final class JdbcMessages {
           "{} rows of {} repeat the message id of another row. All are copied, so consumers receive"
               + " that JMSMessageID more than once. The first have the IDs {}.",
           repeats.length,
-          destination,
+          PlainText.of(destination.toString()),
           Arrays.stream(repeats).limit(LOGGED_IDS).boxed().toList());
     }
     return repeats;

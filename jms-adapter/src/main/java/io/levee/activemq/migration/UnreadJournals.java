@@ -1,6 +1,6 @@
 package io.levee.activemq.migration;
 
-import io.levee.activemq.access.LogText;
+import io.levee.store.PlainText;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -128,7 +128,7 @@ public final class UnreadJournals {
   }
 
   static String named(List<Path> paths) {
-    return LogText.printable(paths.stream().limit(MAX_NAMED).toList())
+    return PlainText.of(paths.stream().limit(MAX_NAMED).toList().toString())
         + (paths.size() > MAX_NAMED ? " and " + (paths.size() - MAX_NAMED) + " more" : "");
   }
 

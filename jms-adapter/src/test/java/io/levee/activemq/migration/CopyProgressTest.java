@@ -15,7 +15,7 @@ final class CopyProgressTest {
     try (CopyProgress progress = new CopyProgress(() -> false, Duration.ofMillis(20))) {
       progress.begin("queue://a\nb");
       progress.message();
-      await().until(() -> log.has("Migrating: 1 messages so far, now copying queue://a?b"));
+      await().until(() -> log.has("Migrating: 1 messages so far, now copying queue://a\\u000ab"));
     }
   }
 }
