@@ -69,7 +69,7 @@ final class ArchiveTest {
             "levee/completion.bash",
             "levee/deploy/Containerfile",
             "levee/deploy/activemq.service",
-            "levee/deploy/jolokia.sed",
+            "levee/deploy/check-security",
             "levee/deploy/prepare-image",
             "levee/deploy/prepare-stop",
             "levee/deploy/run-broker",

@@ -13,12 +13,37 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The Containerfile's step that prepares the installation. */
 @Tag("slow")
 final class ImageTest {
 
   private static final String PREPARE = "sh levee/deploy/prepare-image";
+  private static final String RUN = "JAVACMD=echo levee/deploy/run-broker";
+  private static final String LOGIN = "<plugins><jaasAuthenticationPlugin/></plugins>";
+
+  /** Built like ActiveMQ's, whose comments show logins and TLS. */
+  private static final String STOCK =
+      """
+      <beans xmlns="http://www.springframework.org/schema/beans">
+        <bean class="org.springframework.beans.factory.config.PropertyPlaceholderConfigurer"/>
+        <broker xmlns="http://activemq.apache.org/schema/core" brokerName="localhost">
+          <!--
+          <plugins><jaasAuthenticationPlugin/><authorizationPlugin/></plugins>
+          -->
+          <persistenceAdapter><kahaDB directory="${activemq.data}/kahadb"/></persistenceAdapter>
+          <transportConnectors>
+            <!-- Prefer a connector with ssl:// -->
+            <transportConnector name="openwire" uri="tcp://0.0.0.0:61616"/>
+          </transportConnectors>
+          <shutdownHooks><bean class="org.apache.activemq.hooks.SpringContextHook"/></shutdownHooks>
+        </broker>
+        <import resource="jetty.xml"/>
+      </beans>
+      """;
 
   @TempDir Path home;
   private Terminal terminal;
@@ -27,9 +52,8 @@ final class ImageTest {
   void unpack() throws Exception {
     Zip.BROKER_REPLICATION.unpackInto(home);
     terminal = new Terminal(home, home);
-    terminal.output(
-        "touch bin/activemq.jar conf/log4j2.properties; echo '<kahaDB/>' > conf/activemq.xml;"
-            + " printf '<restrict>\\n</restrict>\\n' > conf/jolokia-access.xml");
+    terminal.output("touch bin/activemq.jar conf/log4j2.properties");
+    Files.writeString(home.resolve("conf/activemq.xml"), STOCK);
   }
 
   @Test
@@ -43,7 +67,81 @@ final class ImageTest {
         .hasSameTextualContentAs(conf.resolve("activemq-levee.xml"));
     assertThat(conf.resolve("log4j2.properties"))
         .hasSameTextualContentAs(conf.resolve("log4j2-replication.properties"));
-    assertThat(conf.resolve("jolokia-access.xml")).content().containsOnlyOnce("commitBranch");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "login | <plugins><jaasAuthenticationPlugin configuration='activemq'/></plugins>",
+        "login | <!-- a --><authenticationUser username='u' password='hidden'/><!-- b -->",
+        "login | <plugins><bean id='own' class='com.example.Gatekeeper'/></plugins>",
+        "login | <import resource='more.xml'/>",
+        "login | <entry key='jmx.remote.x.password.file' value='jmx.password'/>",
+        "authorization | <amq:authorizationPlugin/>",
+        "TLS | <sslContext keyStore='broker.ks' keyStorePassword='hidden'/>",
+        "TLS | <transportConnector name='a' uri='amqp+nio+ssl://0.0.0.0:5671'/>",
+        "TLS | <transportConnector name='a' uri='${connector}'/>"
+      })
+  void theBuildFailsRatherThanDrop(String kind, String elements) throws Exception {
+    String own = STOCK.replace("</broker>", elements.replace(" ", "\r\n\t") + "</broker>");
+    Files.writeString(home.resolve("conf/activemq.xml"), own);
+
+    assertThat(refusal(PREPARE))
+        .contains("has no " + kind, "Levee's persistenceAdapter")
+        .doesNotContain("hidden");
+    assertThat(home.resolve("conf/activemq.xml")).hasContent(own);
+  }
+
+  @Test
+  void theBuildFailsRatherThanDropWhatTheBaseImageHas(@TempDir Path base) throws Exception {
+    String prepare = "ACTIVEMQ_HOME='%s' ACTIVEMQ_CONF='%<s/conf' ".formatted(base);
+    Path theirs = Files.createDirectory(base.resolve("conf")).resolve("activemq.xml");
+    Files.writeString(theirs, STOCK);
+    terminal.output(
+        prepare
+            + "ACTIVEMQ_OPTS='-Xmx1G -Djava.security.auth.login.config=%s/conf/login.config' "
+                .formatted(base)
+            + PREPARE);
+
+    assertThat(refusal(prepare + "ACTIVEMQ_OPTS=-Djavax.net.ssl.keyStore=k " + PREPARE))
+        .contains("ACTIVEMQ_OPTS");
+    assertThat(refusal(prepare + "ACTIVEMQ_CONF=/other " + PREPARE)).contains("ACTIVEMQ_CONF");
+    Files.writeString(theirs, STOCK.replace("</broker>", LOGIN + "</broker>"));
+    assertThat(refusal(prepare + PREPARE)).contains("has no login", theirs.toString());
+    assertThat(refusal(RUN)).as("mounted after the build").contains("has no login");
+  }
+
+  @Test
+  void theStartFailsIfAnotherFileDropsTheImagesLoginOrTls() throws Exception {
+    String sample = Files.readString(home.resolve("conf/activemq-levee.xml"));
+    String login = sample.replace("</broker>", LOGIN + "</broker>");
+    Path config = home.resolve("conf/activemq.xml");
+    Files.writeString(config, login.replace("tcp://", "ssl://"));
+    terminal.output(PREPARE);
+    assertThat(terminal.output(RUN)).endsWith("start xbean:activemq.xml\n");
+    terminal.output(RUN + " 'xbean:file:" + config + "?validate=false'");
+
+    assertThat(refusal(RUN + " xbean:activemq-levee.xml")).contains("has no login");
+    Files.copy(home.resolve("levee/deploy/chart/files/activemq.xml"), config, REPLACE_EXISTING);
+    assertThat(refusal(RUN)).contains("has no login", "jaasAuthenticationPlugin", "value config");
+    Files.writeString(config, login);
+    assertThat(refusal(RUN)).contains("has no TLS");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ACTIVEMQ_CONNECTION_USER", "ACTIVEMQ_JMX_USER", "ACTIVEMQ_WEB_USER"})
+  void theStartFailsWithALoginForActiveMqsOwnImage(String variable) throws Exception {
+    terminal.output(PREPARE + " && " + RUN);
+
+    assertThat(refusal(variable + "=app " + RUN)).contains(variable, "unset");
+  }
+
+  private String refusal(String command) throws Exception {
+    Terminal.Result result = terminal.run(command);
+    assertThat(result.status()).as("%s", result).isOne();
+    assertThat(result.err()).hasLineCount(1);
+    return result.err();
   }
 
   @Test
@@ -85,9 +183,7 @@ final class ImageTest {
   }
 
   private void assertRefused(String remedy) throws Exception {
-    Terminal.Result result = terminal.run(PREPARE);
-    assertThat(result.status()).isOne();
-    assertThat(result.err()).hasLineCount(1).contains(remedy);
+    assertThat(refusal(PREPARE)).contains(remedy);
   }
 
   @Test

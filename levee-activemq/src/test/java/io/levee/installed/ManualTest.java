@@ -63,7 +63,6 @@ final class ManualTest {
     "archive.md, Archive",
     "broker-log-topics.md, Replay topics",
     "configure.md, Store quotas",
-    "deploy.md, Restrict Jolokia",
     "deploy.md, Kubernetes",
     "install.md, Migrate from KahaDB",
     "install.md, Move queues into a store that is in use",
