@@ -18,6 +18,21 @@ tls:
   passwordSecretName: ""
   passwordKey: password
 
+# Required: one of these, unless your own config has an authentication plug-in.
+auth:
+  # The secret with the clients' login, under the keys username and password.
+  secretName: ""
+  # Skips the check for a login. Without one, whoever can connect can read and remove all messages.
+  allowAnonymous: false
+
+# Only the pods themselves reach the replication port. The lists are a NetworkPolicy's "from"; empty means this namespace.
+networkPolicy:
+  enabled: true
+  # Who reaches the clientPorts.
+  clients: []
+  # Who reaches the metrics on port 9161.
+  monitors: []
+
 # Part of the nodes' host names, so it cannot change after the first start.
 clusterDomain: cluster.local
 
@@ -30,18 +45,21 @@ storage:
 archive:
   # Turns it on: an existing ReadWriteMany claim, which all pods mount at /opt/levee-archive.
   claimName: ""
+  # Turns it off for a store that has had one, which does not start otherwise. Clear claimName too.
+  switchOff: false
   retentionMillis: 604800000
   # The size beyond which the oldest history is deleted early, such as 80gb. Keep it below the claim's size.
   limit: ""
   # What each pod's own volume keeps while the archive is behind.
   backlog: 1gb
 
-# Lets a pod whose volume was replaced copy the store from the others.
-# Turn it off for local volumes, where an unmounted disk also looks empty.
-rejoinEmpty: true
+# Lets a pod whose volume was replaced copy the store from the others. Set it only for that, because an unmounted disk also
+# looks empty. A change replaces no pod, and applies when a broker's container next starts.
+rejoinEmpty: false
 
-# Whether pods whose volumes are all empty found a new cluster: true or false. If blank, they do unless the archive shows that there
-# was one. With your own config, set it there.
+# Whether pods without a store found a new cluster: true for a deliberate new start, or false. If blank, they do unless their volumes
+# or the archive record an earlier store. A pod has no other place for that record, so false also guards against all volumes being
+# lost at once. With your own config, set it there.
 createIfMissing: ""
 
 # Pods that wait with their volume instead of starting the broker, such as "mq-0 mq-2". It applies when a pod is next created.

@@ -6,9 +6,11 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,6 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What Helm makes of the chart. {@link ChartClusterIT} runs it. */
 @Tag("slow")
 final class ChartTest {
+
+  private static final String ANONYMOUS = "--set auth.secretName=,auth.allowAnonymous=true";
 
   @TempDir static Path home;
 
@@ -38,7 +42,8 @@ final class ChartTest {
 
   @Test
   void lintFindsNothing() throws Exception {
-    String lint = "helm lint --strict levee/deploy/chart --set image=i --set tls.secretName=s";
+    String lint =
+        "helm lint --strict levee/deploy/chart --set image=i,tls.secretName=s,auth.secretName=a";
 
     assertThat(new Terminal(home, home).output(lint)).contains("0 chart(s) failed");
   }
@@ -82,8 +87,8 @@ final class ChartTest {
   }
 
   @Test
-  void theValuesOfAnOlderReleaseMeanThreePods() throws Exception {
-    assertThat(Manifest.render(home, "--set replicas=null,archive=null"))
+  void theValuesOfAnOlderReleaseMeanThreePodsAndAPolicy() throws Exception {
+    assertThat(Manifest.render(home, "--set replicas=null,archive=null,networkPolicy=null"))
         .isEqualTo(Manifest.render(home, ""));
   }
 
@@ -111,6 +116,13 @@ final class ChartTest {
   }
 
   @Test
+  void anArchiveIsSwitchedOffExplicitly() throws Exception {
+    Manifest broker = container(Manifest.render(home, "--set archive.switchOff=true"));
+
+    assertThat(broker.at("env").named("LEVEE_ARCHIVE_DIRECTORY").text("value")).isEqualTo("none");
+  }
+
+  @Test
   void theClientsTimeoutBecomesAProperty() throws Exception {
     Manifest release = Manifest.render(home, "--set clientInactivityTimeoutMillis=2000");
 
@@ -130,6 +142,77 @@ final class ChartTest {
         .isEqualTo(config("--set createIfMissing=null"));
   }
 
+  @Test
+  void theLoginComesFromTheSecretUnlessItIsDeclined() throws Exception {
+    Manifest variables = container(Manifest.render(home, "")).at("env");
+
+    assertThat(variables.named("LEVEE_CLIENT_PASSWORD").at("valueFrom", "secretKeyRef").value())
+        .isEqualTo(Map.of("name", "mq-login", "key", "password"));
+    assertThat(config("")).contains("<simpleAuthenticationPlugin>", "'LEVEE_CLIENT_USERNAME'");
+    assertThat(config(ANONYMOUS)).doesNotContain("Authentication");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "<jaasAuthenticationPlugin/>, 0",
+    "<!-- <jaasAuthenticationPlugin/> -->, 1",
+    "<simpleAuthenticationPlugin anonymousAccessAllowed=\"true\"/>, 1"
+  })
+  void anOwnConfigurationNeedsALoginToo(String plugins, int status) throws Exception {
+    Files.writeString(home.resolve("plugins.xml"), plugins);
+    String template =
+        "helm template mq levee/deploy/chart --set image=i,tls.secretName=s"
+            + " --set-file config=plugins.xml";
+
+    assertThat(new Terminal(home, home).run(template).status()).isEqualTo(status);
+  }
+
+  @Test
+  void thePolicyAdmitsPeersAndTheOwnNamespaceUntilOthersAreNamed() throws Exception {
+    Manifest release = Manifest.render(home, "--set clientPorts.amqp=5672");
+    Object labels = pod(release).at("metadata", "labels").value();
+    assertThat(
+            release.object("NetworkPolicy", "mq").at("spec", "podSelector", "matchLabels").value())
+        .isEqualTo(labels);
+    List<Object> namespace = List.of(Map.of("podSelector", Map.of()));
+    List<Object> peers = List.of(Map.of("podSelector", Map.of("matchLabels", labels)));
+    assertThat(admitted(release))
+        .isEqualTo(Map.of(61700, peers, 61616, namespace, 5672, namespace, 9161, namespace));
+
+    Files.writeString(
+        home.resolve("policy.yaml"),
+        ManualPage.in(home, "kubernetes.md").example("networkPolicy:"));
+    Map<Integer, Object> named = admitted(Manifest.render(home, "-f policy.yaml"));
+    assertThat(named.get(61616)).asString().contains("shop");
+    assertThat(named.get(9161)).asString().contains("monitoring");
+    assertThat(named).containsEntry(61700, peers);
+
+    assertThat(Manifest.render(home, "--set networkPolicy.enabled=false").list())
+        .noneMatch(object -> object.text("kind").equals("NetworkPolicy"));
+  }
+
+  private static Map<Integer, Object> admitted(Manifest release) {
+    Map<Integer, Object> sources = new HashMap<>();
+    for (Manifest rule : release.object("NetworkPolicy", "mq").list("spec", "ingress")) {
+      rule.list("ports").forEach(port -> sources.put(port.number("port"), rule.at("from").value()));
+    }
+    return sources;
+  }
+
+  /** A rolling update while a volume is lost would take the majority away. */
+  @Test
+  void rejoinEmptyIsOffAndChangesWithoutReplacingAPod() throws Exception {
+    Manifest normal = Manifest.render(home, "");
+    Manifest rejoining = Manifest.render(home, "--set rejoinEmpty=true");
+    Manifest source =
+        container(normal).at("env").named("LEVEE_REJOIN_EMPTY").at("valueFrom", "configMapKeyRef");
+
+    assertThat(Stream.of(normal, rejoining))
+        .map(each -> each.object("ConfigMap", source.text("name")).text("data", source.text("key")))
+        .containsExactly("false", "true");
+    assertThat(pod(rejoining)).isEqualTo(pod(normal));
+  }
+
   private static String config(String options) throws Exception {
     return Manifest.render(home, options)
         .object("ConfigMap", "mq-config")
@@ -140,11 +223,11 @@ final class ChartTest {
   void anOwnConfigurationArrivesUnchangedAndReplacesThePods() throws Exception {
     String own = "  <beans a=\"{{ b }}\">\n\t<!-- \\ ü: ${c} -->\n</beans>\n";
     Files.writeString(home.resolve("own.xml"), own);
-    Manifest release = Manifest.render(home, "--set-file config=own.xml");
+    Manifest release = Manifest.render(home, ANONYMOUS + " --set-file config=own.xml");
 
     assertThat(release.object("ConfigMap", "mq-config").text("data", "activemq.xml"))
         .isEqualTo(own);
-    assertThat(pod(release)).isNotEqualTo(pod(Manifest.render(home, "")));
+    assertThat(pod(release)).isNotEqualTo(pod(Manifest.render(home, ANONYMOUS)));
   }
 
   @Test
@@ -245,12 +328,16 @@ final class ChartTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "mq --set image=i | Set tls.secretName",
-        "mq --set tls.secretName=s | Set image",
+        "mq --set image=i,tls.secretName=s | Set auth.secretName",
+        "mq --set image=i,tls.secretName=s,auth=null | Set auth.secretName",
+        "mq --set image=i,tls.secretName=s,auth.secretName=a,config=own | has no effect",
+        "mq --set image=i,auth.secretName=a | Set tls.secretName",
+        "mq --set tls.secretName=s,auth.secretName=a | Set image",
         "mq --set image=i,tls.secretName=s,replicas=4 | replicas",
         "mq --set image=i,tls.secretName=s,electionTimeoutMillis=5 | electionTimeoutMillis",
-        "mq --set image=i,tls.secretName=s,maintenance=mq-3 | maintenance names mq-3",
-        "mq --set image=i,tls.secretName=s,replicas=5,maintenance=mq-5 | are mq-0 to mq-4",
+        "mq --set image=i,tls.secretName=s,auth.secretName=a,maintenance=mq-3 | maintenance names mq-3",
+        "mq --set image=i,tls.secretName=s,auth.secretName=a,replicas=5,maintenance=mq-5 | are mq-0 to mq-4",
+        "mq --set image=i,tls.secretName=s,auth.secretName=a,archive.switchOff=true,archive.claimName=c | contradict",
         "mq.east --set image=i,tls.secretName=s | The release name mq.east"
       })
   void badValuesAreRefusedByName(String arguments, String message) throws Exception {

@@ -14,9 +14,9 @@ import java.util.Map;
  * image.
  *
  * @param directory holds {@code image}, the root file system, and a directory per volume
- * @param spec the pod's rendered specification
+ * @param release the rendered chart
  */
-record Container(Path directory, String pod, Manifest spec) {
+record Container(Path directory, String pod, Manifest release) {
 
   private static final String BASE_IMAGE =
       """
@@ -31,8 +31,13 @@ record Container(Path directory, String pod, Manifest spec) {
       mount --bind nsswitch.conf image/etc/nsswitch.conf
       """;
 
+  /** The pod's specification. */
+  Manifest spec() {
+    return release.object("StatefulSet", "mq").at("spec", "template", "spec");
+  }
+
   Manifest broker() {
-    return spec.at("containers").named("broker");
+    return spec().at("containers").named("broker");
   }
 
   Path dataVolume() {
@@ -50,7 +55,7 @@ record Container(Path directory, String pod, Manifest spec) {
   }
 
   private String script() {
-    Manifest user = spec.at("securityContext");
+    Manifest user = spec().at("securityContext");
     StringBuilder script = new StringBuilder(BASE_IMAGE);
     for (Manifest mount : broker().list("volumeMounts")) {
       String source = source(mount.text("name"));
@@ -108,9 +113,14 @@ record Container(Path directory, String pod, Manifest spec) {
     if (variable.text("valueFrom", "fieldRef", "fieldPath").equals("metadata.name")) {
       return pod;
     }
-    if (variable.at("valueFrom").value() != null) {
-      String key = variable.text("valueFrom", "secretKeyRef", "key");
-      return Files.readString(directory.resolve("secret").resolve(key));
+    Manifest map = variable.at("valueFrom", "configMapKeyRef");
+    if (map.value() != null) {
+      return release.object("ConfigMap", map.text("name")).text("data", map.text("key"));
+    }
+    Manifest secret = variable.at("valueFrom", "secretKeyRef");
+    if (secret.value() != null) {
+      String files = secret.text("name").equals("mq-login") ? "login" : "secret";
+      return Files.readString(directory.resolve(files).resolve(secret.text("key")));
     }
     String value = (String) variable.at("value").value();
     for (Map.Entry<String, String> entry : earlier.entrySet()) {

@@ -1,8 +1,11 @@
 package io.levee.installed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import jakarta.jms.Connection;
+import jakarta.jms.JMSSecurityException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
+import org.apache.activemq.ActiveMQConnectionFactory;
 
 /**
  * Installs the chart as the manual says, and does what Kubernetes does in an update, after a lost
@@ -43,7 +47,7 @@ final class RollingRestart {
         extraEnv: [{name: ACTIVEMQ_OPTS_MEMORY, value: "%s"}]
         """
             .formatted(JVM));
-    render(3);
+    render("replicas=3");
     Files.writeString(
         Files.createDirectory(directory.resolve("config")).resolve("activemq.xml"),
         release.object("ConfigMap", "mq-config").text("data", "activemq.xml"));
@@ -62,10 +66,9 @@ final class RollingRestart {
     System.exit(0);
   }
 
-  private void render(int replicas) throws Exception {
+  private void render(String value) throws Exception {
     release =
-        Manifest.render(
-            home, "-f %s --set replicas=%d".formatted(directory.resolve("values.yaml"), replicas));
+        Manifest.render(home, "-f %s --set %s".formatted(directory.resolve("values.yaml"), value));
     set = release.object("StatefulSet", "mq").at("spec");
   }
 
@@ -90,6 +93,9 @@ final class RollingRestart {
                 keytool.substring(keytool.indexOf('\n')),
                 deploy.example("mkdir"),
                 "chmod 440 secret/* && chmod 755 secret"));
+    Path login = Files.createDirectory(directory.resolve("login"));
+    Files.writeString(login.resolve("username"), "app");
+    Files.writeString(login.resolve("password"), PASSWORD);
   }
 
   private void run() throws Exception {
@@ -97,9 +103,16 @@ final class RollingRestart {
     String url = ManualPage.in(home, "kubernetes.md").example("failover:");
     SteadySender sender =
         new SteadySender(
-            url.replace(")", ",tcp://mq-3.messaging:61616,tcp://mq-4.messaging:61616)"));
+            url.replace(")", ",tcp://mq-3.messaging:61616,tcp://mq-4.messaging:61616)"),
+            "app",
+            PASSWORD);
     sender.start();
     sender.awaitProgress();
+    try (Connection anonymous =
+        new ActiveMQConnectionFactory("tcp://%s.messaging:61616".formatted(name(leader())))
+            .createConnection()) {
+      assertThatThrownBy(anonymous::start).isInstanceOf(JMSSecurityException.class);
+    }
 
     loseVolumeOf(leader());
     sender.awaitProgress();
@@ -138,7 +151,7 @@ final class RollingRestart {
   }
 
   private void grow() throws Exception {
-    render(5);
+    render("replicas=5");
     create(3);
     create(4);
     String example =
@@ -182,7 +195,7 @@ final class RollingRestart {
       pods.remove(ordinal).kill();
       network.detach(name(ordinal));
     }
-    render(3);
+    render("replicas=3");
   }
 
   /** No hook may wait for the other pods, whether they go before it or at the same time. */
@@ -257,8 +270,10 @@ final class RollingRestart {
     pods.get(ordinal).kill();
     network.detach(name(ordinal));
     Files.move(container(ordinal).dataVolume(), directory.resolve("lost"));
+    render("rejoinEmpty=true");
     create(ordinal);
     awaitAvailable();
+    render("rejoinEmpty=false");
     System.out.printf("Killed %s, the leader, and replaced its volume.%n", name(ordinal));
   }
 
@@ -296,7 +311,7 @@ final class RollingRestart {
   }
 
   private Container container(int ordinal) {
-    return new Container(directory, name(ordinal), set.at("template", "spec"));
+    return new Container(directory, name(ordinal), release);
   }
 
   private static String name(int ordinal) {

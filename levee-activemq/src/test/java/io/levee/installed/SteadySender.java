@@ -24,8 +24,8 @@ final class SteadySender {
   private final FutureTask<Duration> sending = new FutureTask<>(this::send);
   private volatile boolean stopped;
 
-  SteadySender(String url) throws JMSException {
-    connection = new ActiveMQConnectionFactory(url).createConnection();
+  SteadySender(String url, String user, String password) throws JMSException {
+    connection = new ActiveMQConnectionFactory(url).createConnection(user, password);
   }
 
   void start() {

@@ -14,7 +14,7 @@
   <bean class="org.springframework.context.support.PropertySourcesPlaceholderConfigurer"/>
 
   <broker xmlns="http://activemq.apache.org/schema/core"
-          id="replicatedBroker" brokerName="${LEVEE_BROKER_NAME}" dataDirectory="${activemq.data}" start="false">
+          id="replicatedBroker" brokerName="${LEVEE_BROKER_NAME}" dataDirectory="${activemq.data}" schedulerSupport="true" start="false">
 
     <persistenceAdapter>
       <bean xmlns="http://www.springframework.org/schema/beans" class="io.levee.activemq.LeveePersistenceAdapter">
@@ -62,6 +62,9 @@
             <pendingMessageLimitStrategy>
               <constantPendingMessageLimitStrategy limit="1000"/>
             </pendingMessageLimitStrategy>
+            <pendingDurableSubscriberPolicy>
+              <storeDurableSubscriberCursor immediatePriorityDispatch="false"/>
+            </pendingDurableSubscriberPolicy>
           </policyEntry>
         </policyEntries>
       </policyMap>
@@ -71,7 +74,12 @@
       <managementContext createConnector="false"/>
     </managementContext>
 
-    <!-- Neither encrypted nor authenticated. List other ports in the chart's clientPorts too.
+    <!-- The chart replaces the comment in this element by the login of the secret. -->
+    <plugins>
+      <!-- auth.secretName -->
+    </plugins>
+
+    <!-- Not encrypted. List other ports in the chart's clientPorts too.
          wireFormat.maxInactivityDuration in a connector's URI overrides clientInactivityTimeoutMillis. -->
     <transportConnectors>
       <transportConnector name="openwire"

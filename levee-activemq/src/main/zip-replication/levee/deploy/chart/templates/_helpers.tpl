@@ -32,7 +32,29 @@ app.kubernetes.io/instance: {{ include "levee.name" . | quote }}
 {{- if kindIs "bool" .Values.createIfMissing -}}
 {{- $xml = regexReplaceAll `<!-- (<property name="createIfMissing").*-->` $xml (printf `${1} value="%t"/>` .Values.createIfMissing) -}}
 {{- end -}}
+{{- $auth := .Values.auth | default dict -}}
+{{- if $auth.secretName -}}
+{{- if not (contains "<!-- auth.secretName -->" $xml) -}}
+{{- fail "auth.secretName has no effect on this config. Put <!-- auth.secretName --> into its plugins element, as in files/activemq.xml." -}}
+{{- end -}}
+{{- $xml = replace "<!-- auth.secretName -->" (include "levee.login" .) $xml -}}
+{{- end -}}
+{{- $active := regexReplaceAll `(?s)<!--.*?-->` $xml "" -}}
+{{- $login := and (regexMatch `<[^<>]*(AuthenticationPlugin|[sS]hiroPlugin)` $active) (not (regexMatch `anonymousAccessAllowed\W+(value\W+)?true` $active)) -}}
+{{- if not (or $login $auth.allowAnonymous) -}}
+{{- fail "Clients would need no login. Set auth.secretName to a secret with a username and a password, or set auth.allowAnonymous=true. For an existing release, also set rejoinEmpty=false, and networkPolicy.clients and networkPolicy.monitors if those are in other namespaces. See levee/docs/kubernetes.md." -}}
+{{- end -}}
 {{- $xml -}}
+{{- end -}}
+
+{{- /* Not placeholders, because Spring would interpret special characters in the password. */ -}}
+{{- define "levee.login" -}}
+<simpleAuthenticationPlugin>
+        <users>
+          <authenticationUser username="#{systemEnvironment['LEVEE_CLIENT_USERNAME']}"
+              password="#{systemEnvironment['LEVEE_CLIENT_PASSWORD']}" groups="users"/>
+        </users>
+      </simpleAuthenticationPlugin>
 {{- end -}}
 
 {{- define "levee.containerSecurity" -}}

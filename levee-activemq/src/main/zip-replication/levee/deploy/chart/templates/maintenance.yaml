@@ -14,3 +14,4 @@ metadata:
   labels: {{- include "levee.labels" . | nindent 4 }}
 data:
   pods: {{ join "\n" $pods | quote }}
+  rejoinEmpty: {{ .Values.rejoinEmpty | default false | quote }}

@@ -1,6 +1,7 @@
 {{- $name := include "levee.name" . -}}
 {{- $secret := required "Set tls.secretName to the secret with the key stores. See levee/docs/kubernetes.md." .Values.tls.secretName -}}
 {{- $archive := .Values.archive | default dict -}}
+{{- $auth := .Values.auth | default dict -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -101,7 +102,10 @@ spec:
             - name: LEVEE_ELECTION_TIMEOUT_MILLIS
               value: {{ .Values.electionTimeoutMillis | quote }}
             - name: LEVEE_REJOIN_EMPTY
-              value: {{ .Values.rejoinEmpty | quote }}
+              valueFrom:
+                configMapKeyRef:
+                  name: {{ $name }}-maintenance
+                  key: rejoinEmpty
             - name: LEVEE_KEY_STORE
               value: {{ printf "/opt/levee-tls/%s" .Values.tls.keyStore | quote }}
             - name: LEVEE_TRUST_STORE
@@ -113,7 +117,21 @@ spec:
                   name: {{ $.Values.tls.passwordSecretName | default $secret | quote }}
                   key: {{ $.Values.tls.passwordKey | quote }}
             {{- end }}
-            {{- if $archive.claimName }}
+            {{- with $auth.secretName }}
+            {{- range $key := list "username" "password" }}
+            - name: LEVEE_CLIENT_{{ upper $key }}
+              valueFrom:
+                secretKeyRef:
+                  name: {{ $auth.secretName | quote }}
+                  key: {{ $key }}
+            {{- end }}
+            {{- end }}
+            {{- if and $archive.switchOff $archive.claimName }}
+            {{- fail "archive.switchOff and archive.claimName contradict each other. Clear one of them." }}
+            {{- else if $archive.switchOff }}
+            - name: LEVEE_ARCHIVE_DIRECTORY
+              value: none
+            {{- else if $archive.claimName }}
             - name: LEVEE_ARCHIVE_DIRECTORY
               value: /opt/levee-archive
             {{- with $archive.retentionMillis }}
