@@ -26,7 +26,7 @@
   <!-- All nodes of a cluster have the same brokerName. In a network of brokers, each cluster needs its own.
        With start="false", the launcher starts the broker, and restarts it as a standby when it loses the leadership. -->
   <broker xmlns="http://activemq.apache.org/schema/core"
-          id="replicatedBroker" brokerName="localhost" dataDirectory="${activemq.data}" start="false">
+          id="replicatedBroker" brokerName="localhost" dataDirectory="${activemq.data}" schedulerSupport="true" start="false">
 
     <persistenceAdapter>
       <bean xmlns="http://www.springframework.org/schema/beans"
@@ -89,7 +89,8 @@
         <property name="monitorAddress" value="${LEVEE_MONITOR_ADDRESS:}"/>
 
         <!-- An archive of the commits, in a directory that all nodes share: see levee/docs/archive.md. Off unless
-             you put that directory after the colon, or in the environment variable LEVEE_ARCHIVE_DIRECTORY. -->
+             you put that directory after the colon, or in the environment variable LEVEE_ARCHIVE_DIRECTORY.
+             To end an archive, set it to none. -->
         <property name="archiveDirectory" value="${LEVEE_ARCHIVE_DIRECTORY:}"/>
       </bean>
     </persistenceAdapter>
@@ -111,8 +112,7 @@
     </systemUsage>
 
     <!-- A slow non-durable subscriber keeps only its newest 1000 pending messages.
-         Duplicate detection tracks 64 producers per topic, on any store. With more, a durable subscriber can receive
-         some messages twice when memory is full. Add maxProducersToAudit="1024" to the policyEntry to track more. -->
+         With prioritizedMessages, immediatePriorityDispatch can give a durable subscriber a message twice, on any store. -->
     <destinationPolicy>
       <policyMap>
         <policyEntries>
@@ -120,6 +120,9 @@
             <pendingMessageLimitStrategy>
               <constantPendingMessageLimitStrategy limit="1000"/>
             </pendingMessageLimitStrategy>
+            <pendingDurableSubscriberPolicy>
+              <storeDurableSubscriberCursor immediatePriorityDispatch="false"/>
+            </pendingDurableSubscriberPolicy>
           </policyEntry>
         </policyEntries>
       </policyMap>
@@ -131,16 +134,16 @@
     </managementContext>
 
     <!-- Only the leader opens these ports. Clients use
-         failover:(tcp://mq1.example.com:61616?connectionTimeout=1000&wireFormat.maxInactivityDuration=4000,tcp://mq2.example.com:61616?connectionTimeout=1000&wireFormat.maxInactivityDuration=4000,tcp://mq3.example.com:61616?connectionTimeout=1000&wireFormat.maxInactivityDuration=4000)?maxReconnectDelay=100
+         failover:(tcp://mq1.example.com:61616?connectionTimeout=1000&wireFormat.maxInactivityDuration=4000,tcp://mq2.example.com:61616?connectionTimeout=1000&wireFormat.maxInactivityDuration=4000,tcp://mq3.example.com:61616?connectionTimeout=1000&wireFormat.maxInactivityDuration=4000)?maxReconnectDelay=100&jms.sendTimeout=120000
          wireFormat.maxInactivityDuration in a connector's URI overrides clientInactivityTimeoutMillis.
-         0.0.0.0 listens on every network interface, and these connectors do not encrypt. If others can reach
-         the broker, use the ssl variants and an authentication plug-in. -->
+         These connectors have no login and do not encrypt, so they accept only local clients. For others, add an authentication
+         plug-in, use the ssl variants, and put 0.0.0.0 after the colon or in the environment variable LEVEE_CLIENT_HOST. -->
     <transportConnectors>
       <transportConnector name="openwire"
-          uri="tcp://0.0.0.0:61616?maximumConnections=1000&amp;wireFormat.maxFrameSize=10485760"/>
-      <!-- <transportConnector name="amqp" uri="amqp://0.0.0.0:5672?maximumConnections=1000&amp;wireFormat.maxFrameSize=10485760"/> -->
-      <!-- <transportConnector name="stomp" uri="stomp://0.0.0.0:61613?maximumConnections=1000&amp;wireFormat.maxFrameSize=10485760"/> -->
-      <!-- <transportConnector name="mqtt" uri="mqtt://0.0.0.0:1883?maximumConnections=1000&amp;wireFormat.maxFrameSize=10485760"/> -->
+          uri="tcp://${LEVEE_CLIENT_HOST:127.0.0.1}:61616?maximumConnections=1000&amp;wireFormat.maxFrameSize=10485760"/>
+      <!-- <transportConnector name="amqp" uri="amqp://${LEVEE_CLIENT_HOST:127.0.0.1}:5672?maximumConnections=1000&amp;wireFormat.maxFrameSize=10485760"/> -->
+      <!-- <transportConnector name="stomp" uri="stomp://${LEVEE_CLIENT_HOST:127.0.0.1}:61613?maximumConnections=1000&amp;wireFormat.maxFrameSize=10485760"/> -->
+      <!-- <transportConnector name="mqtt" uri="mqtt://${LEVEE_CLIENT_HOST:127.0.0.1}:1883?maximumConnections=1000&amp;wireFormat.maxFrameSize=10485760"/> -->
     </transportConnectors>
 
     <!-- Stops the web console with the broker, which frees its port for the restart. -->

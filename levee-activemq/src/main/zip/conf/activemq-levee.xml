@@ -1,8 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
   A complete broker configuration that stores messages in Levee. levee/docs/start.md explains how to switch to it,
-  and levee/docs/reference/properties.md lists the settings. Apart from the store, it sets what the activemq.xml of
-  ActiveMQ 6.3 and 5.19.9 sets.
+  and levee/docs/reference/properties.md lists the settings. Apart from the store, the scheduler, the listening address
+  and the durable subscribers' cursor, it sets what the activemq.xml of ActiveMQ 6.3 and 5.19.9 sets.
 
   Commented-out adapter properties show their defaults. Uncomment one to change it.
 -->
@@ -23,7 +23,7 @@
   </bean>
 
   <broker xmlns="http://activemq.apache.org/schema/core"
-          id="broker" brokerName="localhost" dataDirectory="${activemq.data}">
+          id="broker" brokerName="localhost" dataDirectory="${activemq.data}" schedulerSupport="true">
 
     <persistenceAdapter>
       <bean xmlns="http://www.springframework.org/schema/beans"
@@ -32,11 +32,12 @@
         <!-- The store's directory, on a local ext4 or XFS disk. No other program may write to it. -->
         <property name="directory" value="${activemq.data}/levee"/>
 
-        <!-- Uncomment this after the first start, so that an unmounted disk cannot start an empty broker.
-             Unset, a missing store is created, unless the archive shows that this broker had one. -->
-        <!-- <property name="createIfMissing" value="false"/> -->
+        <!-- The broker records its store's identity in its data directory and, if it may write there, in conf. It then
+             refuses to create a second store, as on an unmounted disk. Uncomment this for one deliberate new start. -->
+        <!-- <property name="createIfMissing" value="true"/> -->
 
-        <!-- The previous store. Its contents are copied at the first start, and it keeps them.
+        <!-- The previous store. Its contents are copied at the first start. Just before a client's first commit, it
+             is retired by renaming, so that no broker can deliver its messages again. Nothing is deleted.
              Put your own kahaDB or mKahaDB element here, with this xmlns. -->
         <property name="copyFrom">
           <kahaDB xmlns="http://activemq.apache.org/schema/core" directory="${activemq.data}/kahadb"/>
@@ -44,9 +45,6 @@
 
         <!-- Directories in or beside the previous store whose journals need no copy, with commas between them. -->
         <!-- <property name="copyFromIgnores" value=""/> -->
-
-        <!-- Makes brokers refuse the previous store once it is copied. Set it to true when this broker works. -->
-        <!-- <property name="retireCopyFrom" value="false"/> -->
 
         <!-- The index of a new store. Unless you set it, it is leveldb on a local Linux disk, and rocksdb on a network
              mount, macOS and Windows. If that library does not load, it is the other one.
@@ -79,7 +77,8 @@
 
         <!-- An archive of the commits, from which an earlier moment can be restored: see levee/docs/archive.md. Off unless
              you put a directory after the colon, or in the environment variable LEVEE_ARCHIVE_DIRECTORY. It keeps a
-             week, without a size limit. While it is behind, the store keeps up to the backlog for it. -->
+             week, without a size limit. While it is behind, the store keeps up to the backlog for it.
+             To end an archive, set the directory to none. -->
         <property name="archiveDirectory" value="${LEVEE_ARCHIVE_DIRECTORY:}"/>
         <!-- <property name="archiveRetentionMillis" value="7d"/> -->
         <!-- <property name="archiveLimit" value="0"/> -->
@@ -130,6 +129,9 @@
              refuses some valid sends: see levee/docs/xa.md. -->
         <!-- <property name="strictXaSends" value="false"/> -->
 
+        <!-- Let JMX clients write backups and complete XA branches. The web console offers JMX over HTTP. -->
+        <!-- <property name="allowJmxAdmin" value="false"/> -->
+
         <!-- Lock the directory. A second broker waits for the lock, and takes over when the first one stops. -->
         <!-- <property name="useLock" value="true"/> -->
 
@@ -166,8 +168,7 @@
     </systemUsage>
 
     <!-- A slow non-durable subscriber keeps only its newest 1000 pending messages.
-         Duplicate detection tracks 64 producers per topic, on any store. With more, a durable subscriber can receive
-         some messages twice when memory is full. Add maxProducersToAudit="1024" to the policyEntry to track more. -->
+         With prioritizedMessages, immediatePriorityDispatch can give a durable subscriber a message twice, on any store. -->
     <destinationPolicy>
       <policyMap>
         <policyEntries>
@@ -175,6 +176,9 @@
             <pendingMessageLimitStrategy>
               <constantPendingMessageLimitStrategy limit="1000"/>
             </pendingMessageLimitStrategy>
+            <pendingDurableSubscriberPolicy>
+              <storeDurableSubscriberCursor immediatePriorityDispatch="false"/>
+            </pendingDurableSubscriberPolicy>
           </policyEntry>
         </policyEntries>
       </policyMap>
@@ -203,16 +207,16 @@
       <managementContext createConnector="false"/>
     </managementContext>
 
-    <!-- 0.0.0.0 listens on every network interface, and these connectors do not encrypt. If others can reach
-         the broker, use the ssl variants and an authentication plug-in.
+    <!-- These connectors have no login and do not encrypt, so they accept only local clients. For others, add an authentication
+         plug-in, use the ssl variants, and put 0.0.0.0 after the colon or in the environment variable LEVEE_CLIENT_HOST.
          With a standby, wireFormat.maxInactivityDuration=5000 in the URI makes clients leave a silent host after 10 to 15 s
          instead of 60 to 90 s. The broker then also drops a client that pauses for that long. -->
     <transportConnectors>
       <transportConnector name="openwire"
-          uri="tcp://0.0.0.0:61616?maximumConnections=1000&amp;wireFormat.maxFrameSize=10485760"/>
-      <!-- <transportConnector name="amqp" uri="amqp://0.0.0.0:5672?maximumConnections=1000&amp;wireFormat.maxFrameSize=10485760"/> -->
-      <!-- <transportConnector name="stomp" uri="stomp://0.0.0.0:61613?maximumConnections=1000&amp;wireFormat.maxFrameSize=10485760"/> -->
-      <!-- <transportConnector name="mqtt" uri="mqtt://0.0.0.0:1883?maximumConnections=1000&amp;wireFormat.maxFrameSize=10485760"/> -->
+          uri="tcp://${LEVEE_CLIENT_HOST:127.0.0.1}:61616?maximumConnections=1000&amp;wireFormat.maxFrameSize=10485760"/>
+      <!-- <transportConnector name="amqp" uri="amqp://${LEVEE_CLIENT_HOST:127.0.0.1}:5672?maximumConnections=1000&amp;wireFormat.maxFrameSize=10485760"/> -->
+      <!-- <transportConnector name="stomp" uri="stomp://${LEVEE_CLIENT_HOST:127.0.0.1}:61613?maximumConnections=1000&amp;wireFormat.maxFrameSize=10485760"/> -->
+      <!-- <transportConnector name="mqtt" uri="mqtt://${LEVEE_CLIENT_HOST:127.0.0.1}:1883?maximumConnections=1000&amp;wireFormat.maxFrameSize=10485760"/> -->
     </transportConnectors>
 
     <!-- Stops the web console with the broker. -->

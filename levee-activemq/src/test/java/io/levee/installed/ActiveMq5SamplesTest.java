@@ -26,8 +26,7 @@ final class ActiveMq5SamplesTest {
     Path home = installation.home();
     Terminal terminal = new Terminal(installation.data(), home.resolve("bin/levee"));
     int monitorPort = Ports.free();
-    Configuration all =
-        sample().withOnlyOpenWire().withEverythingOn().forFirstStart().withMonitorPort(monitorPort);
+    Configuration all = sample().withOnlyOpenWire().withEverythingOn().withMonitorPort(monitorPort);
     installation.configure(new Configuration(all.text().replace("\"leveldb\"", "\"rocksdb\"")));
 
     try (InstalledBroker broker =

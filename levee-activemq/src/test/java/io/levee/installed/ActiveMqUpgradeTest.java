@@ -45,7 +45,7 @@ final class ActiveMqUpgradeTest {
   void aStoreKilledUnderActiveMq5OpensWholeUnderTheNewest(@TempDir Path directory)
       throws Exception {
     Configuration configuration =
-        Configuration.released().onFreeLocalPorts().withScheduler().withLogin(USER, PASSWORD);
+        Configuration.released().onFreeLocalPorts().withLogin(USER, PASSWORD);
     Installation five = Installation.make(directory, ActiveMq.FIVE);
     five.addLevee(Zip.BROKER_ACTIVEMQ5);
     five.configure(configuration);

@@ -15,7 +15,7 @@ record Configuration(String text) {
       Pattern.compile("<!-- (<transportConnector .*?>) -->");
   private static final Pattern ADAPTER =
       Pattern.compile("(?s)<persistenceAdapter>.*</persistenceAdapter>");
-  private static final Pattern ADDRESS = Pattern.compile("0\\.0\\.0\\.0:\\d+");
+  private static final Pattern ADDRESS = Pattern.compile("\\$\\{LEVEE_CLIENT_HOST:[^}]+}:\\d+");
 
   /** The one with Levee. */
   static Configuration released() throws IOException {
@@ -68,18 +68,8 @@ record Configuration(String text) {
     return new Configuration(SWITCHED_OFF.matcher(text).replaceAll("$1"));
   }
 
-  Configuration forFirstStart() {
-    return new Configuration(
-        text.replace("createIfMissing\" value=\"false", "createIfMissing\" value=\"true"));
-  }
-
   Configuration withOnlyOpenWire() {
     return new Configuration(CONNECTOR_OFF.matcher(text).replaceAll(""));
-  }
-
-  Configuration withScheduler() {
-    return new Configuration(
-        text.replace(" brokerName=", " schedulerSupport=\"true\" brokerName="));
   }
 
   /** Only this user can connect. */

@@ -23,7 +23,7 @@ import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.w3c.dom.Attr;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
@@ -86,15 +86,17 @@ final class ConfigurationTest {
     assertThat(explained.keySet()).containsExactlyInAnyOrderElementsOf(setters);
   }
 
-  /** The values are those of ActiveMQ 6.2.8 to 6.3.1, whose file is in no published jar. */
+  /**
+   * Apart from the cursor and the host, the values are those of ActiveMQ 6.2.8 to 6.3.1, whose file
+   * is in no published jar.
+   */
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "conf/activemq-levee.xml",
-        "conf/activemq-replicated.xml",
-        "levee/deploy/chart/files/activemq.xml"
-      })
-  void outsideTheStoreItSetsWhatActiveMqSets(String file) throws Exception {
+  @CsvSource({
+    "conf/activemq-levee.xml, ${LEVEE_CLIENT_HOST:127.0.0.1}",
+    "conf/activemq-replicated.xml, ${LEVEE_CLIENT_HOST:127.0.0.1}",
+    "levee/deploy/chart/files/activemq.xml, 0.0.0.0"
+  })
+  void outsideTheStoreItSetsWhatActiveMqSets(String file, String host) throws Exception {
     Configuration sample = new Configuration(zip.text(file));
     String outside = "//broker/*[not(self::persistenceAdapter)]//@*[name() != 'xmlns']";
 
@@ -105,12 +107,15 @@ final class ConfigurationTest {
             "tempUsage limit=50 gb",
             "policyEntry topic=>",
             "constantPendingMessageLimitStrategy limit=1000",
+            "storeDurableSubscriberCursor immediatePriorityDispatch=false",
             "managementContext createConnector=false",
             "transportConnector name=openwire",
-            "transportConnector uri=tcp://0.0.0.0:61616" + CONNECTOR_LIMITS,
+            "transportConnector uri=tcp://" + host + ":61616" + CONNECTOR_LIMITS,
             "bean class=org.apache.activemq.hooks.SpringContextHook");
     assertThat(attributes(sample.withConnectorsOn(), "//transportConnector/@uri"))
-        .allMatch(uri -> uri.endsWith(CONNECTOR_LIMITS));
+        .allMatch(uri -> uri.contains("://" + host + ":") && uri.endsWith(CONNECTOR_LIMITS));
+    assertThat(attributes(sample, "//broker/@schedulerSupport"))
+        .containsExactly("broker schedulerSupport=true");
   }
 
   @Test
@@ -159,7 +164,7 @@ final class ConfigurationTest {
     assertThat(listed.keySet()).containsExactlyInAnyOrderElementsOf(defaults.keySet());
     defaults.keySet().removeAll(settings(Configuration.released()).keySet());
     defaults.remove("index"); // depends on the platform
-    defaults.remove("createIfMissing"); // depends on the archive
+    defaults.remove("createIfMissing"); // depends on whether the broker has had a store
     defaults.replace("copyFromIgnores", "", "none");
     defaults.remove("locker"); // a bean, which has no value to compare
     defaults.remove("storeQuotas"); // a list of beans

@@ -72,17 +72,20 @@ final class InstalledBroker implements AutoCloseable {
   }
 
   /** Starts it with a script that takes {@code bin/activemq}'s variables, without waiting. */
-  static InstalledBroker launchScript(Installation installation, Path script) throws IOException {
-    return spawn(
-        installation,
-        List.of(
-            "env",
-            "-i",
-            "PATH=" + System.getenv("PATH"),
-            "JAVA_HOME=" + System.getProperty("java.home"),
-            "ACTIVEMQ_DATA=" + installation.data(),
-            "ACTIVEMQ_OPTS_MEMORY=" + String.join(" ", JVM_OPTIONS),
-            script.toString()));
+  static InstalledBroker launchScript(Installation installation, Path script, String... variables)
+      throws IOException {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "env",
+                "-i",
+                "PATH=" + System.getenv("PATH"),
+                "JAVA_HOME=" + System.getProperty("java.home"),
+                "ACTIVEMQ_DATA=" + installation.data(),
+                "ACTIVEMQ_OPTS_MEMORY=" + String.join(" ", JVM_OPTIONS)));
+    command.addAll(List.of(variables));
+    command.add(script.toString());
+    return spawn(installation, command);
   }
 
   private static InstalledBroker spawn(Installation installation, List<String> program)

@@ -1,0 +1,107 @@
+package io.levee.installed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Queue;
+import jakarta.jms.Session;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Path;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.ScheduledMessage;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The image's entry point on the sample configuration, of which only the port is changed. */
+@Tag("slow")
+final class ImageStartTest {
+
+  @TempDir private Path directory;
+  private Installation installation;
+
+  @BeforeEach
+  void buildImage() throws Exception {
+    installation = Installation.make(directory);
+    installation.addLevee();
+    new Terminal(installation.home(), installation.home())
+        .output(
+            "touch conf/activemq.xml && sh levee/deploy/prepare-image"
+                + " && sed -i s/:61616/:0/ conf/activemq.xml");
+  }
+
+  private InstalledBroker run(String... variables) throws Exception {
+    Path script = installation.home().resolve("levee/deploy/run-broker");
+    return InstalledBroker.launchScript(installation, script, variables).awaitStarted();
+  }
+
+  @Test
+  void aContainerWithANewDataDirectoryGoesOnWithItsOldVolume() throws Exception {
+    try (InstalledBroker broker = run()) {
+      JmsClient client = JmsClient.overOpenWire(broker.address("tcp"));
+      client.send("from the first container");
+      client.close();
+      broker.terminate();
+    }
+    new Terminal(directory, directory)
+        .output(
+            "mv 'its data/levee' volume && find 'its data' -mindepth 1 -delete"
+                + " && mv volume 'its data/levee'");
+
+    try (InstalledBroker broker = run()) {
+      JmsClient client = JmsClient.overOpenWire(broker.address("tcp"));
+      assertThat(client.awaitMessage()).isEqualTo("from the first container");
+      client.close();
+    }
+  }
+
+  @Test
+  void aDelayedMessageWaits() throws Exception {
+    try (InstalledBroker broker = run();
+        Connection connection = connect(broker.address("tcp"))) {
+      Session session = connection.createSession();
+      Queue queue = session.createQueue("orders");
+      MessageProducer producer = session.createProducer(queue);
+      var delayed = session.createTextMessage("in an hour");
+      delayed.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 3_600_000);
+
+      producer.send(delayed);
+      producer.send(session.createTextMessage("at once"));
+
+      assertThat(session.createConsumer(queue).receive(60_000).getBody(String.class))
+          .isEqualTo("at once");
+    }
+  }
+
+  /** Linux has all of 127.0.0.0/8 on loopback, so a second address needs no network. */
+  @Test
+  void theVariableChoosesTheAddress() throws Exception {
+    try (InstalledBroker broker = run()) {
+      int port = broker.address("tcp").getPort();
+      probe("127.0.0.1", port);
+      assertThatThrownBy(() -> probe("127.0.0.2", port)).isInstanceOf(ConnectException.class);
+    }
+    try (InstalledBroker broker = run("LEVEE_CLIENT_HOST=127.0.0.2")) {
+      probe("127.0.0.2", broker.address("tcp").getPort());
+    }
+  }
+
+  private static void probe(String address, int port) throws IOException {
+    new Socket(InetAddress.getAllByName(address)[0], port).close();
+  }
+
+  private static Connection connect(URI broker) throws JMSException {
+    Connection connection =
+        new ActiveMQConnectionFactory("tcp://" + broker.getAuthority()).createConnection();
+    connection.start();
+    return connection;
+  }
+}
