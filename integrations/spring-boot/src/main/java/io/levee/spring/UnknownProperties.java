@@ -29,7 +29,7 @@ final class UnknownProperties {
 
   private static final String PREFIX = "levee.";
   private static final Set<String> SYSTEM_PROPERTIES =
-      Set.of("levee.native.dir", "levee.index", "levee.network.mount");
+      Set.of("levee.native.dir", "levee.index", "levee.network.mount", "levee.mount.allow");
 
   /** The variables that Kubernetes sets for each service whose name begins with "levee". */
   private static final Pattern KUBERNETES_SERVICE =
