@@ -23,7 +23,8 @@ class RecordedFilesTest {
             "fixtures",
             "jars",
             "manual",
-            "pins")) {
+            "pins",
+            "services")) {
       Archives.read(Resources.path(folder))
           .forEach(
               (name, bytes) -> actual.add(Resources.sha256(bytes) + "  " + folder + "/" + name));
