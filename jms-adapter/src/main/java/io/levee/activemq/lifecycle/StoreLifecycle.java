@@ -78,6 +78,10 @@ public final class StoreLifecycle {
           "retireCopyFrom cannot be used with deleteAllMessagesOnStartup, which discards the copy."
               + " Nothing was changed. Remove one of them.");
     }
+    if (settings.createIfMissing().orElse(false)
+        && !ExpectedStore.isMissing(storeDirectory, false)) {
+      LOG.warn("Remove createIfMissing=true, with which an unmounted disk starts an empty broker.");
+    }
     Optional<Path> archive = settings.options().archive().map(options -> options.directory());
     UnreadJournals unread = new UnreadJournals(broker, settings.copyFromIgnores(), archive);
     if (!brokerName.isEmpty()) {

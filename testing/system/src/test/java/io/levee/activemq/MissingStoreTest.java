@@ -178,6 +178,10 @@ final class MissingStoreTest extends FaultCase {
     adapter.setCreateIfMissing(true);
     assertThat(messagesWith("")).isEmpty();
     assertThat(messagesWith("")).isEmpty();
+    assertThat(log.has("Remove createIfMissing=true")).isFalse();
+    adapter.setCreateIfMissing(true);
+    start();
+    assertThat(log.has("Remove createIfMissing=true")).isTrue();
   }
 
   @Test
