@@ -4,7 +4,7 @@
   and levee/docs/reference/properties.md lists the settings. Apart from the store, the scheduler, the listening address
   and the durable subscribers' cursor, it sets what the activemq.xml of ActiveMQ 6.3 and 5.19.9 sets.
 
-  Commented-out adapter properties show their defaults. Uncomment one to change it.
+  Commented-out adapter properties show their defaults, unless their comment says otherwise. Uncomment one to change it.
 -->
 <beans xmlns="http://www.springframework.org/schema/beans"
        xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
@@ -32,8 +32,8 @@
         <!-- The store's directory, on a local ext4 or XFS disk. No other program may write to it. -->
         <property name="directory" value="${activemq.data}/levee"/>
 
-        <!-- The broker records its store's identity in its data directory and, if it may write there, in conf. It then
-             refuses to create a second store, as on an unmounted disk. Uncomment this for one deliberate new start. -->
+        <!-- The broker records its store's identity in its data directory and, where it can, in conf. It then refuses
+             to create a second store, as on an unmounted disk. Uncomment this only for one deliberate new start. -->
         <!-- <property name="createIfMissing" value="true"/> -->
 
         <!-- The previous store. Its contents are copied at the first start. Just before a client's first commit, it
@@ -45,6 +45,9 @@
 
         <!-- Directories in or beside the previous store whose journals need no copy, with commas between them. -->
         <!-- <property name="copyFromIgnores" value=""/> -->
+
+        <!-- Unset, the previous store is retired as described above. true retires it at once, and false never. -->
+        <!-- <property name="retireCopyFrom" value="true"/> -->
 
         <!-- The index of a new store. Unless you set it, it is leveldb on a local Linux disk, and rocksdb on a network
              mount, macOS and Windows. If that library does not load, it is the other one.

@@ -165,6 +165,7 @@ final class ConfigurationTest {
     defaults.keySet().removeAll(settings(Configuration.released()).keySet());
     defaults.remove("index"); // depends on the platform
     defaults.remove("createIfMissing"); // depends on whether the broker has had a store
+    defaults.remove("retireCopyFrom"); // unset is neither true nor false
     defaults.replace("copyFromIgnores", "", "none");
     defaults.remove("locker"); // a bean, which has no value to compare
     defaults.remove("storeQuotas"); // a list of beans

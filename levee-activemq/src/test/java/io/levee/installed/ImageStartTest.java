@@ -13,6 +13,7 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
@@ -44,7 +45,7 @@ final class ImageStartTest {
   }
 
   @Test
-  void aContainerWithANewDataDirectoryGoesOnWithItsOldVolume() throws Exception {
+  void aContainerWithANewDataDirectoryGoesOnWithItsOldVolumeButNotWithout() throws Exception {
     try (InstalledBroker broker = run()) {
       JmsClient client = JmsClient.overOpenWire(broker.address("tcp"));
       client.send("from the first container");
@@ -61,6 +62,9 @@ final class ImageStartTest {
       assertThat(client.awaitMessage()).isEqualTo("from the first container");
       client.close();
     }
+
+    Files.move(installation.data().resolve("levee"), directory.resolve("unmounted"));
+    assertThatThrownBy(this::run).hasMessageContaining("createIfMissing");
   }
 
   @Test

@@ -60,9 +60,10 @@ final class ImageTest {
   void aStockInstallationGetsLeveesSettingsOnce() throws Exception {
     assertThat(home.resolve("levee/deploy/Containerfile")).content().contains("RUN " + PREPARE);
 
-    terminal.output(PREPARE + " && " + PREPARE);
+    terminal.output("touch conf/levee-store-1 && " + PREPARE + " && " + PREPARE);
 
     Path conf = home.resolve("conf");
+    assertThat(conf.resolve("levee-store-1")).as("the record of an earlier store").doesNotExist();
     assertThat(conf.resolve("activemq.xml"))
         .hasSameTextualContentAs(conf.resolve("activemq-levee.xml"));
     assertThat(conf.resolve("log4j2.properties"))
