@@ -58,22 +58,34 @@ final class LeveePersistenceAdapterView extends StoreFigures
 
   @Override
   public void commitBranch(String branch) throws Exception {
+    requireAllowed("commitBranch", "levee xa commit");
     branches.commit(branch);
   }
 
   @Override
   public void rollbackBranch(String branch) throws Exception {
+    requireAllowed("rollbackBranch", "levee xa rollback");
     branches.rollback(branch);
   }
 
   @Override
   public void forgetBranch(String branch) throws Exception {
+    requireAllowed("forgetBranch", "levee xa forget");
     branches.forget(branch);
   }
 
   @Override
   public CompositeData backup(String directory) throws Exception {
+    requireAllowed("backup", "levee backup");
     return BackupControl.backup(handle, directory);
+  }
+
+  private void requireAllowed(String operation, String command) {
+    if (!adapter.allowsJmxAdmin()) {
+      throw new IllegalStateException(
+          "The JMX operation %s is off. Run '%s', or set the adapter's allowJmxAdmin to true."
+              .formatted(operation, command));
+    }
   }
 
   @Override

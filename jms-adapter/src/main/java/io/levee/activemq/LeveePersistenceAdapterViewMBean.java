@@ -9,7 +9,8 @@ import org.apache.activemq.broker.jmx.MBeanInfo;
 /**
  * The JMX view of a running broker's store: metrics, scrubbing, backups, the archive and in-doubt
  * XA branches. A branch is named as in {@link #listBranches}: {@code format:globalId:qualifier},
- * the last two in hexadecimal.
+ * the last two in hexadecimal. Backups and the operations that change a branch throw unless the
+ * adapter's {@code allowJmxAdmin} is set.
  */
 public interface LeveePersistenceAdapterViewMBean
     extends StoreFiguresMBean, ScrubAttributes, ArchiveAttributes {

@@ -1,5 +1,6 @@
 package io.levee.activemq.jmx;
 
+import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.leveldb.BackupInfo;
 import io.levee.leveldb.LevelDbMessageStore;
@@ -15,12 +16,11 @@ import javax.management.openmbean.OpenDataException;
 import javax.management.openmbean.OpenType;
 import javax.management.openmbean.SimpleType;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The MBean's backup operation. It returns and throws only JDK types, which any client has. */
 public final class BackupControl {
 
-  private static final Logger LOG = LoggerFactory.getLogger(BackupControl.class);
+  private static final Logger LOG = PlainLogger.of(BackupControl.class);
 
   private static final String[] ITEMS = {
     "storeId", "commitNumber", "createdAt", "bytes", "copiedBytes", "warnings"

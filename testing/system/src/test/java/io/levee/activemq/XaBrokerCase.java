@@ -46,6 +46,7 @@ public abstract class XaBrokerCase {
   public BrokerService broker;
   public LeveePersistenceAdapter adapter;
   public boolean storeAndDispatch = true;
+  public boolean allowJmxAdmin = true;
   public XAConnection connection;
   public XASession session;
   public XAResource resource;
@@ -69,6 +70,9 @@ public abstract class XaBrokerCase {
     adapter = new LeveePersistenceAdapter();
     adapter.setDiskReserve(diskReserve);
     adapter.setConcurrentStoreAndDispatchQueues(storeAndDispatch);
+    if (allowJmxAdmin) {
+      adapter.setAllowJmxAdmin(true);
+    }
     broker = TestBroker.bareService();
     server.start(broker, adapter);
     connect();

@@ -74,6 +74,7 @@ public final class StandIns {
 
   private static PersistenceAdapter levee() {
     LeveePersistenceAdapter levee = new LeveePersistenceAdapter();
+    levee.setAllowJmxAdmin(true); // ActiveMQ's tests complete recovered branches through JMX
     return choice.asKahaDb() ? new LeveeAsKahaDb(levee) : levee;
   }
 

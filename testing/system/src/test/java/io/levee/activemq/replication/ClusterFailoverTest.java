@@ -78,7 +78,10 @@ final class ClusterFailoverTest {
   static void startCluster() throws Exception {
     cluster =
         BrokerSetups.cluster(root, "a", "b", "c")
-            .each(node -> node.with(broker -> BrokerSetups.addPlugin(broker, TRIPWIRE)));
+            .each(
+                node ->
+                    node.with(broker -> BrokerSetups.addPlugin(broker, TRIPWIRE))
+                        .withLevee(levee -> levee.setAllowJmxAdmin(true)));
     url = cluster.url() + "?maxReconnectDelay=50";
     cluster.start().awaitLeader();
   }
