@@ -21,7 +21,10 @@ final class BranchOutcomes {
 
   static void assume(OverlayEngine overlay, InDoubt outcome, Totals totals) throws IOException {
     StoreOptions options =
-        StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0);
+        StoreOptions.DEFAULT
+            .withDiskReserveBytes(0)
+            .withHousekeepingIntervalMillis(0)
+            .withoutArchive();
     try (LevelDbMessageStore store = LevelDbMessageStore.open(overlay, options)) {
       store.delayedJobs().pause(); // a backlog of due jobs would fill the overlay
       BranchParts.recover(store);
