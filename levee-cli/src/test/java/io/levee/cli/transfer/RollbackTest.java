@@ -85,7 +85,7 @@ final class RollbackTest {
   void aMarkerThatCannotBeWrittenLeavesNoKahaDb() throws IOException {
     Files.createSymbolicLink(marker, root.resolve("missing/file"));
 
-    fail("export", data, "--kahadb", kahaDb);
+    assertThat(fail("export", data, "--kahadb", kahaDb)).contains("Cannot write " + marker);
 
     assertThat(root).isDirectoryNotContaining("glob:**/kahadb*");
   }

@@ -56,8 +56,8 @@ public record Retirement(Path marker) {
           write(earlier);
         } catch (IOException again) {
           throw new IOException(
-              "%s. Check %s, which keeps brokers from the Levee store: %s"
-                  .formatted(e.getMessage(), marker, again),
+              "%s. The store may have stayed retired. %s"
+                  .formatted(e.getMessage(), again.getMessage()),
               again);
         }
         throw e;
@@ -66,11 +66,17 @@ public record Retirement(Path marker) {
   }
 
   private void write(Optional<String> kahaDb) throws IOException {
-    if (kahaDb.isPresent()) {
-      DurableFiles.sync(Files.writeString(marker, kahaDb.get() + "\n"));
-    } else {
-      Files.deleteIfExists(marker);
+    try {
+      if (kahaDb.isPresent()) {
+        DurableFiles.sync(Files.writeString(marker, kahaDb.get() + "\n"));
+      } else {
+        Files.deleteIfExists(marker);
+      }
+      DurableFiles.sync(marker.getParent());
+    } catch (IOException e) {
+      throw new IOException(
+          "Cannot write %s, which retires the Levee store: %s".formatted(marker, e.getMessage()),
+          e);
     }
-    DurableFiles.sync(marker.getParent());
   }
 }
