@@ -1,0 +1,169 @@
+package io.levee.spring.store.recorded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.narayana.Narayana;
+import io.levee.spring.store.QueueListener;
+import io.levee.store.DeadLetter;
+import io.levee.store.Destination;
+import io.levee.store.MessageStore;
+import io.levee.testkit.process.Launcher;
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+/** Starts a service on what {@link ServiceRecorder} has left with an earlier release. */
+@Tag("slow")
+final class RecordedServiceTest {
+  private static final Path RECORDINGS =
+      Path.of("../../testing/compatibility/src/test/resources/services");
+
+  private static final List<String> JOBS_THAT_ARE_DUE =
+      List.of("waiting text", "waiting bytes", "order 17", "delayed tomorrow", "retried retry");
+
+  @TempDir Path directory;
+
+  record Order(int id) {}
+
+  /** Writes a row for each job, and exits when none is due. */
+  @EnableAutoConfiguration
+  static class Service {
+    private final JdbcTemplate database;
+
+    Service(JdbcTemplate database) {
+      this.database = database;
+    }
+
+    public static void main(String[] args) throws InterruptedException {
+      try (var context =
+          ServiceRecorder.start(
+              Service.class,
+              "spring.datasource.url=" + ServiceRecorder.URL,
+              "spring.datasource.username=shop")) {
+        MessageStore store = context.getBean(MessageStore.class);
+        ServiceRecorder.await(() -> store.dtx().list(0, 1).items().isEmpty());
+        ServiceRecorder.await(
+            () ->
+                store.destinations().stream()
+                        .mapToLong(each -> each.messageCount() + each.delayedCount())
+                        .sum()
+                    == 2); // the dead job, and the one that is due far away
+        Narayana narayana = context.getBean(Narayana.class);
+        ServiceRecorder.await(() -> narayana.recoveryStatus().pendingBranches() == 0);
+      }
+    }
+
+    @QueueListener("waiting")
+    void waiting(String text) {
+      insert("waiting " + text);
+    }
+
+    @QueueListener("orders")
+    void order(Order order) {
+      insert("order " + order.id());
+    }
+
+    @QueueListener("delayed")
+    void delayed(String text) {
+      insert("delayed " + text);
+    }
+
+    @QueueListener("retried")
+    void retried(String text) {
+      insert("retried " + text);
+    }
+
+    @QueueListener("jobs")
+    void job(String step) {
+      insert("second run " + step);
+    }
+
+    @QueueListener("placed")
+    void placed(String step) {
+      insert("placed " + step);
+    }
+
+    private void insert(String name) {
+      database.update("insert into events values (?)", name);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = "closed-0432d9b")
+  void eachDueJobRunsOnceAndTheOthersStay(String recording) throws IOException {
+    unpack(recording);
+
+    assertThat(rowsAfterARun()).containsExactlyInAnyOrderElementsOf(JOBS_THAT_ARE_DUE);
+    assertTheOtherJobsStay();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = "in-doubt-0432d9b")
+  void eachBranchEndsAsTheLogHasDecided(String recording) throws IOException {
+    unpack(recording);
+    try (MessageStore store = openStore()) {
+      assertThat(store.dtx().list(0, 9).items()).hasSize(5);
+    }
+
+    List<String> expected = new ArrayList<>(JOBS_THAT_ARE_DUE);
+    expected.add("second run PREPARED");
+    for (String committed : List.of("DECIDED", "HALF")) {
+      Stream.of("first run ", "producer ", "placed ").forEach(row -> expected.add(row + committed));
+    }
+    assertThat(rowsAfterARun()).containsExactlyInAnyOrderElementsOf(expected);
+    assertThat(query("select transaction_name from information_schema.in_doubt")).isEmpty();
+    assertTheOtherJobsStay();
+  }
+
+  private void assertTheOtherJobsStay() {
+    try (MessageStore store = openStore()) {
+      assertThat(store.delays().jobs(Destination.queue("delayed"), 9).items())
+          .extracting(job -> job.body().orElseThrow().toUtf8(), job -> job.key().dueAtMillis())
+          .containsExactly(tuple("far away", ServiceRecorder.FAR_AWAY.toEpochMilli()));
+      List<DeadLetter> dead = store.deadLetters().list("failed", 0, 9).items();
+      assertThat(dead)
+          .extracting(DeadLetter::origin, letter -> store.readBody(letter.message()).toUtf8())
+          .containsExactly(tuple(Destination.queue("hopeless"), "dead"));
+      assertThat(dead.get(0).reason()).contains("No such product");
+    }
+  }
+
+  private List<String> rowsAfterARun() throws IOException {
+    Launcher.testJvm(List.of(), Service.class).directory(directory).run();
+    return query("select name from events");
+  }
+
+  private List<String> query(String sql) {
+    return new JdbcTemplate(
+            new DriverManagerDataSource("jdbc:h2:" + directory.resolve("shop"), "shop", ""))
+        .queryForList(sql, String.class);
+  }
+
+  private MessageStore openStore() {
+    return LevelDbMessageStore.openReadOnly(directory.resolve("levee/store"), StoreOptions.DEFAULT);
+  }
+
+  private void unpack(String recording) throws IOException {
+    try (FileSystem zip = FileSystems.newFileSystem(RECORDINGS.resolve(recording + ".zip"));
+        Stream<Path> files = Files.walk(zip.getPath("/"))) {
+      for (Path file : files.skip(1).toList()) {
+        Files.copy(file, directory.resolve(file.toString().substring(1)));
+      }
+    }
+  }
+}
