@@ -196,7 +196,8 @@ class ConsumerLoggingTest {
   @Tag("slow")
   void theLogReachesStandardErrorWithoutAnySetUp() throws IOException {
     try (ForkedJvm program = ForkedJvm.start(FailingProgram.class)) {
-      assertThat(program.readAll()).contains("java.lang.IllegalStateException: bug");
+      assertThat(program.readAll())
+          .contains("java.lang.IllegalStateException: bug\\u000asecond line");
       assertThat(program.exitCode()).isZero();
     }
   }
