@@ -11,6 +11,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.concurrent.FutureTask;
 import org.apache.activemq.ActiveMQConnectionFactory;
@@ -18,6 +19,7 @@ import org.apache.activemq.broker.BrokerService;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.health.contributor.Health;
@@ -29,6 +31,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jms.ResourceAllocationException;
 import org.springframework.jms.core.JmsTemplate;
+import org.springframework.util.FileSystemUtils;
 
 final class LeveeAutoConfigurationTest {
 
@@ -211,6 +214,27 @@ final class LeveeAutoConfigurationTest {
                     .hasMessageContaining("Did you mean 'levee.disk-reserve'?"));
 
     assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  @Tag("slow")
+  void aDeletedDirectoryStartsAfreshAndPrivate() throws IOException {
+    Path data = directory.resolve("levee");
+    for (String order : new String[] {"first", "second"}) {
+      bare.withPropertyValues("levee.directory=" + data)
+          .run(
+              context -> {
+                JmsTemplate jms = context.getBean(JmsTemplate.class);
+                jms.convertAndSend("orders", order);
+                jms.convertAndSend("orders", "left over");
+                assertThat(jms.receiveAndConvert("orders")).isEqualTo(order);
+              });
+      if (!OS.WINDOWS.isCurrentOs()) {
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(data)))
+            .endsWith("---");
+      }
+      FileSystemUtils.deleteRecursively(data);
+    }
   }
 
   @Test
