@@ -80,7 +80,6 @@ final class SnapshotSender implements Snapshot.Receiver {
       snapshot.read(known, this);
       frames.writeByte(Spool.END);
       frames.writeLong(pieces);
-      requireReserve();
       writePart();
       log.info("The store in {} has been read for the {}.", directory, purpose.word());
     } catch (EngineException e) {
@@ -165,7 +164,6 @@ final class SnapshotSender implements Snapshot.Receiver {
       frame.write();
       if (part.size() >= PART_BYTES || System.nanoTime() - partAtNanos >= PART_NANOS) {
         awaitWindow();
-        requireReserve();
         requireSpoolRoom();
         writePart();
       }
@@ -192,7 +190,6 @@ final class SnapshotSender implements Snapshot.Receiver {
     while (parts >= WINDOW_PARTS && Spool.exists(spool.part(parts - WINDOW_PARTS))) {
       requireRunning();
       snapshot.requireRoom(usableAtStart);
-      requireReserve();
       if (isKilled()) {
         clientGone = true;
         throw new EngineException(Code.FAILED, "The other process has ended.");
@@ -208,12 +205,6 @@ final class SnapshotSender implements Snapshot.Receiver {
 
   boolean isKilled() throws IOException {
     return purpose == Purpose.INSPECTION && !ClientLock.isHeld(spool.request());
-  }
-
-  private void requireReserve() {
-    if (purpose == Purpose.INSPECTION) {
-      new ReserveGuard(directory, snapshot.usableBytes(), snapshot.reserveBytes()).requireRoom();
-    }
   }
 
   private boolean isLate(long sinceNanos) {
