@@ -8,6 +8,7 @@ import io.levee.ratis.control.Survey;
 import io.levee.ratis.directory.Identity;
 import io.levee.ratis.log.ReplicationFormat;
 import io.levee.ratis.security.TransportSecurity;
+import io.levee.store.PlainText;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.cluster.Peer;
@@ -52,7 +53,7 @@ record Preconditions(ClusterView view) {
             () ->
                 refusal(
                     "The cluster has no member '%s'. Its members are %s."
-                        .formatted(id.replaceAll("\\p{C}", "?"), ids(view.members()))));
+                        .formatted(PlainText.of(id), ids(view.members()))));
   }
 
   void requireCanLead(Peer member) {

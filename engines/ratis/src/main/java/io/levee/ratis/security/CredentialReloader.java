@@ -1,5 +1,6 @@
 package io.levee.ratis.security;
 
+import io.levee.store.PlainText;
 import io.levee.store.StoreException;
 import io.levee.store.cluster.TlsOptions;
 import java.time.Duration;
@@ -86,7 +87,7 @@ final class CredentialReloader {
     log.warn(
         "The certificate '{}' in the key store {} {} at {}. Other nodes reject an expired"
             + " certificate. Replace the file with a renewed one; no restart is needed.",
-        Credentials.printable(credentials.firstToExpire().getSubjectX500Principal().toString()),
+        PlainText.of(credentials.firstToExpire().getSubjectX500Principal().toString()),
         files.keyStore(),
         now.isAfter(expiry) ? "expired" : "expires",
         expiry);

@@ -1,5 +1,6 @@
 package io.levee.ratis.security;
 
+import io.levee.store.PlainText;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.cluster.TlsOptions;
@@ -180,11 +181,6 @@ record Credentials(
   @SuppressWarnings("AnnotateFormatMethod") // The annotation is not on the class path.
   static StoreException refusal(Throwable cause, String format, Object... values) {
     return new StoreException(
-        Code.CLUSTER_CONFIGURATION, printable(String.format(format, values)), cause);
-  }
-
-  /** Names in certificates are the users' text. */
-  static String printable(String text) {
-    return text.replaceAll("\\p{C}", "?");
+        Code.CLUSTER_CONFIGURATION, PlainText.of(String.format(format, values)), cause);
   }
 }

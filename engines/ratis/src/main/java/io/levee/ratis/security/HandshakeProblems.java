@@ -1,5 +1,6 @@
 package io.levee.ratis.security;
 
+import io.levee.store.PlainText;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
@@ -24,7 +25,7 @@ final class HandshakeProblems {
   private HandshakeProblems() {}
 
   static Optional<String> explain(Throwable failure) {
-    return Optional.ofNullable(describe(failure)).map(Credentials::printable);
+    return Optional.ofNullable(describe(failure)).map(PlainText::of);
   }
 
   private static String describe(Throwable failure) {

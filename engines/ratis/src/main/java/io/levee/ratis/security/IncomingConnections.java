@@ -1,5 +1,6 @@
 package io.levee.ratis.security;
 
+import io.levee.store.PlainText;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
@@ -64,9 +65,9 @@ final class IncomingConnections {
       log.warn(
           "Closed a connection from '{}', because the trust store {} no longer accepts its"
               + " certificate ({}). If that is a member, renew its certificate.",
-          Credentials.printable(chain[0].getSubjectX500Principal().toString()),
+          PlainText.of(chain[0].getSubjectX500Principal().toString()),
           credentials.files().trustStore(),
-          Credentials.printable(HandshakeProblems.rootMessage(e)));
+          PlainText.of(HandshakeProblems.rootMessage(e)));
     }
   }
 

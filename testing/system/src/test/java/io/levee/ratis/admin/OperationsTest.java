@@ -212,7 +212,7 @@ final class OperationsTest {
   @Test
   void wrongIdsAndAddressesAreRefused() {
     Peer b = cluster.peer("b");
-    assertRefused(() -> admin.transfer("x\u001b", LIMIT), "no member 'x?'", "a, b, c");
+    assertRefused(() -> admin.transfer("x\u001b", LIMIT), "no member 'x\\u001b'", "a, b, c");
     assertRefused(() -> admin.remove("x", LIMIT), "no member 'x'");
     assertRefused(() -> admin.add(TestReplicas.freePeer("b"), LIMIT), "same id");
     assertRefused(() -> admin.add(new Peer("d", b.host(), b.port()), LIMIT), "same address");
