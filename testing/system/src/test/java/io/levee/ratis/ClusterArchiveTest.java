@@ -5,6 +5,7 @@ import static io.levee.ratis.Queues.bodies;
 import static io.levee.ratis.Queues.send;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.leveldb.LevelDbMessageStore;
@@ -12,12 +13,14 @@ import io.levee.leveldb.StoreArchive;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.archive.ArchiveReport;
 import io.levee.leveldb.archive.RestorePoint;
+import io.levee.leveldb.cluster.Replica;
 import io.levee.store.ArchiveStatus;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoreTransaction;
+import io.levee.store.cluster.ReplicaOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,6 +88,20 @@ final class ClusterArchiveTest {
 
     assertNoGapAfterABlockedHandover("mount point");
     assertThat(root.resolve("mount point")).isEmptyDirectory();
+  }
+
+  @Test
+  void aStandbyDoesNotStartWithoutTheArchive() {
+    cluster.awaitCaughtUp();
+    cluster.stop(follower);
+    ReplicaOptions node = ReplicaOptions.of(follower, cluster.options());
+
+    assertThatThrownBy(() -> Replica.start(cluster.directory(follower), node, StoreOptions.DEFAULT))
+        .hasMessageContaining("has an archive");
+
+    cluster.start(follower);
+    cluster.awaitHealthy();
+    assertThat(cluster.directory(follower).resolve("damaged")).doesNotExist();
   }
 
   private void assertNoGapAfterABlockedHandover(String instead) throws Exception {

@@ -2,6 +2,7 @@ package io.levee.ratis.node;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
+import io.levee.leveldb.ArchiveSwitch;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.OpenedEngine;
 import io.levee.ratis.directory.RaftFiles;
@@ -44,6 +45,7 @@ final class StoreOpening {
                       ReplicaStore.divergence(conflict.get(), store.applied()), null);
                 }
                 check.requireComplete(store.applied(), store.snapshot());
+                ArchiveSwitch.require(view, node.storeOptions(), Optional.of(directory.store()));
                 further.run();
               });
       opened.report().warnings(directory.store()).forEach(log::warn);
