@@ -3,9 +3,11 @@ package io.levee.ratis.directory;
 import static io.levee.leveldb.engine.directory.BrokerLayout.STORE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.levee.leveldb.engine.backup.Rescue;
 import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.engine.directory.DirectoryLock;
 import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.engine.directory.PrivateFiles;
 import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
@@ -22,6 +24,7 @@ import java.util.UUID;
  *
  * <pre>
  *   replica.properties   the node's {@link Identity}
+ *   caught-up            when it was last up to date; see {@link Rescue}
  *   store/               its copy of the store
  *   raft/                Ratis's log, term and vote
  *   incoming/            a snapshot that is being received; deleted at a start
@@ -56,7 +59,7 @@ public final class ReplicaDirectory implements AutoCloseable {
                   + " cluster, move it to NEW/store and start the node in NEW.")
               .formatted(path));
     }
-    Path root = Files.createDirectories(path).toRealPath();
+    Path root = PrivateFiles.createDirectories(path).toRealPath();
     requireRenamable(root.resolve(STORE));
     return new ReplicaDirectory(root, DirectoryLock.take(root));
   }
@@ -90,6 +93,18 @@ public final class ReplicaDirectory implements AutoCloseable {
 
   public Path raft() {
     return root.resolve(RAFT);
+  }
+
+  /** Creates the directory of a new Raft log. */
+  public void createRaft() throws IOException {
+    createPrivate(raft());
+  }
+
+  /** The root can be open to others, as a mount point or the directory of an older store is. */
+  private Path createPrivate(Path directory) throws IOException {
+    return Files.isDirectory(store())
+        ? PrivateFiles.createCopyDirectories(directory, store())
+        : PrivateFiles.createDirectories(directory);
   }
 
   public RaftFiles raftFiles(UUID clusterId) {
@@ -175,7 +190,8 @@ public final class ReplicaDirectory implements AutoCloseable {
   /** Returns the empty place for the store of a snapshot. */
   public Path beginInstall() throws IOException {
     abortInstall();
-    return incoming().resolve(STORE);
+    createPrivate(incoming().resolve(RAFT));
+    return createPrivate(incoming().resolve(STORE));
   }
 
   public void abortInstall() throws IOException {
@@ -246,6 +262,7 @@ public final class ReplicaDirectory implements AutoCloseable {
     abortInstall();
     FileTrees.delete(installed());
     FileTrees.delete(raft());
+    FileTrees.delete(root.resolve(Rescue.FILE));
   }
 
   /** Where a node that has healed itself keeps its old files. */

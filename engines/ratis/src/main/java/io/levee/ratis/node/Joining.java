@@ -88,10 +88,10 @@ final class Joining {
         && admission.others().reports().values().stream()
             .allMatch(peer -> peer.identity().founding().isEmpty())) {
       throw refusal(
-          ("Node %s has no store in %s, and no peer has one, but createIfMissing is false or the"
-                  + " broker's archive shows that there was one. Check that the disks are mounted, or"
+          ("Node %s has no store in %s, and no peer has one, but createIfMissing is false or this"
+                  + " broker has had a store. Check that the disks are mounted, or"
                   + " restore the store. For a deliberate new start with an empty cluster, set"
-                  + " createIfMissing=true.")
+                  + " createIfMissing=true for that one start.")
               .formatted(node.self().id(), directory.store()));
     }
     return cluster;
@@ -178,6 +178,7 @@ final class Joining {
     if (founder.isPresent()
         && (founder.get().seed() || !identity.founding().orElseThrow().isSeeded())) {
       formatOwnStore(cluster, founder.get().seed());
+      directory.createRaft();
       directory
           .raftFiles(cluster)
           .format(
