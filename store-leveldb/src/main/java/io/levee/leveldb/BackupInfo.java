@@ -9,7 +9,8 @@ import java.util.UUID;
  *
  * @param storeId the store that was backed up; a restored store keeps this id
  * @param commitNumber the store's last commit in the backup
- * @param createdAt when the backup began; it has everything that was confirmed before
+ * @param createdAt when the backup began; it has everything that was confirmed before, unless it is
+ *     a {@linkplain StoreBackup#rescue rescue}
  * @param bytes the size of the backup
  * @param copiedBytes how many of those the call wrote: what had changed for a backup, all for a
  *     restore, and none for a verification

@@ -9,9 +9,12 @@ import io.levee.leveldb.archive.files.Layout;
 import io.levee.leveldb.commit.EngineErrors;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.OpenedEngine;
+import io.levee.leveldb.engine.ReplicaKey;
 import io.levee.leveldb.engine.backup.BackupReader;
+import io.levee.leveldb.engine.backup.EditEndpoint;
 import io.levee.leveldb.engine.backup.LocalSnapshot;
 import io.levee.leveldb.engine.backup.RemoteSnapshot;
+import io.levee.leveldb.engine.backup.Rescue;
 import io.levee.leveldb.engine.backup.Snapshot;
 import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.key.Keys;
@@ -57,14 +60,29 @@ public final class StoreBackup {
    * @param directory a store, or the directory of a broker's adapter
    * @param destination missing, empty, or an earlier backup of this store. That backup is replaced,
    *     and only what has changed is written.
-   * @throws StoreException also {@code STORE_CLOSED} if a running store stops meanwhile
+   * @throws StoreException also {@code STORE_CLOSED} if a running store stops meanwhile, and {@code
+   *     CLUSTER_UNAVAILABLE} for a cluster's node that is stopped or cannot catch up with a leader
    */
   public static BackupInfo create(Path directory, Path destination, ProgressListener progress) {
+    return create(directory, destination, false, progress);
+  }
+
+  /**
+   * Like {@link #create(Path, Path, ProgressListener)}, but also takes what a cluster's node has if
+   * it is stopped or cannot catch up. Such a backup may lack confirmed commits. A warning gives its
+   * age, also when it is verified or restored.
+   */
+  public static BackupInfo rescue(Path directory, Path destination, ProgressListener progress) {
+    return create(directory, destination, true, progress);
+  }
+
+  private static BackupInfo create(
+      Path directory, Path destination, boolean mayRescue, ProgressListener progress) {
     requireNonNull(directory, "directory");
     return translating(
         "Cannot back up to " + requireNonNull(destination, "destination"),
         progress,
-        listener -> createFrom(directory, destination, listener));
+        listener -> createFrom(directory, destination, mayRescue, listener));
   }
 
   /** Reads the whole backup and checks every checksum. Writes nothing. */
@@ -122,13 +140,21 @@ public final class StoreBackup {
     return translating(
         "Cannot back up to " + requireNonNull(destination, "destination"),
         progress,
-        listener -> BackupRun.run(source, destination, now(store.options), listener));
+        listener -> {
+          Instant now = now(store.options);
+          catchUp(store.unmeasured, false);
+          Optional<Path> original =
+              store.unmeasured.service(EditEndpoint.class).map(EditEndpoint::directory);
+          return BackupRun.run(source, original, destination, now, listener);
+        });
   }
 
-  private static BackupInfo createFrom(Path directory, Path destination, ProgressListener progress)
+  private static BackupInfo createFrom(
+      Path directory, Path destination, boolean mayRescue, ProgressListener progress)
       throws IOException {
     Instant now = now(StoreOptions.DEFAULT);
     Path store = BrokerLayout.storeIn(directory);
+    Optional<Rescue> rescue = Rescue.unlessCurrent(store, mayRescue);
     OpenedEngine opened;
     try {
       opened = LevelDbEngine.openReadOnly(store, StoreOptions.DEFAULT.engineOptions());
@@ -137,15 +163,26 @@ public final class StoreBackup {
         throw BackupRun.ofSource(e);
       }
       BackupRun.Source running =
-          new BackupRun.Source(new RemoteSnapshot(store), Optional.of(directory), List.of());
+          new BackupRun.Source(
+              new RemoteSnapshot(store), Optional.of(directory), List.of(), rescue);
       return BackupRun.run(running, destination, now, progress);
     }
     try (Engine engine = opened.engine()) {
       List<String> warnings = new ArrayList<>(opened.report().warnings(store));
       BackupRun.Source stopped =
-          new BackupRun.Source(snapshotOf(engine, 0, () -> {}), Optional.of(directory), warnings);
+          new BackupRun.Source(
+              snapshotOf(engine, 0, () -> {}),
+              Optional.of(directory),
+              warnings,
+              rescue.or(() -> catchUp(engine, mayRescue)));
       return BackupRun.run(stopped, destination, now, progress);
     }
+  }
+
+  private static Optional<Rescue> catchUp(Engine engine, boolean mayRescue) {
+    return engine
+        .get(ReplicaKey.bytes())
+        .flatMap(replica -> Rescue.unlessCurrent(engine, mayRescue));
   }
 
   /** A close waits for the scan, so {@code requireOpen} ends it. */

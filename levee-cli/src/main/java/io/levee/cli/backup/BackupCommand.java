@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "backup",
     customSynopsis = {
-      "levee backup [--json] DIR DEST",
+      "levee backup [--json] [--rescue] DIR DEST",
       "       levee backup [--json] --verify BACKUP|ARCHIVE"
     },
     description = {
@@ -69,13 +69,19 @@ public final class BackupCommand implements Callable<Integer> {
           "Check every checksum of this backup or archive, and write nothing. For an archive, also list what it can restore.")
   private Path verified;
 
+  @Option(
+      names = "--rescue",
+      description =
+          "Accept a cluster's node that is stopped or has no leader. The backup may then lack confirmed commits, and says how old it is.")
+  private boolean rescue;
+
   @Mixin private Output output;
   @Spec private CommandSpec spec;
 
   @Override
   @SuppressWarnings("try") // acts when it is closed
   public Integer call() throws IOException {
-    if (verified == null ? destination == null : directory != null) {
+    if (verified == null ? destination == null : directory != null || rescue) {
       throw new ParameterException(spec.commandLine(), "Give either DIR DEST or --verify BACKUP");
     }
     if (verified != null && Files.isReadable(verified) && StoreArchive.isArchive(verified)) {
@@ -94,7 +100,11 @@ public final class BackupCommand implements Callable<Integer> {
           output,
           "Backed up " + directory + " to " + destination + ".",
           progress ->
-              BackupReport.of(destination, StoreBackup.create(directory, destination, progress)));
+              BackupReport.of(
+                  destination,
+                  rescue
+                      ? StoreBackup.rescue(directory, destination, progress)
+                      : StoreBackup.create(directory, destination, progress)));
     }
   }
 

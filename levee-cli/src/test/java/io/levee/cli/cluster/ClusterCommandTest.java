@@ -91,6 +91,9 @@ final class ClusterCommandTest {
     assertThat(verified.findValuesAsText("sha256")).hasSize(2);
     assertDocumented(verified);
     succeed(Levee.run("backup", root.resolve("b"), root.resolve("running backup")));
+    Path export = root.resolve("running.jsonl");
+    succeed(Levee.run("export", root.resolve("b"), export, "--in-doubt", "rollback"));
+    assertThat(export).content().contains("replicated");
     for (String source : List.of("a", "b", "running backup")) {
       assertThat(succeed(Levee.run("browse", root.resolve(source), "orders")).text())
           .contains("seeded", "replicated");
@@ -177,11 +180,23 @@ final class ClusterCommandTest {
     succeed(Levee.run("check", node));
     assertThat(succeed(Levee.run("browse", node, "orders")).text())
         .contains("seeded", "replicated");
-    succeed(Levee.run("export", node, export, "--in-doubt", "rollback"));
+    assertRefused(Levee.run("export", node, export, "--in-doubt", "rollback"), "--rescue");
+    assertThat(
+            succeed(Levee.run("export", node, export, "--in-doubt", "rollback", "--rescue")).err())
+        .asString()
+        .contains("may lack confirmed commits");
     succeed(Levee.run("xa", "list", node));
     succeed(Levee.run("purge", node, "orders", "--dry-run"));
-    succeed(Levee.run("backup", node, root.resolve("stopped backup")));
-    succeed(Levee.run("restore", root.resolve("stopped backup"), root.resolve("restored")));
+    Path rescue = root.resolve("stopped backup");
+    assertRefused(Levee.run("backup", node, rescue), "--rescue");
+    assertThat(
+            List.of(
+                Levee.run("backup", node, rescue, "--rescue"),
+                Levee.run("backup", "--verify", rescue),
+                Levee.run("stats", rescue),
+                Levee.run("restore", rescue, root.resolve("restored"))))
+        .allSatisfy(
+            result -> assertThat(succeed(result).err()).asString().contains("s before the rescue"));
     succeed(Levee.run("repair", node, "--to", root.resolve("repaired")));
     for (Path directory : List.of(node, node.resolve("store"))) {
       for (String line :

@@ -2,6 +2,7 @@ package io.levee.ratis.node;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
+import io.levee.leveldb.engine.backup.CatchUp;
 import io.levee.leveldb.engine.backup.EditEndpoint;
 import io.levee.ratis.control.Control;
 import io.levee.ratis.directory.Identity;
@@ -52,6 +53,7 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
   private final Watchdog watchdog;
   private final AtomicReference<String> storeDamage = new AtomicReference<>();
   private ReplayProgress replay;
+  private LeaderSync sync;
   private boolean logWasEmpty;
   private volatile NodeState state;
   private volatile boolean withoutSuccessor;
@@ -137,6 +139,8 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
     replay = new ReplayProgress(store.snapshot().index(), last.index());
     StoreStateMachine stateMachine = new StoreStateMachine(store, votes, this);
     raft = RaftNode.start(node, fallbackMembers(), stateMachine, control, unmet.isPresent());
+    sync = new LeaderSync(node, raft, store);
+    store.engine().service(CatchUp.class).ifPresent(service -> service.attach(sync::await));
     watchdog.start(files.probe());
   }
 
@@ -215,6 +219,10 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
     replay
         .advance(raft.lastRead(), raft.log().getNextIndex() - 1, System.nanoTime())
         .ifPresent(line -> log.info("Node {} {}", node.self().id(), line));
+  }
+
+  void recordCaughtUp() {
+    sync.record();
   }
 
   void surveyMembers() {
@@ -372,6 +380,7 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
     snapshots.stop();
     try (store) {
       if (raft != null) {
+        sync.stop();
         try {
           raft.close();
         } finally {

@@ -66,10 +66,7 @@ record NodeControl(
 
   @Override
   public long confirm(UUID cluster) {
-    RaftNode raft = member(cluster).raft();
-    return RaftNode.await(
-        raft.submit(new Command.Probe(raft.term())),
-        node.options().electionTimeout().plusSeconds(1));
+    return member(cluster).raft().confirm(node.options().electionTimeout());
   }
 
   @Override

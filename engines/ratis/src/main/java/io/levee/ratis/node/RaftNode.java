@@ -22,7 +22,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.ClientId;
@@ -229,6 +231,11 @@ final class RaftNode implements AutoCloseable {
             });
   }
 
+  /** Commits an entry that changes nothing, and returns its index. Only a true leader can. */
+  long confirm(Duration electionTimeout) {
+    return await(submit(new Command.Probe(term())), electionTimeout.plusSeconds(1));
+  }
+
   /** A follower was sent the log up to {@code sent}, and has confirmed it up to {@code matched}. */
   record Unconfirmed(long sent, long matched) {}
 
@@ -274,6 +281,23 @@ final class RaftNode implements AutoCloseable {
       silence.put(follower.getId().getId().toStringUtf8(), follower.getLastRpcElapsedTimeMs());
     }
     return silence;
+  }
+
+  /** The time since a leader heard from a majority, or a follower from its leader. */
+  Optional<Duration> clusterSilence() {
+    RoleInfoProto role = info.getRoleInfoProto();
+    if (role.hasFollowerInfo()) {
+      return Optional.of(
+          Duration.ofMillis(role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs()));
+    }
+    List<ServerRpcProto> followers = role.getLeaderInfo().getFollowerInfoList();
+    return Stream.concat(
+            Stream.of(0L), followers.stream().map(ServerRpcProto::getLastRpcElapsedTimeMs))
+        .sorted()
+        .skip((followers.size() + 1) / 2)
+        .findFirst()
+        .filter(millis -> role.hasLeaderInfo())
+        .map(Duration::ofMillis);
   }
 
   private List<ServerRpcProto> followers() {

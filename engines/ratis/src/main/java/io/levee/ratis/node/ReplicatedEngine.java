@@ -122,7 +122,7 @@ final class ReplicatedEngine implements RawEngine {
 
   @Override
   public void checkpointTo(Path directory) {
-    lease.requireValid();
+    lease.commit(new Command.Probe(lease.term())); // a deposed leader may not know it yet
     local.checkpointTo(directory);
   }
 

@@ -284,7 +284,7 @@ class ReplicationTest {
     leader.store().backupTo(scratch.resolve("leader"));
     StoreBackup.create(storeOf(follower), scratch.resolve("running"), ProgressListener.NONE);
     cluster.stop(follower);
-    StoreBackup.create(storeOf(follower), scratch.resolve("stopped"), ProgressListener.NONE);
+    StoreBackup.rescue(storeOf(follower), scratch.resolve("stopped"), ProgressListener.NONE);
     StoreRepair.repair(storeOf(follower), scratch.resolve("repaired"), ProgressListener.NONE);
 
     for (String backup : List.of("leader", "running", "stopped")) {

@@ -4,7 +4,6 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
-import io.levee.leveldb.engine.ReplicaKey;
 import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.engine.directory.DirectoryLock;
 import io.levee.store.StoreException;
@@ -57,12 +56,9 @@ public record Rescue(Optional<Instant> caughtUpAt) {
     return Optional.of(rescue.ifAllowed(allowed, obstacle.get()));
   }
 
-  /** The same for an engine of this process, which may be outside its node's directory. */
-  public static Optional<Rescue> unlessCurrent(Engine engine, boolean allowed) {
-    if (engine.get(ReplicaKey.bytes()).isEmpty()) {
-      return Optional.empty();
-    }
-    return engine
+  /** The same for a replica that this process has open, also outside its node's directory. */
+  public static Optional<Rescue> unlessCurrent(Engine replica, boolean allowed) {
+    return replica
         .service(CatchUp.class)
         .orElseGet(CatchUp::new)
         .await()
