@@ -29,6 +29,8 @@ import java.util.UUID;
  * @param wantsToLead whether a caller is using its store or waiting to
  * @param usableDiskBytes the free space on its disk
  * @param lastEntry the end of its log; empty if it may have lost entries, or has format 1
+ * @param destroyedThrough the highest index that the disk may have destroyed at the end of its log;
+ *     -1 if it knows of no such damage, or its release does not tell
  */
 public record NodeReport(
     Identity identity,
@@ -37,7 +39,8 @@ public record NodeReport(
     boolean wantsToLead,
     long usableDiskBytes,
     ReplicaStatus status,
-    Optional<EntryId> lastEntry) {
+    Optional<EntryId> lastEntry,
+    long destroyedThrough) {
 
   /** Whether it answers the control calls of replication format 2. */
   public boolean hasRecoveryCalls() {
@@ -93,6 +96,7 @@ public record NodeReport(
       out.writeLong(lastEntry.get().term());
       out.writeLong(lastEntry.get().index());
     }
+    out.writeLong(destroyedThrough);
   }
 
   private static void writeInstant(DataOutput out, Optional<Instant> instant) throws IOException {
@@ -141,7 +145,8 @@ public record NodeReport(
             readHealth(in)),
         in.available() > 0 && in.readBoolean()
             ? Optional.of(new EntryId(in.readLong(), in.readLong()))
-            : Optional.empty());
+            : Optional.empty(),
+        in.available() > 0 ? in.readLong() : -1);
   }
 
   private static Map<String, Long> readLag(DataInput in) throws IOException {

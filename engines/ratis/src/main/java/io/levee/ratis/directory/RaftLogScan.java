@@ -48,6 +48,7 @@ public final class RaftLogScan {
   private static final byte INDEX_TAG = 0x10;
 
   private final Consumer<LogEntryProto> visitor;
+  private final Consumer<LogEntryProto> stranded;
   private final NavigableMap<Long, Long> termStarts = new TreeMap<>();
   private final NavigableMap<Long, MemberList> memberLists = new TreeMap<>();
   private long first = -1;
@@ -55,11 +56,13 @@ public final class RaftLogScan {
   private String damageBeforeFirst = "";
   private String damageAfterLast = "";
   private Tail tail = Tail.WHOLE;
+  private long destroyedThrough = -1;
   private boolean open;
   private boolean padded;
 
-  private RaftLogScan(Consumer<LogEntryProto> visitor) {
+  private RaftLogScan(Consumer<LogEntryProto> visitor, Consumer<LogEntryProto> stranded) {
     this.visitor = visitor;
+    this.stranded = stranded;
   }
 
   public static RaftLogScan of(List<Segment> segments) throws IOException {
@@ -69,7 +72,14 @@ public final class RaftLogScan {
   /** {@code visitor} gets the intact entries in order, also those before a gap. */
   public static RaftLogScan of(List<Segment> segments, Consumer<LogEntryProto> visitor)
       throws IOException {
-    RaftLogScan scan = new RaftLogScan(visitor);
+    return of(segments, visitor, entry -> {});
+  }
+
+  /** {@code stranded} gets the whole entries that follow damage in their segment, in order. */
+  public static RaftLogScan of(
+      List<Segment> segments, Consumer<LogEntryProto> visitor, Consumer<LogEntryProto> stranded)
+      throws IOException {
+    RaftLogScan scan = new RaftLogScan(visitor, stranded);
     for (int i = 0; i < segments.size(); i++) {
       scan.read(segments.get(i), i == segments.size() - 1);
     }
@@ -118,6 +128,14 @@ public final class RaftLogScan {
     return tail;
   }
 
+  /**
+   * The highest index that a damaged tail may have held, if no power cut explains the damage.
+   * Otherwise -1.
+   */
+  public long destroyedThrough() {
+    return destroyedThrough;
+  }
+
   /** Whether the newest segment is open, as it is except for a moment between two segments. */
   public boolean isOpen() {
     return open;
@@ -140,6 +158,7 @@ public final class RaftLogScan {
     byte[] bytes = content.orElse(new byte[0]);
     int end = readEntries(bytes);
     int used = usedLength(bytes);
+    readStranded(bytes, end, used);
     String damage = name + " is damaged at entry " + next;
     if (!open) {
       if (used > end || lastIndex() != segment.lastIndex().getAsLong()) {
@@ -150,11 +169,14 @@ public final class RaftLogScan {
     } else if (content.isEmpty()) {
       damageAfterLast = damage;
     } else if (used > end) {
-      int following = findEntry(bytes, end, used, next);
+      int following = findEntry(bytes, end, end, used, next);
       if (following < 0) {
         tail = isTorn(bytes, end, used) ? Tail.TORN : Tail.DAMAGED;
+        if (tail == Tail.DAMAGED) {
+          destroyedThrough = isOneEntry(bytes, end, used) ? next : Long.MAX_VALUE;
+        }
       } else if (hasZeroSector(bytes, end, following)
-          && findEntry(bytes, end, used, next + MAX_UNSYNCED) < 0) {
+          && findEntry(bytes, end, end, used, next + MAX_UNSYNCED) < 0) {
         tail = Tail.DAMAGED; // a power cut may have kept a later sector of one write
       } else {
         damageAfterLast = damage;
@@ -180,8 +202,7 @@ public final class RaftLogScan {
     }
     int at = HEADER.length;
     for (Frame frame; (frame = Frame.at(bytes, at)) != null && frame.isIntact(bytes); ) {
-      LogEntryProto entry =
-          LogEntryProto.parseFrom(ByteBuffer.wrap(bytes, frame.body(), frame.bodyLength()));
+      LogEntryProto entry = frame.entry(bytes);
       if (entry.getIndex() != next) {
         break;
       }
@@ -198,14 +219,29 @@ public final class RaftLogScan {
     return at;
   }
 
+  private void readStranded(byte[] bytes, int damage, int used) throws IOException {
+    long least = next;
+    for (int at = damage; (at = findEntry(bytes, damage, at, used, least)) >= 0; ) {
+      Frame frame = Frame.at(bytes, at);
+      stranded.accept(frame.entry(bytes));
+      least = frame.index(bytes) + 1;
+      at = frame.end();
+    }
+  }
+
+  private static boolean isOneEntry(byte[] bytes, int from, int used) {
+    Frame frame = Frame.at(bytes, from);
+    return isIntactButForItsLength(bytes, from, used) || (frame != null && frame.end() >= used);
+  }
+
   /** The offset of the first whole entry from index {@code least} on; -1 if there is none. */
-  private int findEntry(byte[] bytes, int from, int used, long least) {
+  private int findEntry(byte[] bytes, int damage, int from, int used, long least) {
     for (int at = from; at < used; at++) {
       Frame frame = Frame.at(bytes, at);
       if (frame != null) {
         long index = frame.index(bytes);
         // The index is checked before the checksum, which keeps the search linear.
-        if (index >= least && index - next <= at - from + 1L && frame.isIntact(bytes)) {
+        if (index >= least && index - next <= at - damage + 1L && frame.isIntact(bytes)) {
           return at;
         }
       }
@@ -284,6 +320,10 @@ public final class RaftLogScan {
     long index(byte[] bytes) {
       ByteBuffer in = ByteBuffer.wrap(bytes, body, bodyLength);
       return varint(in) == TERM_TAG && varint(in) > 0 && varint(in) == INDEX_TAG ? varint(in) : -1;
+    }
+
+    LogEntryProto entry(byte[] bytes) throws IOException {
+      return LogEntryProto.parseFrom(ByteBuffer.wrap(bytes, body, bodyLength));
     }
 
     boolean isIntact(byte[] bytes) {

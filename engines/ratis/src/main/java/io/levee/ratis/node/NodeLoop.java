@@ -159,6 +159,7 @@ final class NodeLoop {
     RaftNode raft = member.raft();
     member.logReplay();
     member.checkTail();
+    member.recordCaughtUp();
     holds.follow(raft);
     member.surveyMembers();
     try {
@@ -398,6 +399,7 @@ final class NodeLoop {
 
   private NodeReport report() {
     Optional<Member> running = member();
+    NodeStatus.Resting files = resting;
     return new NodeReport(
         joining.identity(),
         node.options().cluster().peers(),
@@ -405,7 +407,8 @@ final class NodeLoop {
         leaderStores.isWanted(),
         node.directory().root().toFile().getUsableSpace(),
         status(running),
-        running.isPresent() ? running.get().raft().lastEntryIfOpen() : resting.lastEntry());
+        running.isPresent() ? running.get().raft().lastEntryIfOpen() : files.lastEntry(),
+        files.destroyedThrough());
   }
 
   ReplicaStatus status() {

@@ -25,9 +25,15 @@ final class NodeStatus {
    *
    * @param commitIndex also counts after the start, because Ratis learns its own only from a leader
    * @param lastEntry empty if the node may have lost entries
+   * @param destroyedThrough as {@link StartCheck#destroyedThrough}
    */
-  record Resting(long term, long commitIndex, long appliedIndex, Optional<EntryId> lastEntry) {
-    static final Resting UNKNOWN = new Resting(0, -1, -1, Optional.empty());
+  record Resting(
+      long term,
+      long commitIndex,
+      long appliedIndex,
+      Optional<EntryId> lastEntry,
+      long destroyedThrough) {
+    static final Resting UNKNOWN = new Resting(0, -1, -1, Optional.empty(), -1);
 
     static Resting of(StartCheck.RecoveryNeeded needed) {
       StartCheck files = needed.files;
@@ -35,15 +41,17 @@ final class NodeStatus {
           files.vote().term(),
           files.commitIndex(),
           files.appliedIndex(),
-          files.last().filter(last -> needed.need != StartCheck.Need.EVERYTHING));
+          files.last().filter(last -> needed.need != StartCheck.Need.EVERYTHING),
+          files.destroyedThrough());
     }
 
     static Resting started(StartCheck files) {
-      return new Resting(0, files.commitIndex(), -1, Optional.empty());
+      return new Resting(0, files.commitIndex(), -1, Optional.empty(), -1);
     }
 
     static Resting of(StartCheck files, EntryId applied) {
-      return new Resting(files.vote().term(), -1, -1, Optional.of(files.last().orElse(applied)));
+      return new Resting(
+          files.vote().term(), -1, -1, Optional.of(files.last().orElse(applied)), -1);
     }
   }
 

@@ -45,6 +45,10 @@ final class Recovery {
 
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+  private static final String ACCEPT_THE_LOSS =
+      "To accept the loss, stop all nodes, run 'levee cluster detach' on the one with the highest"
+          + " commit index that allows it, and start a new cluster from that store.";
+
   /** The recovery cannot go on now. The message says what it waits for. */
   private static final class Blocked extends Exception {
     private static final long serialVersionUID = 1L;
@@ -117,9 +121,11 @@ final class Recovery {
     Map<String, EntryId> ends = new HashMap<>();
     ends.put(node.self().id(), own.last().orElseThrow());
     long committed = -1;
+    long destroyedElsewhere = -1;
     for (NodeReport report : answersOf(members, others)) {
       String id = report.status().nodeId();
       committed = Math.max(committed, report.status().commitIndex());
+      destroyedElsewhere = Math.max(destroyedElsewhere, report.destroyedThrough());
       if (report.lastEntry().isPresent()) {
         ends.put(id, report.lastEntry().get());
       } else if (!report.hasRecoveryCalls()) {
@@ -134,8 +140,13 @@ final class Recovery {
     EntryId newest = Collections.max(ends.values());
     if (newest.index() < committed) {
       throw new Blocked(
-          "Entry %d was committed, but no healthy node has it. %s"
-              .formatted(committed, problems(others)));
+          "Entry %d was committed, but no healthy node has it. %s %s"
+              .formatted(committed, problems(others), ACCEPT_THE_LOSS));
+    }
+    if (newest.index() < Math.min(own.destroyedThrough(), destroyedElsewhere)) {
+      throw new Blocked(
+          "Entry %d may have been committed, but two disks have damaged it and no node has it. %s %s"
+              .formatted(newest.index() + 1, problems(others), ACCEPT_THE_LOSS));
     }
     ends.values().removeIf(end -> !end.equals(newest));
     return new VoteGuard.Bound(newest, Set.copyOf(ends.keySet()));

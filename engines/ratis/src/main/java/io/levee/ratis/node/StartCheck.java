@@ -67,7 +67,7 @@ final class StartCheck {
 
   StartCheck(Identity identity, RaftFiles files) throws IOException {
     this.identity = identity;
-    log = RaftLogScan.of(files.segments(), this::countPart);
+    log = RaftLogScan.of(files.segments(), this::countPart, this::countPart);
     vote = read(RaftFiles.VOTE, files::readVote, true);
     state = read(RaftFiles.STATE, files::readState, vote.filter(Vote::checksummed).isPresent());
     members = state.isPresent() ? state.get().members() : uncheckedMembers(files);
@@ -235,6 +235,11 @@ final class StartCheck {
           "the end of its Raft log is " + (tail() == RaftLogScan.Tail.TORN ? "torn" : "damaged"),
           this);
     }
+  }
+
+  /** As {@link RaftLogScan#destroyedThrough}, unless the log is known to be complete. */
+  long destroyedThrough() {
+    return tail() == RaftLogScan.Tail.DAMAGED ? log.destroyedThrough() : -1;
   }
 
   /** After a crash, a log without preallocated space may have been cut between two entries. */

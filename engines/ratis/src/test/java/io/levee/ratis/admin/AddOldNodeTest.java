@@ -70,6 +70,7 @@ class AddOldNodeTest {
             status.followerLag(),
             status.logBytes(),
             status.detail()),
-        Optional.empty());
+        Optional.empty(),
+        -1);
   }
 }

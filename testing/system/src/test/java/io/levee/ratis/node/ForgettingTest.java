@@ -177,6 +177,62 @@ class ForgettingTest {
   }
 
   @Test
+  void entriesThatFollowDamageProveTheirCommitsToo(@TempDir Path temp) throws IOException {
+    files("a").restore("store", b.save("store", temp.resolve("store")));
+    files("a").flip("raft", ALL[0]);
+    b.tear(ALL[1]);
+
+    assertStopsUntilTheLossIsAccepted("was committed, but no healthy node has it", ALL[0]);
+  }
+
+  @Test
+  void theSameLastEntryDamagedOnBothHoldersStopsTheCluster(@TempDir Path temp) throws IOException {
+    files("a").restore("store", b.save("store", temp.resolve("store")));
+    files("a").flip("raft", ALL[3]);
+    b.flip("raft", ALL[3]);
+
+    assertStopsUntilTheLossIsAccepted("two disks have damaged it", ALL[0], ALL[1], ALL[2]);
+  }
+
+  @Test
+  void aLastEntryDamagedOnTwoNodesRecoversFromTheThird(@TempDir Path temp) throws IOException {
+    Files.write(files("c").openSegment(), Files.readAllBytes(b.openSegment()));
+    files("a").restore("store", b.save("store", temp.resolve("store")));
+    files("a").flip("raft", ALL[3]);
+    b.flip("raft", ALL[3]);
+
+    assertRecovers();
+  }
+
+  /** The files are those of one bad disk, and of a power cut during an unconfirmed commit. */
+  @Test
+  void aDamagedLastEntryThatIsTornElsewhereDoesNotStopTheCluster(@TempDir Path temp)
+      throws IOException {
+    files("a").restore("store", b.save("store", temp.resolve("store")));
+    files("a").flip("raft", ALL[3]);
+    b.tear(ALL[3]);
+
+    assertThat(bodies(cluster.startAll().awaitLeader().store(), "orders"))
+        .containsExactly(ALL[0], ALL[1], ALL[2]);
+    cluster.awaitHealthy();
+  }
+
+  private void assertStopsUntilTheLossIsAccepted(String reason, String... kept) throws IOException {
+    cluster.startAll();
+    ReplicaStatus stopped =
+        cluster.awaitStatus(
+            "b", own -> own.detail().contains("accept the loss") || own.leaderId().isPresent());
+    assertThat(stopped.detail()).contains(reason, "levee cluster detach");
+    assertThat(cluster.node("c").status().leaderId()).isEmpty();
+
+    cluster.close();
+    Cluster.detach(cluster.directory("b"), StoreOptions.DEFAULT);
+    cluster.wipe("a");
+    cluster.wipe("c");
+    assertThat(bodies(cluster.startAll().awaitLeader().store(), "orders")).containsExactly(kept);
+  }
+
+  @Test
   void theLogOfANodeWithoutAStoreProvesItsCommitsToo() throws IOException {
     Files.delete(files("a").file("raft-meta"));
     FileTrees.delete(cluster.directory("a").resolve("store"));
