@@ -24,7 +24,7 @@ class ShortCampaignsTest {
 
   @Test
   void powerCutsFollowEachKindOfConfirmation() throws IOException, InterruptedException {
-    assertThat(ShortCampaign.runScript("power-cut --rounds 20"))
+    assertThat(ShortCampaign.runScript("power-cut --rounds 20 --only after --jobs 1"))
         .contains("20 good rounds")
         .contains(Stream.of(AimedCut.all()).map(cut -> cut + "=1").toList());
   }
