@@ -60,7 +60,9 @@ final class AdapterPins {
   static List<String> jmx(Path scratch) throws Exception {
     Path data = scratch.resolve("data");
     MBeanServer server = MBeanServerFactory.newMBeanServer();
-    BrokerService broker = start(new LeveePersistenceAdapter(), data, server);
+    LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
+    adapter.setAllowJmxAdmin(true);
+    BrokerService broker = start(adapter, data, server);
     try {
       ObjectName name = find(server, "PersistenceAdapter");
       List<String> pins = members(server, name, data);

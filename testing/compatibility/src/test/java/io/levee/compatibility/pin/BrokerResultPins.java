@@ -27,7 +27,8 @@ final class BrokerResultPins {
       try (ForkedJvm standby = broker(data)) {
         String url = "--url=" + new ObjectMapper().readTree(ready).path("address").asText();
         pins.addAll(JsonPins.result("send", "send", url, "--queue=pinned", "--count=1"));
-        pins.addAll(JsonPins.result("receive", "receive", url, "--queue=pinned", "--count=1"));
+        pins.addAll(
+            JsonPins.result("receive", "receive", url, "--queue=pinned", "--count=1", "--yes"));
         pins.addAll(
             JsonPins.result("resend", "resend", export, url, "--queue=resent", "--expired=renew"));
         pins.addAll(

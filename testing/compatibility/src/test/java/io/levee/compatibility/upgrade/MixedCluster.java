@@ -7,7 +7,6 @@ import io.levee.system.TestCluster;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,7 +34,7 @@ final class MixedCluster implements AutoCloseable {
             .jvmOptions("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote")
             .with(Setups.DUPLICATES_TO_DEAD_LETTERS)
             .with(Setups.SCHEDULER)
-            .with(CodeSource.REPORT)
+            .with(CodeSource.reportTo(CodeSource.FILE))
             .adapter("raftLogRetention", "1mb")
             // A starting JVM on a busy machine must not cause an election.
             .adapter("electionTimeoutMillis", 4_000)
@@ -108,10 +107,8 @@ final class MixedCluster implements AutoCloseable {
         });
   }
 
-  /** Returns the jar or directory from which {@code node} last loaded the adapter. */
   Path codeSource(TestBroker node) throws IOException {
-    return Path.of(URI.create(Files.readString(home(node.id()).resolve(CodeSource.FILE))))
-        .toRealPath();
+    return CodeSource.read(home(node.id()).resolve(CodeSource.FILE));
   }
 
   private static String log(TestBroker node) {
