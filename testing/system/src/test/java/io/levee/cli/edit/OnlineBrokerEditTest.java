@@ -29,6 +29,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -359,6 +360,59 @@ final class OnlineBrokerEditTest {
 
     assertThat(drain(ORDERS)).containsExactly(0);
     assertNothingIsLeft();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aPurgeEndsWithTheConfirmedPlan(Backlog backlog) throws Exception {
+    fill(backlog);
+    session.createProducer(ORDERS).send(message(1), DeliveryMode.NON_PERSISTENT, 4, 0);
+    session.commit();
+
+    Levee.Result result =
+        Levee.answering(
+            () -> {
+              send(ORDERS, 2_000, 2_002);
+              session
+                  .createProducer(ORDERS)
+                  .send(message(2_002), DeliveryMode.NON_PERSISTENT, 4, 0);
+              session.commit();
+              return "yes";
+            },
+            "purge",
+            directory,
+            "orders",
+            "--online");
+
+    assertThat(result.err()).contains("Would delete 901 messages from queue://orders.");
+    assertThat(result.out()).containsExactly("Deleted 901 messages from queue://orders.");
+    assertThat(size(ORDERS)).isEqualTo(3);
+    try (MessageConsumer consumer = session.createConsumer(ORDERS)) {
+      assertThat(List.of(next(consumer), next(consumer), next(consumer)))
+          .containsExactlyInAnyOrder(2_000, 2_001, 2_002);
+      session.commit();
+    }
+    assertNothingIsLeft();
+  }
+
+  @Test
+  void aScheduledJobThatArrivesAfterThePlanStays() throws Exception {
+    setUps.add(service -> service.setSchedulerSupport(true));
+    start();
+    Callable<String> schedule =
+        () -> {
+          Message later = message(0);
+          later.setLongProperty("AMQ_SCHEDULED_DELAY", 3_600_000);
+          session.createProducer(ORDERS).send(later);
+          session.commit();
+          return "yes";
+        };
+    schedule.call();
+
+    assertThat(Levee.answering(schedule, "purge", directory, "scheduler://JMS", "--online").text())
+        .startsWith("Deleted 1 ");
+    assertThat(broker.service().getJobSchedulerStore().getJobScheduler("JMS").getAllJobs())
+        .hasSize(1);
   }
 
   @Test
