@@ -3,43 +3,37 @@ package io.levee.cli.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.levee.cli.message.JmsMessage;
-import io.levee.cli.message.RawBody;
 import io.levee.cli.transfer.format.Address;
+import io.levee.cli.transfer.format.ContentDigest;
 import io.levee.cli.transfer.format.Fields;
 import io.levee.cli.transfer.format.JmsFields;
 import io.levee.cli.transfer.format.RecordReader;
 import io.levee.cli.transfer.format.RecordType;
 import io.levee.cli.transfer.format.Totals;
-import io.levee.cli.transfer.format.Value;
 import io.levee.cli.transfer.load.InvalidLine;
 import io.levee.cli.transfer.load.RecordSequence;
 import io.levee.cli.transfer.load.RecordSequence.Line;
 import io.levee.leveldb.engine.directory.ArchiveDirectory;
+import io.levee.store.Bytes;
 import jakarta.jms.JMSException;
 import java.io.Closeable;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Consumer;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -55,6 +49,10 @@ final class ResendInput implements Closeable {
    * @param readAt the time that decides whether it has expired, in epoch milliseconds
    */
   record Entry(long line, String source, JmsMessage message, boolean repeated, long readAt) {
+    Entry asRepeated() {
+      return new Entry(line, source, message, true, readAt);
+    }
+
     boolean isExpired() {
       long expiration = message.headers().getExpiration();
       return expiration > 0 && expiration <= readAt;
@@ -111,26 +109,16 @@ final class ResendInput implements Closeable {
           ScheduledMessage.AMQ_SCHEDULED_CRON,
           ScheduledMessage.AMQ_SCHEDULED_ID);
 
-  /** With the properties and a raw body, these tell a copy from another message. */
-  private static final List<String> CONTENT =
-      List.of(
-          "destination",
-          "id",
-          "correlationId",
-          "jmsType",
-          "replyTo",
-          "groupId",
-          "rawProperties",
-          "blobUrl",
-          "body");
+  private static final String ORIGINAL_TIMESTAMP = "levee_original_timestamp";
 
-  /** The properties that a broker adds to a dead letter or a redelivery. */
+  /** The properties that can differ between a message and its dead letter or redelivery. */
   private static final Set<String> DELIVERY_NOTES =
       Set.of(
           ActiveMQMessage.DLQ_DELIVERY_FAILURE_CAUSE_PROPERTY,
           "originalExpiration",
           "originalDeliveryMode",
-          "redeliveryDelay");
+          "redeliveryDelay",
+          ORIGINAL_TIMESTAMP);
 
   private final Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
   private final FileChannel file;
@@ -180,11 +168,14 @@ final class ResendInput implements Closeable {
       for (Optional<Line> line = lines.next(); line.isPresent(); line = lines.next()) {
         lastLine = line.get().number();
         if (!DECLARATIONS.contains(line.get().type())) {
-          long now = System.currentTimeMillis();
           // Also before the first line, because the interrupted run has sent those messages.
-          boolean repeated = !keepRepeats && isRepeated(line.get());
-          if (line.get().number() >= firstLine) {
-            visitor.visit(entry(line.get(), codec, repeated, now));
+          boolean compared = !keepRepeats && line.get().fields().has("id");
+          if (compared || lastLine >= firstLine) {
+            Entry entry = entry(line.get(), codec, System.currentTimeMillis());
+            boolean repeated = compared && isRepeated(entry);
+            if (lastLine >= firstLine) {
+              visitor.visit(repeated ? entry.asRepeated() : entry);
+            }
           }
         }
       }
@@ -196,57 +187,26 @@ final class ResendInput implements Closeable {
    * Chooses the first of the copies that expire last. Neither the clock nor {@code --expired} may
    * decide, or a continued run could choose another copy than the interrupted one did.
    */
-  private boolean isRepeated(Line line) throws IOException {
-    Fields fields = line.fields();
-    if (!fields.has("id") || !fields.has("destination")) {
-      return false;
-    }
-    try {
-      UUID id = fingerprint(fields);
-      long expiration = fields.peek("expiration").map(Value::time).orElse(0L);
-      Copy copy = new Copy(line.number(), expiration > 0 ? expiration : Long.MAX_VALUE);
-      return chosen.merge(id, copy, Copy::longerLived).line() != line.number();
-    } catch (IllegalArgumentException e) {
-      throw new InvalidLine(line.number(), e);
-    }
+  private boolean isRepeated(Entry entry) throws IOException {
+    long expiration = entry.message().headers().getExpiration();
+    Copy copy = new Copy(entry.line(), expiration > 0 ? expiration : Long.MAX_VALUE);
+    return chosen.merge(fingerprint(entry), copy, Copy::longerLived).line() != entry.line();
   }
 
-  /** Hashes what a producer chose, and not what brokers add between two stays of a message. */
-  private static UUID fingerprint(Fields fields) throws IOException {
-    MessageDigest digest = sha256();
-    Consumer<Object> add =
-        value -> digest.update((String.valueOf(value).length() + ":" + value).getBytes(UTF_8));
-    CONTENT.forEach(name -> add.accept(fields.peek(name).map(Value::json).orElse(null)));
-    new TreeMap<>(fields.peek("properties").map(Value::map).orElse(Map.of()))
-        .forEach(
-            (name, value) -> {
-              if (!SCHEDULING.contains(name) && !DELIVERY_NOTES.contains(name)) {
-                add.accept(name);
-                add.accept(value.json());
-              }
-            });
-    Object raw = fields.peek("rawBody").map(Value::json).orElse(null);
-    if (raw instanceof RawBody body) {
-      try (InputStream in = body.open()) {
-        in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
-      }
-    } else {
-      add.accept(raw);
-    }
-    ByteBuffer hash = ByteBuffer.wrap(digest.digest());
-    return new UUID(hash.getLong(), hash.getLong());
+  private static UUID fingerprint(Entry entry) throws IOException {
+    ActiveMQMessage headers = (ActiveMQMessage) entry.message().headers().copy();
+    JmsFields.editProperties(headers, properties -> properties.keySet().removeAll(DELIVERY_NOTES));
+    Bytes content = ContentDigest.of(new JmsMessage(headers, entry.message().content()));
+    String name =
+        String.join(
+            "\n",
+            entry.source(),
+            headers.getMessageId().toProducerKey(),
+            HexFormat.of().formatHex(content.toArray()));
+    return UUID.nameUUIDFromBytes(name.getBytes(UTF_8));
   }
 
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every JDK has SHA-256.", e);
-    }
-  }
-
-  private static Entry entry(Line line, JmsFields codec, boolean repeated, long now)
-      throws IOException {
+  private static Entry entry(Line line, JmsFields codec, long now) throws IOException {
     Fields fields = line.fields();
     try {
       if (line.type() != RecordType.MESSAGE
@@ -265,7 +225,7 @@ final class ResendInput implements Closeable {
         origin.put(JmsFields.ORIGINAL_ID, message.headers().getJMSMessageID());
       }
       if (hasTime) {
-        origin.put("levee_original_timestamp", message.headers().getTimestamp());
+        origin.put(ORIGINAL_TIMESTAMP, message.headers().getTimestamp());
       }
       JmsFields.editProperties(
           message.headers(),
@@ -274,7 +234,7 @@ final class ResendInput implements Closeable {
             origin.forEach(properties::putIfAbsent); // a message can be resent twice
           });
       forgetDelivery(message.headers());
-      return new Entry(line.number(), address.toString(), message, repeated, now);
+      return new Entry(line.number(), address.toString(), message, false, now);
     } catch (IllegalArgumentException e) {
       throw new InvalidLine(line.number(), e);
     }
