@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -103,6 +104,52 @@ final class ArchivedBrokerTest {
 
     assertThat(textsInArchive()).containsExactlyElementsOf(texts);
     assertThat(messagesAt(RestorePoint.NEWEST)).isZero();
+  }
+
+  @Test
+  void aStartWithoutTheArchiveIsRefusedUntilItIsSwitchedOff() throws Exception {
+    BrokerService first = start(archiving());
+    send(first, "", orders(0, 3));
+    first.stop();
+
+    for (boolean wipes : List.of(false, true)) {
+      LeveePersistenceAdapter forgetful = adapter(directory);
+      forgetful.setArchiveDirectory("");
+      BrokerService refused = broker(forgetful);
+      refused.setDeleteAllMessagesOnStartup(wipes);
+      assertThatThrownBy(refused::start)
+          .hasMessageContainingAll("has an archive in " + archive, "archiveDirectory=none");
+    }
+
+    LeveePersistenceAdapter off = adapter(directory);
+    off.setArchiveDirectory("none");
+    start(off).stop();
+    assertThat(receive(start(adapter(directory)), 3)).isEqualTo(orders(0, 3));
+  }
+
+  @Test
+  void aKahaDbThatArchivedIsMigratedOnlyAfterADecision() throws Exception {
+    Callable<KahaDBPersistenceAdapter> kahaDb =
+        () -> {
+          KahaDBPersistenceAdapter former = new KahaDBPersistenceAdapter();
+          former.setDirectory(root.resolve("kahadb").toFile());
+          former.setArchiveDataLogs(true);
+          return former;
+        };
+    BrokerService former = start(kahaDb.call());
+    send(former, "", orders(0, 3));
+    former.stop();
+
+    LeveePersistenceAdapter undecided = adapter(directory);
+    undecided.setCopyFrom(kahaDb.call());
+    assertThatThrownBy(() -> start(undecided))
+        .hasMessageContainingAll("archiveDataLogs=true", "archiveDirectory=none");
+    assertThat(directory.resolve("store")).doesNotExist();
+
+    LeveePersistenceAdapter decided = adapter(directory);
+    decided.setCopyFrom(kahaDb.call());
+    decided.setArchiveDirectory("none");
+    assertThat(receive(start(decided), 3)).isEqualTo(orders(0, 3));
   }
 
   @Test

@@ -8,10 +8,12 @@ import io.levee.activemq.AdapterInternals;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreArchive;
 import io.levee.leveldb.archive.RestorePoint;
+import io.levee.store.Destination;
 import io.levee.store.cluster.Verification;
 import io.levee.system.TestBroker;
 import io.levee.system.TestCluster;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +40,29 @@ final class ArchivedNodeTest {
 
     assertThat(restored.resolve("broker")).hasContent("node-a");
     assertThat(restored.toFile().list()).containsExactlyInAnyOrder("broker", "store");
+  }
+
+  @Test
+  void aFollowerStartsWithoutTheArchiveOnlyIfItIsSwitchedOff() throws Exception {
+    String archive = root.resolve("archive").toString();
+    try (TestCluster cluster = BrokerSetups.cluster(root, "a", "b", "c")) {
+      cluster.each(node -> node.withLevee(adapter -> adapter.setArchiveDirectory(archive))).start();
+      TestBroker leader = cluster.awaitLeader();
+      LevelDbMessageStore store =
+          (LevelDbMessageStore) AdapterInternals.handle(leader.adapter()).gate().unguarded();
+      store.declare(Destination.queue("orders"));
+      cluster.awaitCaughtUp();
+      TestBroker follower = cluster.others(leader).get(0);
+      follower.stop();
+
+      follower.withLevee(adapter -> adapter.setArchiveDirectory(""));
+      assertThatThrownBy(follower::start).hasStackTraceContaining("has an archive");
+
+      follower.withLevee(adapter -> adapter.setArchiveDirectory("none")).start();
+      cluster.awaitCaughtUp();
+      cluster.admin().transfer(follower.id(), TestBroker.LIMIT);
+      assertThat(cluster.awaitActiveAmong(List.of(follower)).adapter().archiveStatus()).isEmpty();
+    }
   }
 
   @Test
