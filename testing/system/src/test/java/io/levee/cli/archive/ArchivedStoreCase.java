@@ -64,7 +64,7 @@ abstract class ArchivedStoreCase {
 
   void startWithoutArchive() {
     close();
-    store = LevelDbMessageStore.open(live, PLAIN.withClock(clock));
+    store = LevelDbMessageStore.open(live, PLAIN.withClock(clock).withoutArchive());
     store.declare(ORDERS);
   }
 
