@@ -47,12 +47,12 @@ app.kubernetes.io/instance: {{ include "levee.name" . | quote }}
 {{- $xml -}}
 {{- end -}}
 
-{{- /* Not placeholders, because Spring would interpret special characters in the password. */ -}}
+{{- /* Not placeholders, because Spring would interpret special characters in the password. XBean takes a single # for a bean's name. */ -}}
 {{- define "levee.login" -}}
 <simpleAuthenticationPlugin>
         <users>
-          <authenticationUser username="#{systemEnvironment['LEVEE_CLIENT_USERNAME']}"
-              password="#{systemEnvironment['LEVEE_CLIENT_PASSWORD']}" groups="users"/>
+          <authenticationUser username="##{systemEnvironment['LEVEE_CLIENT_USERNAME']}"
+              password="##{systemEnvironment['LEVEE_CLIENT_PASSWORD']}" groups="users"/>
         </users>
       </simpleAuthenticationPlugin>
 {{- end -}}
