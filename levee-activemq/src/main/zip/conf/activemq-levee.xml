@@ -47,7 +47,7 @@
         <!-- <property name="copyFromIgnores" value=""/> -->
 
         <!-- Unset, the previous store is retired as described above. true retires it at once, and false never. -->
-        <!-- <property name="retireCopyFrom" value="true"/> -->
+        <!-- <property name="retireCopyFrom" value="false"/> -->
 
         <!-- The index of a new store. Unless you set it, it is leveldb on a local Linux disk, and rocksdb on a network
              mount, macOS and Windows. If that library does not load, it is the other one.

@@ -55,10 +55,10 @@ final class ActiveMq5SamplesTest {
   @Test
   void theSecondBrokerMovesTheQueuesOfKahaDb() throws Exception {
     Installation installation = withBacklogInKahaDb("old");
-    installation.configure(sample());
+    Path old = installation.data().resolve("old");
+    installation.configure(sample().ignoring(old));
 
     try (InstalledBroker broker = InstalledBroker.start(installation)) {
-      Path old = installation.data().resolve("old");
       installation.configure("mover.xml", Configuration.fromKahaDb(old, broker.address("tcp")));
       try (InstalledBroker mover = InstalledBroker.start(installation, "mover.xml")) {
         assertThat(mover.console()).contains("from-kahadb");

@@ -68,6 +68,14 @@ record Configuration(String text) {
     return new Configuration(SWITCHED_OFF.matcher(text).replaceAll("$1"));
   }
 
+  /** Starts although the journals in {@code directory} are not copied. */
+  Configuration ignoring(Path directory) {
+    return new Configuration(
+        text.replaceFirst(
+            "<!-- (<property name=\"copyFromIgnores\").*-->",
+            "$1 value=\"" + Matcher.quoteReplacement(directory.toString()) + "\"/>"));
+  }
+
   Configuration withOnlyOpenWire() {
     return new Configuration(CONNECTOR_OFF.matcher(text).replaceAll(""));
   }

@@ -144,7 +144,7 @@ final class InstalledBrokerTest {
     installation.configure(levee.withKahaDb(kahaDb));
     sendAll(installation, orders);
 
-    installation.configure(levee);
+    installation.configure(levee.ignoring(kahaDb));
     try (InstalledBroker broker = InstalledBroker.start(installation)) {
       URI address = broker.address("tcp");
       installation.configure("mover.xml", Configuration.fromKahaDb(kahaDb, address));
