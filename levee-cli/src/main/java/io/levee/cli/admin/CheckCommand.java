@@ -103,7 +103,7 @@ public final class CheckCommand implements Callable<Integer> {
       Optional<Inspection> files = Inspection.ifStopped(place);
       stopped = files.isPresent();
       try (Inspection inspection =
-              stopped ? files.get() : Inspection.ofSnapshot(place, output::progressBar);
+              stopped ? files.get() : Inspection.ofSnapshot(place, false, output::progressBar);
           ProgressBar bar = output.progressBar()) {
         snapshot = inspection.snapshot().orElse(null);
         found = check(inspection, bar);

@@ -43,8 +43,14 @@ public final class Inspection implements AutoCloseable {
 
   /** Opens what is in {@code place}, and tells the user if that is a snapshot or a backup. */
   public static Inspection open(StorePlace place, Supplier<ProgressBar> bars) throws IOException {
+    return open(place, true, bars);
+  }
+
+  /** As {@link #open}, for a command that knows whether it may write to the store's disk. */
+  public static Inspection open(
+      StorePlace place, boolean outputMayShareDisk, Supplier<ProgressBar> bars) throws IOException {
     Optional<Inspection> stopped = ifStopped(place);
-    return stopped.isPresent() ? stopped.get() : ofSnapshot(place, bars);
+    return stopped.isPresent() ? stopped.get() : ofSnapshot(place, outputMayShareDisk, bars);
   }
 
   /**
@@ -57,7 +63,7 @@ public final class Inspection implements AutoCloseable {
     if (found.isEmpty() && !place.isBackup()) {
       found = OpenedSnapshot.paged(place.path(), false).map(opened -> shown(place, opened));
     }
-    return found.isPresent() ? found.get() : ofSnapshot(place, bars);
+    return found.isPresent() ? found.get() : ofSnapshot(place, false, bars);
   }
 
   /** Opens a running store; empty if its release has no online edits. */
@@ -69,7 +75,7 @@ public final class Inspection implements AutoCloseable {
   /** As {@link #open}, but empty for a running store. */
   public static Optional<Inspection> unlessRunning(StorePlace place, Supplier<ProgressBar> bars)
       throws IOException {
-    return place.isBackup() ? Optional.of(ofSnapshot(place, bars)) : ifStopped(place);
+    return place.isBackup() ? Optional.of(ofSnapshot(place, false, bars)) : ifStopped(place);
   }
 
   /** Refuses a running store and a backup. */
@@ -90,14 +96,18 @@ public final class Inspection implements AutoCloseable {
   }
 
   /** Opens a running store or a backup. */
-  static Inspection ofSnapshot(StorePlace place, Supplier<ProgressBar> bars) throws IOException {
+  static Inspection ofSnapshot(
+      StorePlace place, boolean outputMayShareDisk, Supplier<ProgressBar> bars) throws IOException {
     OpenedSnapshot opened;
     try (ProgressBar bar = bars.get()) {
       opened =
           place.isBackup()
               ? OpenedSnapshot.ofBackup(place.path(), bar)
               : OpenedSnapshot.ofRunning(
-                  place.path(), Path.of(System.getProperty("java.io.tmpdir")), bar);
+                  place.path(),
+                  Path.of(System.getProperty("java.io.tmpdir")),
+                  outputMayShareDisk,
+                  bar);
     }
     return shown(place, opened);
   }

@@ -22,6 +22,7 @@ import io.levee.cli.transfer.scan.InDoubt;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.engine.backup.Rescue;
 import io.levee.leveldb.engine.directory.StagedTarget;
+import io.levee.leveldb.engine.directory.TargetChecks;
 import io.levee.store.ProgressListener;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -166,7 +167,7 @@ public final class ExportCommand implements Callable<Integer> {
     Path target;
     Optional<Retirement> retirement;
     Optional<Rescue> rescued = Rescue.unlessCurrent(place.path(), rescue);
-    Inspection inspection = open(place);
+    Inspection inspection = open(place, piped);
     try (inspection;
         ExportSource source = ExportSource.open(inspection, destinations, inDoubt, totals);
         ProgressBar progress = output.progressBar()) {
@@ -189,12 +190,12 @@ public final class ExportCommand implements Callable<Integer> {
   }
 
   /** A broker that is switched to a KahaDB copy of a running store would lose messages. */
-  private Inspection open(StorePlace place) throws IOException {
+  private Inspection open(StorePlace place, boolean piped) throws IOException {
     if (archive.appliesTo(place, spec, "--kahadb", "--in-doubt")) {
       return archive.open(place, destinations, output::progressBar);
     }
     if (kahaDb == null || snapshot) {
-      return Inspection.open(place, output::progressBar);
+      return Inspection.open(place, piped || mayShareDisk(place.path()), output::progressBar);
     }
     return Inspection.unlessRunning(place, output::progressBar)
         .orElseThrow(
@@ -204,6 +205,24 @@ public final class ExportCommand implements Callable<Integer> {
                     ("The store in %s is running, so a KahaDB copy would lack later messages. Stop"
                             + " the broker and export again, or add --snapshot to accept that.")
                         .formatted(place.path())));
+  }
+
+  /** Whether {@link #file} is a pipe or a device. */
+  private boolean isDevice() {
+    return Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file);
+  }
+
+  /** A named pipe can lead anywhere. A missing directory is reported later. */
+  private boolean mayShareDisk(Path store) throws IOException {
+    if (kahaDb == null && isDevice()) {
+      return true;
+    }
+    Path target = TargetChecks.resolve(kahaDb == null ? file : kahaDb);
+    Path parent = target.getParent();
+    return parent == null
+        || !Files.isDirectory(parent)
+        || !Files.isDirectory(store)
+        || Files.getFileStore(parent).equals(Files.getFileStore(store));
   }
 
   /** Empty unless this is a rollback: a KahaDB that replaces the stopped store of a broker. */
@@ -255,10 +274,7 @@ public final class ExportCommand implements Callable<Integer> {
       return Path.of("-");
     }
     boolean json = kahaDb == null;
-    if (json
-        && Files.exists(file)
-        && !Files.isRegularFile(file)
-        && !Files.isDirectory(file)) { // a pipe or a device
+    if (json && isDevice()) {
       try (OutputStream out = Files.newOutputStream(file)) {
         writeJson(source, inspection, out, totals, progress);
       }

@@ -22,6 +22,7 @@ import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.engine.backup.LocalSnapshot;
 import io.levee.leveldb.engine.backup.SnapshotServer;
 import io.levee.leveldb.engine.directory.DirectoryLock;
+import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.store.MessageStore;
 import io.levee.store.Position;
 import io.levee.store.StoreTransaction;
@@ -45,6 +46,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** The reading commands on running stores and on backups. */
 final class InspectionTest extends InspectionCase {
@@ -230,11 +233,31 @@ final class InspectionTest extends InspectionCase {
     long reserve = Files.getFileStore(store).getUsableSpace() * 3 / 2;
     try (MessageStore open =
         LevelDbMessageStore.open(store, OPTIONS.withDiskReserveBytes(reserve))) {
-      assertRefused("export DIR FILE", store, "reserves", "inspect the backup");
+      assertRefused("export DIR FILE", store, "reserves", "java.io.tmpdir");
       assertThat(json("stats DIR", store).get("messageCount").asLong()).isEqualTo(1);
       backUp();
     }
     assertThat(json("stats DIR", backup).get("messageCount").asLong()).isEqualTo(1);
+  }
+
+  @Test
+  @SuppressWarnings("try") // only kept open
+  @EnabledOnOs(OS.LINUX)
+  void aStoreThatIsDownToItsReserveIsCopiedToAnotherDisk() throws IOException {
+    fill(1, "saved");
+    Path other = Files.createTempDirectory(Path.of("/dev/shm"), "levee");
+    file = other.resolve("file");
+    long reserve = Files.getFileStore(store).getUsableSpace() * 3 / 2;
+    String temporary = System.setProperty("java.io.tmpdir", other.toString());
+    try (MessageStore open =
+        LevelDbMessageStore.open(store, OPTIONS.withDiskReserveBytes(reserve))) {
+      succeed("check DIR", store);
+      succeed("export DIR FILE", store);
+      assertThat(file).content().contains("saved");
+    } finally {
+      System.setProperty("java.io.tmpdir", temporary);
+      DurableFiles.deleteTree(other);
+    }
   }
 
   @Test

@@ -77,7 +77,8 @@ final class LimitedFileSystemTest {
       try (Engine engine = TestStore.openWithThreads(store)) {
         TestStore.put(engine, 1, 3);
         try (Engine copy =
-            OpenedSnapshot.ofRunning(store, store.getParent(), ProgressListener.NONE).engine()) {
+            OpenedSnapshot.ofRunning(store, store.getParent(), false, ProgressListener.NONE)
+                .engine()) {
           System.out.println(
               StoreDirectory.recordedIndex(store).name() + " has " + TestStore.numbers(copy));
         }

@@ -44,12 +44,15 @@ public record OpenedSnapshot(Engine engine, Instant takenAt, Optional<BackupMani
   /**
    * Copies a snapshot of the running store into a file in {@code temporary}. The store holds
    * nothing for it after this call. Reads fail with {@code DISK_FULL} while the store's disk is
-   * close to its reserve.
+   * close to its reserve, and the copy or the output fills it.
+   *
+   * @param outputMayShareDisk false if the caller is known to write nothing to the store's disk
    */
-  public static OpenedSnapshot ofRunning(Path store, Path temporary, ProgressListener progress)
+  public static OpenedSnapshot ofRunning(
+      Path store, Path temporary, boolean outputMayShareDisk, ProgressListener progress)
       throws IOException {
     Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
-    TemporaryCopy copy = new TemporaryCopy(store, temporary, progress);
+    TemporaryCopy copy = new TemporaryCopy(store, temporary, outputMayShareDisk, progress);
     try {
       receive(store, copy);
       return new OpenedSnapshot(engine(copy.index(), copy), now, Optional.empty());

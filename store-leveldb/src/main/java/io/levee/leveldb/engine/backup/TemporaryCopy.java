@@ -36,17 +36,22 @@ final class TemporaryCopy implements Snapshot.Receiver, BlockSource {
   private final DiskSpace space;
   private final PositionalFile file;
   private final BlockIndex index = new BlockIndex();
+  private final boolean onStoresDisk;
+  private final boolean outputMayShareDisk;
   private ReserveGuard guard;
   private long expectedBytes;
   private long syncedBytes;
 
-  TemporaryCopy(Path store, Path directory, ProgressListener progress) throws IOException {
+  TemporaryCopy(Path store, Path directory, boolean outputMayShareDisk, ProgressListener progress)
+      throws IOException {
     this.store = store;
     this.directory = directory;
+    this.outputMayShareDisk = outputMayShareDisk;
     this.progress = progress;
     storeSpace = new DiskSpace(store, 0);
-    guard = new ReserveGuard(store, storeSpace::usableBytes, 0); // an older release sends none
     try {
+      onStoresDisk = Files.getFileStore(directory).equals(Files.getFileStore(store));
+      reserve(0); // an older release sends none
       space = new DiskSpace(directory, MARGIN_BYTES);
       Path name = Files.createTempFile(directory, "levee-snapshot", null);
       file = PositionalFile.open(name, READ, WRITE, DELETE_ON_CLOSE);
@@ -61,7 +66,9 @@ final class TemporaryCopy implements Snapshot.Receiver, BlockSource {
 
   @Override
   public void reserve(long reserveBytes) {
-    guard = new ReserveGuard(store, storeSpace::usableBytes, reserveBytes);
+    guard =
+        ReserveGuard.of(
+            store, storeSpace::usableBytes, reserveBytes, onStoresDisk, outputMayShareDisk);
   }
 
   @Override

@@ -35,7 +35,7 @@ final class SnapshotEngineTest {
 
   @BeforeEach
   void open() throws IOException {
-    copy = new TemporaryCopy(directory, directory, ProgressListener.NONE);
+    copy = new TemporaryCopy(directory, directory, false, ProgressListener.NONE);
     engine = new SnapshotEngine(copy.index(), copy);
   }
 

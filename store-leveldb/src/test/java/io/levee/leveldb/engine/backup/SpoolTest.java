@@ -135,11 +135,11 @@ final class SpoolTest {
   }
 
   @Test
-  void anInspectionStopsWellAboveTheReserve() {
+  void anInspectionIsSentFromADiskThatIsAtItsReserve() {
     purpose = Purpose.INSPECTION;
-    usableBytes.set(6 * FLOOR_BYTES + ReserveGuard.MARGIN_BYTES);
+    usableBytes.set(6 * FLOOR_BYTES);
     serve(Spool.TIMEOUT);
-    assertFails("reserves " + 4 * FLOOR_BYTES, Spool.TIMEOUT, usableBytes::decrementAndGet);
+    assertFails("admitted", Spool.TIMEOUT, SpoolTest::leave);
   }
 
   @Test
