@@ -60,7 +60,7 @@ abstract class AdapterSettings extends ArchiveSettings {
 
   /** The options of the store of an adapter whose absolute directory is {@code home}. */
   final StoreOptions options(Path home) {
-    return archive(home).map(options::withArchive).orElse(options);
+    return withArchive(options, home);
   }
 
   @Override

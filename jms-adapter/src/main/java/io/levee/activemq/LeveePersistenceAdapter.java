@@ -201,6 +201,9 @@ public final class LeveePersistenceAdapter extends AdapterSettings
       QuotaCallers.requireAll();
     }
     checkArchive(home());
+    if (copyFrom().isPresent() && FormerLimits.archivesDataLogs(copyFrom().get())) {
+      requireArchiveDecision(home());
+    }
     StoreOpening.requireNotABackup(storeDirectory());
     if (copyFrom().isEmpty()) {
       StoreOpening.requireNotKahaDb(storeDirectory());
@@ -235,6 +238,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   }
 
   private void prepareDirectory() throws IOException {
+    StoreOpening.requireSafeMount(storeDirectory());
     if (StoreOpening.hasVanished(storeDirectory()) && !lifecycle.deletesAtStart()) {
       publishState(null); // the last broker's failure would have the process restarted
       StoreOpening.awaitReturn(

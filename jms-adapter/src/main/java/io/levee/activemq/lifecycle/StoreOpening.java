@@ -4,6 +4,7 @@ import io.levee.activemq.access.AdapterLog;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.engine.directory.Mount;
 import io.levee.leveldb.engine.directory.PrivateFiles;
 import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.store.MessageStore;
@@ -126,6 +127,15 @@ public final class StoreOpening {
                     + " for Spring Boot in spring-boot.md.")
                 .formatted(directory, directory.relativize(candidate.resolve(found[0]))));
       }
+    }
+  }
+
+  /** Refuses unsafe mount options now, because a standby opens the store only when it is needed. */
+  public static void requireSafeMount(Path storeDirectory) throws IOException {
+    try {
+      Mount.of(storeDirectory).requireSafe(storeDirectory);
+    } catch (EngineException e) {
+      throw new IOException(e.detail(), e);
     }
   }
 

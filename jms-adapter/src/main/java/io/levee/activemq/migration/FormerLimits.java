@@ -7,7 +7,7 @@ import org.apache.activemq.store.PersistenceAdapter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells the operator of the limits in {@code copyFrom}, which end with the migration. */
+/** Finds the limits and the archiving in {@code copyFrom}, which end with the migration. */
 public final class FormerLimits {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
@@ -15,6 +15,11 @@ public final class FormerLimits {
       "org.apache.activemq.store.kahadb.MultiKahaDBPersistenceAdapter";
 
   private FormerLimits() {}
+
+  /** Whether {@code former} is a KahaDB or mKahaDB in which a store has {@code archiveDataLogs}. */
+  public static boolean archivesDataLogs(PersistenceAdapter former) throws IOException {
+    return StoreCopy.isKahaDb(former) && OutsideStores.archivesDataLogs(former);
+  }
 
   /** Warns if {@code former} is an mKahaDB in which a filter has a {@code usage}. */
   public static void warnIfAny(PersistenceAdapter former) throws IOException {

@@ -85,19 +85,25 @@ final class OutsideStores {
 
   /** Each {@code directoryArchive} that is set. */
   static List<Path> archives(PersistenceAdapter adapter) throws IOException {
+    return singleStores(adapter)
+        .flatMap(store -> Stream.ofNullable(store.getDirectoryArchive()))
+        .map(File::toPath)
+        .toList();
+  }
+
+  static boolean archivesDataLogs(PersistenceAdapter adapter) throws IOException {
+    return singleStores(adapter).anyMatch(KahaDBPersistenceAdapter::isArchiveDataLogs);
+  }
+
+  private static Stream<KahaDBPersistenceAdapter> singleStores(PersistenceAdapter adapter)
+      throws IOException {
     Stream<PersistenceAdapter> stores =
         adapter instanceof MultiKahaDBPersistenceAdapter multi
             ? filters(multi).map(FilteredKahaDBPersistenceAdapter::getPersistenceAdapter)
             : Stream.of(adapter);
     return stores
-        .flatMap(
-            store ->
-                Stream.ofNullable(
-                    store instanceof KahaDBPersistenceAdapter single
-                        ? single.getDirectoryArchive()
-                        : null))
-        .map(File::toPath)
-        .toList();
+        .filter(KahaDBPersistenceAdapter.class::isInstance)
+        .map(KahaDBPersistenceAdapter.class::cast);
   }
 
   /** Whether any of the stores has a size limit of its own. */
