@@ -69,6 +69,7 @@ class Api {
     broker.setPersistenceAdapter(adapter);
     broker.setPlugins(new org.apache.activemq.broker.BrokerPlugin[] {new TopicLogPlugin()});
     BrokerSupervisor.start(() -> broker).close();
+    org.apache.activemq.broker.BrokerService launcher = new LauncherBroker(broker);
     BrokerCustomizer customizer = each -> adapter.setCopyFrom(each.getPersistenceAdapter());
   }
 
