@@ -36,10 +36,13 @@ final class MissingStoreTest extends FaultCase {
     return directory.resolve("archive");
   }
 
-  /** {@code settings} may contain "archive", and "false" for {@code createIfMissing}. */
+  /** {@code settings} may contain "archive" or "none", and "false" for {@code createIfMissing}. */
   private void configure(String settings) {
     if (settings.contains("archive")) {
       adapter.setArchiveDirectory(archive().toString());
+    }
+    if (settings.contains("none")) {
+      adapter.setArchiveDirectory("none");
     }
     if (settings.contains("false")) {
       adapter.setCreateIfMissing(false);
@@ -124,7 +127,7 @@ final class MissingStoreTest extends FaultCase {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "archive", "false", "archive false"})
+  @ValueSource(strings = {"none", "archive", "none false", "archive false"})
   void restoredStoreStartsAndCanBeWiped(String settings) throws Exception {
     firstStart();
     StoreArchive.restore(archive(), directory.resolve("restored"), RestorePoint.NEWEST);
