@@ -190,7 +190,6 @@ public final class ReplicaDirectory implements AutoCloseable {
   /** Returns the empty place for the store of a snapshot. */
   public Path beginInstall() throws IOException {
     abortInstall();
-    createPrivate(incoming().resolve(RAFT));
     return createPrivate(incoming().resolve(STORE));
   }
 
@@ -199,8 +198,8 @@ public final class ReplicaDirectory implements AutoCloseable {
   }
 
   /** Returns the place for the Raft files that go with the received snapshot. */
-  public RaftFiles incomingRaftFiles(UUID clusterId) {
-    return new RaftFiles(incoming().resolve(RAFT).resolve(clusterId.toString()));
+  public RaftFiles incomingRaftFiles(UUID clusterId) throws IOException {
+    return new RaftFiles(createPrivate(incoming().resolve(RAFT)).resolve(clusterId.toString()));
   }
 
   /**

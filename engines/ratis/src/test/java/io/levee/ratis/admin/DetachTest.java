@@ -137,6 +137,7 @@ final class DetachTest {
   void anInterruptedInstallIsFinishedFirst() throws IOException {
     try (ReplicaDirectory directory = ReplicaDirectory.lock(node)) {
       Path received = directory.beginInstall();
+      Files.delete(received); // the copy creates it
       copy(root.resolve("new store"), received);
       try (Engine engine =
           LevelDbEngine.openExisting(received, StoreOptions.DEFAULT.engineOptions()).engine()) {
