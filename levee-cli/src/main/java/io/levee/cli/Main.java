@@ -12,7 +12,6 @@ import io.levee.cli.client.ResendCommand;
 import io.levee.cli.client.SendCommand;
 import io.levee.cli.cluster.ClusterCommand;
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Printable;
 import io.levee.cli.convert.ConvertCommand;
 import io.levee.cli.demo.DemoCommand;
 import io.levee.cli.edit.DeleteCommand;
@@ -25,6 +24,7 @@ import io.levee.cli.repair.RepairCommand;
 import io.levee.cli.transfer.ExportCommand;
 import io.levee.cli.transfer.ImportCommand;
 import io.levee.cli.xa.XaCommand;
+import io.levee.store.PlainText;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -98,7 +98,7 @@ public final class Main extends RootCommand {
           "levee: Out of memory. Raise the heap limit, for example LEVEE_JAVA_OPTS=-Xmx4g.");
       return Exit.FAILED;
     } catch (Error e) {
-      err.println(Printable.of("levee: " + e));
+      err.println(PlainText.of("levee: " + e));
       return Exit.FAILED;
     }
   }
@@ -141,7 +141,7 @@ public final class Main extends RootCommand {
   private static int explain(ParameterException e, String[] args) {
     CommandLine command = e.getCommandLine();
     String name = command.getCommandSpec().qualifiedName();
-    String problem = Printable.of(String.valueOf(e.getMessage())).replaceFirst("\\.$", "");
+    String problem = PlainText.of(String.valueOf(e.getMessage())).replaceFirst("\\.$", "");
     command
         .getErr()
         .printf("%s: %s.%s Run '%s --help' for usage.%n", name, problem, suggestion(e), name);

@@ -1,6 +1,5 @@
 package io.levee.cli.admin;
 
-import io.levee.cli.console.Printable;
 import io.levee.cli.console.ProgressBar;
 import io.levee.cli.option.PointConverter;
 import io.levee.engine.EngineException;
@@ -10,6 +9,7 @@ import io.levee.leveldb.archive.select.MessageQuery;
 import io.levee.leveldb.archive.select.SelectedMessages;
 import io.levee.leveldb.engine.directory.ArchiveDirectory;
 import io.levee.leveldb.key.EditMark;
+import io.levee.store.PlainText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -61,7 +61,7 @@ public final class ArchiveSelection {
     public Long convert(String text) {
       if (!text.matches("[1-9a-f][0-9a-f]{0,14}")) {
         throw new TypeConversionException(
-            Printable.of(
+            PlainText.of(
                 "'" + text + "' is not an ID that 'levee purge' or 'levee delete' has printed"));
       }
       return Long.parseLong(text, 16);
@@ -79,7 +79,7 @@ public final class ArchiveSelection {
       if (since != null || end.isGiven() || removed) {
         throw new ParameterException(
             spec.commandLine(),
-            Printable.of(
+            PlainText.of(
                 "--edit, --since, --until, --removed and --timeline need an archive, and there is none in "
                     + place.path()
                     + ". Check the path, and that its disk is mounted"));

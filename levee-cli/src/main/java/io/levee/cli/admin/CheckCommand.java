@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
-import io.levee.cli.console.Printable;
 import io.levee.cli.console.ProgressBar;
 import io.levee.cli.option.StoreConverter;
 import io.levee.engine.Engine;
@@ -13,6 +12,7 @@ import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreCheck;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.MessageStore;
+import io.levee.store.PlainText;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;
 import java.io.PrintWriter;
@@ -78,10 +78,10 @@ public final class CheckCommand implements Callable<Integer> {
   record Report(
       String directory, boolean ok, List<String> faults, SnapshotInfo snapshot, String scope) {
     void print(PrintWriter out) {
-      faults.forEach(fault -> out.println(Printable.of(fault)));
+      faults.forEach(fault -> out.println(PlainText.of(fault)));
       String count = ok ? "no faults" : Plural.of(faults.size(), "fault");
       String checked = snapshot == null ? directory : snapshot.describe(Path.of(directory));
-      out.println(count + " in " + Printable.of(checked));
+      out.println(count + " in " + PlainText.of(checked));
       if (scope != null) {
         out.println(scope);
       }

@@ -1,9 +1,9 @@
 package io.levee.cli.admin;
 
 import io.levee.cli.console.Confirmation;
-import io.levee.cli.console.Printable;
 import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.engine.directory.StoreDirectory;
+import io.levee.store.PlainText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ public final class CreateOption {
     boolean accepted =
         Confirmation.isPossible()
             ? Confirmation.given(
-                Printable.of(problem) + ". Create one?", System.in, spec.commandLine().getErr())
+                PlainText.of(problem) + ". Create one?", System.in, spec.commandLine().getErr())
             : doubt.isEmpty();
     if (!accepted) {
       throw new IOException(problem + ". Check the path, or add --create for a new store.");

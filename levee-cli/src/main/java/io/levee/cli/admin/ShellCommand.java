@@ -2,12 +2,12 @@ package io.levee.cli.admin;
 
 import io.levee.cli.console.Confirmation;
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Printable;
 import io.levee.cli.console.Utf8Reader;
 import io.levee.cli.option.StoreConverter;
 import io.levee.leveldb.engine.directory.PrivateFiles;
 import io.levee.shell.Shell;
 import io.levee.store.MessageStore;
+import io.levee.store.PlainText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Reader;
@@ -78,7 +78,7 @@ public final class ShellCommand implements Callable<Integer> {
     try (MessageStore store = place.openOrMake();
         Shell shell = new Shell(store)) {
       if (vacant) {
-        place.warnings().accept("Created a new store in " + Printable.of(place.path().toString()));
+        place.warnings().accept("Created a new store in " + PlainText.of(place.path().toString()));
       }
       return Confirmation.isPossible() && !json ? talk(shell) : run(shell);
     }

@@ -3,9 +3,9 @@ package io.levee.cli.admin;
 import io.levee.cli.admin.StoreFigures.DestinationFigures;
 import io.levee.cli.admin.StoreFigures.Subscription;
 import io.levee.cli.console.Plural;
-import io.levee.cli.console.Printable;
 import io.levee.cli.console.TextTable;
 import io.levee.store.Destination.Kind;
+import io.levee.store.PlainText;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
@@ -19,7 +19,7 @@ final class StatsReport {
   }
 
   void print(PrintWriter out) {
-    out.println("Store     " + Printable.of(figures.directory()));
+    out.println("Store     " + PlainText.of(figures.directory()));
     if (figures.snapshot() != null) {
       out.println(
           "Snapshot  of a " + figures.snapshot().of() + ", " + figures.snapshot().takenAt());

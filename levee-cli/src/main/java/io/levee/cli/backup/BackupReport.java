@@ -6,10 +6,10 @@ import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
-import io.levee.cli.console.Printable;
 import io.levee.cli.console.ProgressBar;
 import io.levee.leveldb.BackupInfo;
 import io.levee.leveldb.archive.RestoredState;
+import io.levee.store.PlainText;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;
 import java.io.PrintWriter;
@@ -97,7 +97,7 @@ record BackupReport(
   }
 
   private void print(String headline, PrintWriter out) {
-    out.println(Printable.of(headline));
+    out.println(PlainText.of(headline));
     out.printf(Locale.ROOT, "  Store    %s%n", storeId);
     if (timeline == null) {
       out.printf(Locale.ROOT, "  Commit   %,d%n", commitNumber);
@@ -112,7 +112,7 @@ record BackupReport(
     }
     if (inDoubt != null) {
       out.println("  In doubt " + Plural.of(inDoubt.size(), "XA branch", "XA branches"));
-      inDoubt.forEach(branch -> out.println("    " + Printable.of(branch)));
+      inDoubt.forEach(branch -> out.println("    " + PlainText.of(branch)));
       if (!inDoubt.isEmpty()) {
         out.println(
             "Their transaction manager may have completed them since. See 'levee xa list'.");

@@ -1,8 +1,8 @@
 package io.levee.cli.backup;
 
 import io.levee.cli.console.Plural;
-import io.levee.cli.console.Printable;
 import io.levee.leveldb.archive.ArchiveReport;
+import io.levee.store.PlainText;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,7 +46,7 @@ record VerifiedArchive(
   void print(PrintWriter out) {
     String state = ok ? "is intact" : "has " + Plural.of(faults.size(), "fault");
     out.println(
-        Printable.of(
+        PlainText.of(
             "The archive in %s %s (%s).".formatted(archive, state, Plural.of(bytes, "byte"))));
     for (Timeline timeline : timelines) {
       out.printf(Locale.ROOT, "%nTimeline %s of store %s%n", timeline.id(), timeline.storeId());
@@ -74,7 +74,7 @@ record VerifiedArchive(
     }
     if (!ok) {
       out.println();
-      faults.forEach(fault -> out.println("Fault: " + Printable.of(fault)));
+      faults.forEach(fault -> out.println("Fault: " + PlainText.of(fault)));
       out.println(
           "Complete the copy, or take those files from another one. If a store writes this archive,"
               + " move a damaged file away, and it writes a new base. 'levee restore --until' still"

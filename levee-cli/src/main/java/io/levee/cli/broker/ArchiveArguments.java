@@ -1,9 +1,9 @@
 package io.levee.cli.broker;
 
 import io.levee.activemq.LeveePersistenceAdapter;
-import io.levee.cli.console.Printable;
 import io.levee.cli.option.SizeConverter;
 import io.levee.leveldb.archive.ArchiveOptions;
+import io.levee.store.PlainText;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
@@ -109,7 +109,7 @@ final class ArchiveArguments {
       return Optional.of(change.apply(options.get(), value));
     } catch (IllegalArgumentException e) {
       throw new ParameterException(
-          spec.commandLine(), name + ": " + Printable.of(e.getMessage()), e);
+          spec.commandLine(), name + ": " + PlainText.of(e.getMessage()), e);
     }
   }
 

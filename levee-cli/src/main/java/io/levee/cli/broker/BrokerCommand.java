@@ -8,10 +8,10 @@ import io.levee.cli.broker.StoreBroker.Settings;
 import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
-import io.levee.cli.console.Printable;
 import io.levee.cli.option.IndexConverter;
 import io.levee.cli.option.SizeConverter;
 import io.levee.engine.IndexType;
+import io.levee.store.PlainText;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -216,7 +216,7 @@ public final class BrokerCommand implements Callable<Integer> {
 
   /** One line, so that a script can wait for it while the broker keeps running. */
   private void announce(ObjectNode event, String text) {
-    output.out().println(Printable.of(output.isJson() ? event.toString() : text));
+    output.out().println(PlainText.of(output.isJson() ? event.toString() : text));
   }
 
   private void requireSensible(Settings settings) throws IOException {

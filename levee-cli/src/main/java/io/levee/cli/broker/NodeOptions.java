@@ -1,8 +1,8 @@
 package io.levee.cli.broker;
 
-import io.levee.cli.console.Printable;
 import io.levee.cli.option.Counts;
 import io.levee.cli.option.TlsArguments;
+import io.levee.store.PlainText;
 import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.ReplicaOptions;
 import java.io.IOException;
@@ -64,7 +64,7 @@ final class NodeOptions {
               ? options
               : options.withElectionTimeout(Duration.ofMillis(electionTimeoutMillis)));
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), Printable.of(e.getMessage()), e);
+      throw new ParameterException(spec.commandLine(), PlainText.of(e.getMessage()), e);
     }
   }
 }

@@ -5,10 +5,10 @@ import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.SnapshotInfo;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
-import io.levee.cli.console.Printable;
 import io.levee.cli.console.ProgressBar;
 import io.levee.cli.message.Bookmark;
 import io.levee.cli.message.MessageSource;
+import io.levee.store.PlainText;
 import io.levee.store.ProgressListener;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -72,7 +72,7 @@ final class Listing implements ProgressListener, AutoCloseable {
       return;
     }
     out.println(
-        Printable.of(
+        PlainText.of(
             "%s shown; %s has %s."
                 .formatted(
                     Plural.of(count, "message"),
@@ -116,7 +116,7 @@ final class Listing implements ProgressListener, AutoCloseable {
   }
 
   private String toJson(Object value) throws IOException {
-    return Printable.of(json.writeValueAsString(value));
+    return PlainText.of(json.writeValueAsString(value));
   }
 
   /** Removes the progress bar, if there is one. */

@@ -2,11 +2,11 @@ package io.levee.cli.browse;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.levee.cli.console.Plural;
-import io.levee.cli.console.Printable;
 import io.levee.cli.message.FoundMessage;
 import io.levee.cli.message.JmsMessage;
 import io.levee.cli.message.RawBody;
 import io.levee.store.Bytes;
+import io.levee.store.PlainText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -114,7 +114,7 @@ record MessageView(
   void print(PrintWriter out) {
     String name = id == null ? "" : id + "  ";
     out.println(
-        Printable.of("%s  %s%s, %s".formatted(position, name, type, Plural.of(bodySize, "byte"))));
+        PlainText.of("%s  %s%s, %s".formatted(position, name, type, Plural.of(bodySize, "byte"))));
     if (heldBy != null) {
       line(out, "held by XA branch", heldBy);
     }
@@ -137,7 +137,7 @@ record MessageView(
               + (view.error() == null ? "" : " (" + view.error() + ")");
       line(out, name + notes, view.value());
     } else {
-      out.println(Printable.of("  " + name + ": " + value));
+      out.println(PlainText.of("  " + name + ": " + value));
     }
   }
 }

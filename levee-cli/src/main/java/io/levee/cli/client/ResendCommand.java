@@ -6,10 +6,10 @@ import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.PartialFailureException;
 import io.levee.cli.console.Plural;
-import io.levee.cli.console.Printable;
 import io.levee.cli.console.ProgressBar;
 import io.levee.cli.console.Stopwatch;
 import io.levee.cli.option.Counts;
+import io.levee.store.PlainText;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -291,7 +291,7 @@ public final class ResendCommand implements Callable<Integer> {
     Report report = report(sender, watch, true);
     String summary =
         "Resent " + Plural.of(report.messages(), "message") + " to " + report.destination() + ".";
-    output.print(report, out -> out.println(Printable.of(summary)));
+    output.print(report, out -> out.println(PlainText.of(summary)));
     return Exit.DONE;
   }
 

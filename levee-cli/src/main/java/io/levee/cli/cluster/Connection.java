@@ -1,8 +1,8 @@
 package io.levee.cli.cluster;
 
-import io.levee.cli.console.Printable;
 import io.levee.cli.option.TlsArguments;
 import io.levee.leveldb.cluster.Cluster;
+import io.levee.store.PlainText;
 import io.levee.store.cluster.ClusterAdmin;
 import io.levee.store.cluster.ClusterOptions;
 import java.io.IOException;
@@ -43,7 +43,7 @@ final class Connection {
     } catch (IllegalArgumentException e) {
       throw new ParameterException(
           spec.commandLine(),
-          (peers == null ? "LEVEE_PEERS: " : "") + Printable.of(e.getMessage()));
+          (peers == null ? "LEVEE_PEERS: " : "") + PlainText.of(e.getMessage()));
     }
   }
 }

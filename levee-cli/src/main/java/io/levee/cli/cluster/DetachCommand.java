@@ -5,12 +5,12 @@ import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
-import io.levee.cli.console.Printable;
 import io.levee.cli.option.StoreConverter;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.cluster.Cluster;
 import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.engine.directory.StoreDirectory;
+import io.levee.store.PlainText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +68,7 @@ final class DetachCommand implements Callable<Integer> {
     output.print(
         new Report(directory.toString(), applied),
         out -> {
-          out.println(Printable.of(text));
+          out.println(PlainText.of(text));
           out.println("Before you start it, remove all replication properties, TLS included.");
         });
     return Exit.DONE;

@@ -1,8 +1,8 @@
 package io.levee.cli.cluster;
 
 import io.levee.cli.console.Plural;
-import io.levee.cli.console.Printable;
 import io.levee.cli.console.TextTable;
+import io.levee.store.PlainText;
 import io.levee.store.cluster.ClusterStatus;
 import io.levee.store.cluster.ReplicaHealth;
 import io.levee.store.cluster.ReplicaRole;
@@ -161,7 +161,7 @@ record StatusReport(
 
   void print(PrintWriter out) {
     out.println(
-        Printable.of(
+        PlainText.of(
             "%s: %s, %s"
                 .formatted(
                     clusterId == null ? "New cluster" : "Cluster " + clusterId,
@@ -199,7 +199,7 @@ record StatusReport(
     out.println();
     nodes.stream()
         .filter(node -> !node.detail().isEmpty())
-        .forEach(node -> out.println(Printable.of(node.id() + ": " + node.detail())));
+        .forEach(node -> out.println(PlainText.of(node.id() + ": " + node.detail())));
     if (nodes.stream()
             .filter(node -> node.member() && node.format() != null)
             .map(node -> node.version() + " " + node.format())

@@ -1,7 +1,7 @@
 package io.levee.cli.cluster;
 
 import io.levee.cli.console.Plural;
-import io.levee.cli.console.Printable;
+import io.levee.store.PlainText;
 import io.levee.store.cluster.StopCheck;
 import java.io.PrintWriter;
 import java.util.List;
@@ -28,14 +28,14 @@ record StopReport(
   }
 
   void print(PrintWriter out) {
-    problems.forEach(problem -> out.println(Printable.of(problem)));
+    problems.forEach(problem -> out.println(PlainText.of(problem)));
     if (handedOver) {
-      out.println(Printable.of("Node " + node + " has handed the leadership to " + leader + "."));
+      out.println(PlainText.of("Node " + node + " has handed the leadership to " + leader + "."));
     } else if (node.equals(leader)) {
-      out.println(Printable.of("Node " + node + " is still the leader."));
+      out.println(PlainText.of("Node " + node + " is still the leader."));
     }
     out.println(
-        Printable.of(
+        PlainText.of(
             "%s to stop node %s: that leaves %s%s, and the majority is %d."
                 .formatted(
                     safe ? "Safe" : "Not safe",

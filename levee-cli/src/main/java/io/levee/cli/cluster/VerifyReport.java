@@ -3,8 +3,8 @@ package io.levee.cli.cluster;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 
-import io.levee.cli.console.Printable;
 import io.levee.cli.console.TextTable;
+import io.levee.store.PlainText;
 import io.levee.store.cluster.Verification;
 import io.levee.store.cluster.Verification.Digest;
 import java.io.PrintWriter;
@@ -70,7 +70,7 @@ record VerifyReport(boolean equal, long index, List<String> differing, List<Node
         .forEach(
             node ->
                 out.println(
-                    Printable.of("Node " + node.id() + " delivered no hash: " + node.error())));
+                    PlainText.of("Node " + node.id() + " delivered no hash: " + node.error())));
     out.println(verdict(hashed.size()));
   }
 

@@ -1,6 +1,7 @@
 package io.levee.cli.console;
 
 import io.levee.engine.EngineException;
+import io.levee.store.PlainText;
 import io.levee.store.StoreException;
 import java.net.BindException;
 import java.util.Optional;
@@ -31,7 +32,7 @@ public final class ErrorLine {
     String text = failure.getMessage();
     return text == null || text.isBlank()
         ? failure.getClass().getSimpleName()
-        : Printable.of(
+        : PlainText.of(
             text.strip().replaceFirst("^(?:[A-Z_]+: )+", "").replaceAll("\\s*\\R\\s*", " "));
   }
 }

@@ -3,6 +3,7 @@ package io.levee.cli.console;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import io.levee.store.PlainText;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.util.function.Consumer;
@@ -46,7 +47,7 @@ public final class Output {
 
   /** Prints one escaped line to standard error. */
   public void warn(String message) {
-    spec.commandLine().getErr().println(Printable.of(message));
+    spec.commandLine().getErr().println(PlainText.of(message));
   }
 
   /** Starts a progress bar on standard error. The caller closes it before printing the result. */
@@ -75,7 +76,7 @@ public final class Output {
       String text =
           new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT).writeValueAsString(report);
       // JSON allows DEL and the C1 controls in strings; their escapes mean the same.
-      return text.lines().map(Printable::of).collect(Collectors.joining(System.lineSeparator()));
+      return text.lines().map(PlainText::of).collect(Collectors.joining(System.lineSeparator()));
     } catch (JsonProcessingException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,5 +1,6 @@
 package io.levee.cli.console;
 
+import io.levee.store.PlainText;
 import io.levee.store.ProgressListener;
 import java.io.PrintWriter;
 import java.util.Locale;
@@ -28,7 +29,7 @@ public final class ProgressBar implements ProgressListener, AutoCloseable {
 
   String text() {
     State now = state;
-    String phase = Printable.of(now.phase());
+    String phase = PlainText.of(now.phase());
     if (now.total() <= 0) {
       return now.done() == 0 ? phase : String.format(Locale.ROOT, "%s: %,d", phase, now.done());
     }

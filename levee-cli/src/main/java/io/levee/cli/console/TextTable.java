@@ -1,5 +1,6 @@
 package io.levee.cli.console;
 
+import io.levee.store.PlainText;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -58,6 +59,6 @@ public final class TextTable {
   private static String text(Object cell) {
     return cell instanceof Number number
         ? String.format(Locale.ROOT, "%,d", number.longValue())
-        : Printable.of(cell.toString());
+        : PlainText.of(cell.toString());
   }
 }

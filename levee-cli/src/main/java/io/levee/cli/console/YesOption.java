@@ -1,5 +1,6 @@
 package io.levee.cli.console;
 
+import io.levee.store.PlainText;
 import java.io.IOException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -30,6 +31,6 @@ public final class YesOption {
   /** Returns whether to go on. Without the option, it asks on standard error. */
   public boolean confirms(String question) throws IOException {
     return yes
-        || Confirmation.given(Printable.of(question), System.in, spec.commandLine().getErr());
+        || Confirmation.given(PlainText.of(question), System.in, spec.commandLine().getErr());
   }
 }

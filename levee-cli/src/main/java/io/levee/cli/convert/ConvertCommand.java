@@ -4,13 +4,13 @@ import io.levee.cli.admin.Ownership;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
-import io.levee.cli.console.Printable;
 import io.levee.cli.console.ProgressBar;
 import io.levee.cli.option.IndexConverter;
 import io.levee.cli.option.StoreConverter;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.IndexConversion;
+import io.levee.store.PlainText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -83,7 +83,7 @@ public final class ConvertCommand implements Callable<Integer> {
             : "The store in %s already has a %s index.".formatted(store, target);
     output.print(
         new Report(store.toString(), result.from().id(), target.id(), converted, result.entries()),
-        out -> out.println(Printable.of(text)));
+        out -> out.println(PlainText.of(text)));
     return Exit.DONE;
   }
 

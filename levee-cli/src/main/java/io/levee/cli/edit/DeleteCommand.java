@@ -1,10 +1,10 @@
 package io.levee.cli.edit;
 
-import io.levee.cli.console.Printable;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Selection;
 import io.levee.cli.message.Sources;
 import io.levee.store.MessageStore;
+import io.levee.store.PlainText;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -61,7 +61,7 @@ public final class DeleteCommand extends EditCommand {
     return message -> {
       if (message.subject().isEmpty()) {
         throw new IOException(
-            Printable.of(source.name())
+            PlainText.of(source.name())
                 + " is append-only, so single messages cannot be deleted. Use 'levee purge'.");
       }
       return Action.DELETE.plan(message);

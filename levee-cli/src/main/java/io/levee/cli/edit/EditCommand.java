@@ -8,7 +8,6 @@ import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
-import io.levee.cli.console.Printable;
 import io.levee.cli.console.ProgressBar;
 import io.levee.cli.console.YesOption;
 import io.levee.cli.message.Bookmark;
@@ -31,6 +30,7 @@ import io.levee.leveldb.read.DelayedJobs;
 import io.levee.store.Destination.Kind;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
+import io.levee.store.PlainText;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;
 import java.io.IOException;
@@ -358,7 +358,7 @@ abstract class EditCommand implements Callable<Integer> {
               .map(MessageSource::name)
               .collect(Collectors.joining(" or "));
       throw new IOException(
-          Printable.of(
+          PlainText.of(
               "No message %s in %s. Run 'levee browse' to list its messages."
                   .formatted(String.join(", ", missing), searched)));
     }

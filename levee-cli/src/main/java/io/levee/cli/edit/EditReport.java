@@ -2,7 +2,7 @@ package io.levee.cli.edit;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.levee.cli.console.Plural;
-import io.levee.cli.console.Printable;
+import io.levee.store.PlainText;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
@@ -120,6 +120,6 @@ record EditReport(
   }
 
   private static void line(PrintWriter out, String text) {
-    out.println(Printable.of(text));
+    out.println(PlainText.of(text));
   }
 }

@@ -1,10 +1,10 @@
 package io.levee.cli.edit;
 
-import io.levee.cli.console.Printable;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Sources;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
+import io.levee.store.PlainText;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -58,7 +58,7 @@ public final class MoveCommand extends TransferCommand {
         case "dlc" -> Destination.deadLetterChannel(parts[1]);
         default ->
             throw new TypeConversionException(
-                Printable.of(text) + " is not a queue, JMS topic or dead-letter channel");
+                PlainText.of(text) + " is not a queue, JMS topic or dead-letter channel");
       };
     }
   }
@@ -72,7 +72,7 @@ public final class MoveCommand extends TransferCommand {
   Action action(MessageStore store, MessageSource source) throws IOException {
     if (source.name().equals(target.toString())) {
       throw new IOException(
-          Printable.of(source.name()) + " is both source and target. Name another target.");
+          PlainText.of(source.name()) + " is both source and target. Name another target.");
     }
     Mover mover = mover(store, source);
     return message -> mover.plan(message, target);

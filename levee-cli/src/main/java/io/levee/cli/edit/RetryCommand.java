@@ -1,6 +1,5 @@
 package io.levee.cli.edit;
 
-import io.levee.cli.console.Printable;
 import io.levee.cli.edit.Action.Leave;
 import io.levee.cli.edit.Action.Step;
 import io.levee.cli.message.FoundMessage;
@@ -9,6 +8,7 @@ import io.levee.cli.message.Sources;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
+import io.levee.store.PlainText;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -62,7 +62,7 @@ final class RetryCommand extends TransferCommand {
     }
     if (channels.size() > 1) {
       throw new IOException(
-          Printable.of(
+          PlainText.of(
               "The store has no %s, and several dead-letter channels. Name one of %s."
                   .formatted(BROKER_DLQ, String.join(", ", channels))));
     }

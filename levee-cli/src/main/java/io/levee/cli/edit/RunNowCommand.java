@@ -1,12 +1,12 @@
 package io.levee.cli.edit;
 
-import io.levee.cli.console.Printable;
 import io.levee.cli.edit.Action.Change;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Selection;
 import io.levee.cli.message.Sources;
 import io.levee.leveldb.edit.Operation;
 import io.levee.store.MessageStore;
+import io.levee.store.PlainText;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +58,7 @@ public final class RunNowCommand extends EditCommand {
     if (source.delayed().isEmpty()) {
       throw new IOException(
           "Cannot run messages of %s early. The source must be a queue or a log topic."
-              .formatted(Printable.of(source.name())));
+              .formatted(PlainText.of(source.name())));
     }
     return source;
   }

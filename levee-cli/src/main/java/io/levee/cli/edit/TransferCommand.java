@@ -1,6 +1,5 @@
 package io.levee.cli.edit;
 
-import io.levee.cli.console.Printable;
 import io.levee.cli.message.DestinationSource;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Selection;
@@ -8,6 +7,7 @@ import io.levee.cli.option.Counts;
 import io.levee.engine.Engine;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
+import io.levee.store.PlainText;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
@@ -66,6 +66,6 @@ abstract class TransferCommand extends EditCommand {
     }
     throw new IOException(
         "Cannot take messages from %s. The source must be a queue or a dead-letter channel."
-            .formatted(Printable.of(source.name())));
+            .formatted(PlainText.of(source.name())));
   }
 }

@@ -2,10 +2,10 @@ package io.levee.cli.edit;
 
 import io.levee.cli.admin.Inspection;
 import io.levee.cli.console.Plural;
-import io.levee.cli.console.Printable;
 import io.levee.leveldb.edit.ArchiveHint;
 import io.levee.leveldb.edit.EditCodec.Owner;
 import io.levee.leveldb.key.EditMark;
+import io.levee.store.PlainText;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -132,7 +132,7 @@ final class Undo {
     if (word.matches("[\\w./:-]+")) {
       return word;
     }
-    boolean printable = Printable.of(word).equals(word);
+    boolean printable = PlainText.of(word).equals(word);
     if (windows) { // cmd and PowerShell share no escape, and PowerShell may drop the quotes
       return printable && word.matches("[^\"%!$`&|<>^\\u201c-\\u201e]+") && !word.endsWith("\\")
           ? '"' + word + '"'

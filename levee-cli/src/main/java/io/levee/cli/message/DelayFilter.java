@@ -1,6 +1,6 @@
 package io.levee.cli.message;
 
-import io.levee.cli.console.Printable;
+import io.levee.store.PlainText;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
@@ -38,7 +38,7 @@ public final class DelayFilter {
     if (part.isEmpty()) {
       String needs = delayed ? "--delayed needs a queue or a log topic" : "--retries needs a queue";
       throw new IOException(
-          Printable.of(needs + ", not " + source.name() + ". Remove the option."));
+          PlainText.of(needs + ", not " + source.name() + ". Remove the option."));
     }
     return part;
   }

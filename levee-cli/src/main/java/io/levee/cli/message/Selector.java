@@ -1,7 +1,7 @@
 package io.levee.cli.message;
 
-import io.levee.cli.console.Printable;
 import io.levee.store.Bytes;
+import io.levee.store.PlainText;
 import jakarta.jms.InvalidSelectorException;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -45,7 +45,7 @@ public final class Selector {
         Throwable cause = e.getCause() == null ? e : e.getCause();
         String reason = String.valueOf(cause.getMessage()).lines().findFirst().orElse("");
         throw new TypeConversionException(
-            Printable.of("\"" + text + "\" is not a JMS selector: " + reason));
+            PlainText.of("\"" + text + "\" is not a JMS selector: " + reason));
       }
     }
   }
@@ -66,7 +66,7 @@ public final class Selector {
       return expression.matches(context);
     } catch (JMSException | RuntimeException e) {
       throw new IOException(
-          Printable.of(
+          PlainText.of(
               "Cannot evaluate the selector on message %s: %s"
                   .formatted(message.getMessageId(), e.getMessage())),
           e);

@@ -2,11 +2,11 @@ package io.levee.cli.message;
 
 import io.levee.activemq.schema.BrokerCollections;
 import io.levee.cli.admin.StoreFigures;
-import io.levee.cli.console.Printable;
 import io.levee.store.Bytes;
 import io.levee.store.CollectionInfo;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
+import io.levee.store.PlainText;
 import io.levee.store.SubscriptionInfo;
 import io.levee.store.topic.TopicInfo;
 import java.io.IOException;
@@ -112,6 +112,6 @@ public final class Sources {
 
   @SuppressWarnings("AnnotateFormatMethod") // the annotation is not a dependency
   private static IOException problem(String format, Object... values) {
-    return new IOException(Printable.of(format.formatted(values)));
+    return new IOException(PlainText.of(format.formatted(values)));
   }
 }

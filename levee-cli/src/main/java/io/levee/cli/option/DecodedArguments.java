@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import io.levee.cli.console.Printable;
+import io.levee.store.PlainText;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,7 +33,7 @@ public final class DecodedArguments implements IParameterPreprocessor {
       Stack<String> arguments, CommandSpec command, ArgSpec unused, Map<String, Object> info) {
     for (String argument : arguments) {
       if (argument.indexOf(REPLACEMENT) >= 0 && !wasTypedSo(argument)) {
-        String shown = Printable.of(argument.replace(REPLACEMENT, '?'));
+        String shown = PlainText.of(argument.replace(REPLACEMENT, '?'));
         throw new ParameterException(
             command.commandLine(), cannotDecode("the argument '" + shown + "'"));
       }
@@ -47,7 +47,7 @@ public final class DecodedArguments implements IParameterPreprocessor {
     String working = System.getProperty("user.dir");
     if (!path.isAbsolute() && !new File(working).isDirectory()) {
       throw new TypeConversionException(
-          cannotDecode("the working directory '" + Printable.of(working) + "'"));
+          cannotDecode("the working directory '" + PlainText.of(working) + "'"));
     }
     return withoutMissingDetours(path);
   }

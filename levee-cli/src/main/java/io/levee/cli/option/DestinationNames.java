@@ -1,6 +1,6 @@
 package io.levee.cli.option;
 
-import io.levee.cli.console.Printable;
+import io.levee.store.PlainText;
 import java.util.List;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -37,7 +37,7 @@ public final class DestinationNames {
     // ActiveMQ reads the prefixes in a list of names itself.
     if (!text.contains(",") && PREFIXES.stream().anyMatch(text::startsWith)) {
       throw new TypeConversionException(
-          Printable.of("%s is not a %s. Write NAME or %sNAME".formatted(text, kind, prefix)));
+          PlainText.of("%s is not a %s. Write NAME or %sNAME".formatted(text, kind, prefix)));
     }
     return new NameConverter().convert(text);
   }

@@ -1,7 +1,7 @@
 package io.levee.cli.option;
 
-import io.levee.cli.console.Printable;
 import io.levee.leveldb.archive.RestorePoint;
+import io.levee.store.PlainText;
 import java.time.Clock;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -87,7 +87,7 @@ public class PointConverter implements ITypeConverter<PointConverter.Point> {
               any -> "%s is %s (local time zone: %s).".formatted(text, time, clock.getZone())));
     } catch (DateTimeException | ArithmeticException e) {
       throw new TypeConversionException(
-          Printable.of(
+          PlainText.of(
               "'" + text + "' is neither a time nor a commit. " + doubt(text).orElse(HELP)));
     }
   }

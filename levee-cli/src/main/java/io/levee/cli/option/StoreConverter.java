@@ -1,8 +1,8 @@
 package io.levee.cli.option;
 
-import io.levee.cli.console.Printable;
 import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.engine.directory.StoreDirectory;
+import io.levee.store.PlainText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ public final class StoreConverter implements ITypeConverter<Path> {
     }
     if (found.size() > 1) {
       throw new TypeConversionException(
-          Printable.of("%s holds several stores. Name one of %s".formatted(named, found.values())));
+          PlainText.of("%s holds several stores. Name one of %s".formatted(named, found.values())));
     }
     Path only = found.values().iterator().next();
     for (Path usual : candidates) {
@@ -55,7 +55,7 @@ public final class StoreConverter implements ITypeConverter<Path> {
       if (usual.endsWith(DEFAULT_NAME)
           && !(Files.exists(usual) && only.toRealPath().startsWith(usual.toRealPath()))) {
         throw new TypeConversionException(
-            Printable.of(
+            PlainText.of(
                 "%s holds no store. Check that its disk is mounted. If you mean %s, name that"
                     .formatted(usual, only)));
       }

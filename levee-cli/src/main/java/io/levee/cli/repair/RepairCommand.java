@@ -5,7 +5,6 @@ import io.levee.cli.admin.Ownership;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
-import io.levee.cli.console.Printable;
 import io.levee.cli.console.ProgressBar;
 import io.levee.cli.option.IndexConverter;
 import io.levee.cli.option.StoreConverter;
@@ -13,6 +12,7 @@ import io.levee.engine.IndexType;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.StoreRepair;
 import io.levee.store.LostMessage;
+import io.levee.store.PlainText;
 import io.levee.store.RepairReport;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -139,7 +139,7 @@ public final class RepairCommand implements Callable<Integer> {
   private void print(RepairReport report, boolean whole, PrintWriter out) {
     report.lines().forEach(out::println);
     out.println(
-        Printable.of(
+        PlainText.of(
             "Wrote the repaired store to %s. %s %s is unchanged."
                 .formatted(
                     newDirectory,

@@ -7,7 +7,6 @@ import io.levee.cli.admin.StorePlace;
 import io.levee.cli.admin.WriteBack;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
-import io.levee.cli.console.Printable;
 import io.levee.cli.console.ProgressBar;
 import io.levee.cli.option.DestinationNames;
 import io.levee.cli.option.StoreConverter;
@@ -23,6 +22,7 @@ import io.levee.engine.EngineException;
 import io.levee.leveldb.engine.backup.Rescue;
 import io.levee.leveldb.engine.directory.StagedTarget;
 import io.levee.leveldb.engine.directory.TargetChecks;
+import io.levee.store.PlainText;
 import io.levee.store.ProgressListener;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -333,7 +333,7 @@ public final class ExportCommand implements Callable<Integer> {
   }
 
   private void print(TransferReport report, boolean piped, PrintWriter out) {
-    String target = Printable.of(report.target());
+    String target = PlainText.of(report.target());
     out.println("Exported " + report.summary() + (piped ? "." : " to " + target));
     if (report.retired() != null) {
       out.println("In activemq.xml, replace Levee's bean in <persistenceAdapter> with:");
@@ -343,11 +343,11 @@ public final class ExportCommand implements Callable<Integer> {
           "  "
               + (report.jobs() > 0 ? "schedulerSupport=\"true\" " : "")
               + "schedulerDirectory=\""
-              + attribute(Printable.of(Path.of(report.target(), KahaDbExport.SCHEDULER).toString()))
+              + attribute(PlainText.of(Path.of(report.target(), KahaDbExport.SCHEDULER).toString()))
               + "\"");
       out.println(
           "Retired the Levee store: no broker starts on it. To give this rollback up, delete "
-              + Printable.of(report.retired()));
+              + PlainText.of(report.retired()));
     } else if (kahaDb != null) {
       out.println("No store was retired, so the source can deliver the same messages.");
     }

@@ -6,13 +6,13 @@ import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
-import io.levee.cli.console.Printable;
 import io.levee.cli.console.ProgressBar;
 import io.levee.cli.option.StoreConverter;
 import io.levee.cli.transfer.format.Layout;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.load.ImportInput;
 import io.levee.cli.transfer.load.JsonImport;
+import io.levee.store.PlainText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -129,7 +129,7 @@ public final class ImportCommand implements Callable<Integer> {
     output.print(
         report,
         out -> {
-          out.println("Imported " + report.summary() + " into " + Printable.of(report.target()));
+          out.println("Imported " + report.summary() + " into " + PlainText.of(report.target()));
           if (vacant) {
             out.println("Created that store, because there was none.");
           }
@@ -151,6 +151,6 @@ public final class ImportCommand implements Callable<Integer> {
         out ->
             out.println(
                 (undone ? "Removed the interrupted import from " : "No import was interrupted in ")
-                    + Printable.of(undo.toString())));
+                    + PlainText.of(undo.toString())));
   }
 }

@@ -12,11 +12,11 @@ import io.levee.cli.console.Exit;
 import io.levee.cli.console.HeldOutput;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
-import io.levee.cli.console.Printable;
 import io.levee.cli.option.StoreConverter;
 import io.levee.store.BranchInfo.State;
 import io.levee.store.DtxStore;
 import io.levee.store.MessageStore;
+import io.levee.store.PlainText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -59,7 +59,7 @@ final class XaListCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     PrintWriter err = spec.commandLine().getErr();
-    StorePlace place = StorePlace.in(directory, line -> err.println(Printable.of(line)));
+    StorePlace place = StorePlace.in(directory, line -> err.println(PlainText.of(line)));
     try (HeldOutput held = new HeldOutput(spec.commandLine());
         Inspection inspection = Inspection.openBriefly(place, () -> Output.progressBarOn(err));
         MessageStore store = inspection.openStore()) {

@@ -8,7 +8,6 @@ import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.HeldOutput;
 import io.levee.cli.console.Output;
-import io.levee.cli.console.Printable;
 import io.levee.cli.option.StoreConverter;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
@@ -17,6 +16,7 @@ import io.levee.store.BranchOperation;
 import io.levee.store.DtxStore;
 import io.levee.store.MessageStore;
 import io.levee.store.Page;
+import io.levee.store.PlainText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -83,7 +83,7 @@ final class XaShowCommand implements Callable<Integer> {
       print(branch, index, out);
       if (branch.state() == State.PREPARED) {
         Consumer<BranchOperation> line =
-            each -> out.println("  " + Printable.of(OperationLine.of(each)));
+            each -> out.println("  " + PlainText.of(OperationLine.of(each)));
         forEachOperation(store.dtx(), id, line);
         for (BranchInfo part : index.partsOf(id)) {
           out.printf(
@@ -130,7 +130,7 @@ final class XaShowCommand implements Callable<Integer> {
             out.println(separator[0]);
             out.print(
                 "  "
-                    + Printable.of(
+                    + PlainText.of(
                         json.valueToTree(OperationFigures.of(each, holder.id())).toString()));
             separator[0] = ",";
           });

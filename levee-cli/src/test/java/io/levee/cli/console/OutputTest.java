@@ -3,6 +3,7 @@ package io.levee.cli.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.levee.store.PlainText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -22,7 +23,7 @@ final class OutputTest {
 
     @Override
     public void run() {
-      output.print(Map.of("name", NAME), out -> out.print(Printable.of(NAME)));
+      output.print(Map.of("name", NAME), out -> out.print(PlainText.of(NAME)));
     }
   }
 

@@ -2,7 +2,7 @@ package io.levee.cli.edit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.cli.console.Printable;
+import io.levee.store.PlainText;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -17,7 +17,7 @@ final class UndoTest {
   @ValueSource(strings = {"a b", "it's", "$(echo x)`echo y`\\*\"", "two\nlines'", "\033[2Jé"})
   void aShellReadsThePrintedNameBack(String name) throws Exception {
     Process shell =
-        new ProcessBuilder("bash", "-c", Printable.of("printf %s " + Undo.quote(name, false)))
+        new ProcessBuilder("bash", "-c", PlainText.of("printf %s " + Undo.quote(name, false)))
             .start();
     assertThat(shell.getInputStream()).asString(StandardCharsets.UTF_8).isEqualTo(name);
     assertThat(shell.waitFor()).isZero();

@@ -6,7 +6,6 @@ import static io.levee.leveldb.engine.directory.BrokerLayout.STORE;
 
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.ErrorLine;
-import io.levee.cli.console.Printable;
 import io.levee.cli.transfer.format.Layout;
 import io.levee.cli.transfer.format.RecordReader;
 import io.levee.cli.transfer.format.ToolCollections;
@@ -18,6 +17,7 @@ import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.leveldb.engine.directory.TargetChecks;
 import io.levee.store.Bytes;
 import io.levee.store.MessageStore;
+import io.levee.store.PlainText;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;
 import java.io.IOException;
@@ -198,7 +198,7 @@ public final class JsonImport {
         return diskFull();
       }
     }
-    String line = Printable.of(ErrorLine.of(failure));
+    String line = PlainText.of(ErrorLine.of(failure));
     return line.endsWith(".") ? line : line + ".";
   }
 
