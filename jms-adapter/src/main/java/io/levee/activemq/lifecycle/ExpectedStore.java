@@ -1,11 +1,10 @@
 package io.levee.activemq.lifecycle;
 
 import io.levee.activemq.access.AdapterLog;
-import io.levee.activemq.migration.UnusedCopy;
+import io.levee.activemq.migration.StoreCopy;
 import io.levee.activemq.schema.MigrationNotes;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.archive.files.ArchivedBrokers;
-import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.engine.directory.Epoch;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,12 +27,14 @@ public final class ExpectedStore {
   private static final long ARCHIVE_SECONDS = 20;
 
   private final StartSettings settings;
+  private final BrokerService broker;
   private final StoreRecords records;
   private final boolean wipes;
 
   /** {@code broker} may be null. {@code wipes} is its {@code deleteAllMessagesOnStartup}. */
   public ExpectedStore(StartSettings settings, BrokerService broker, boolean wipes) {
     this.settings = settings;
+    this.broker = broker;
     this.records = new StoreRecords(broker, settings.storeDirectory());
     this.wipes = wipes;
   }
@@ -82,15 +83,9 @@ public final class ExpectedStore {
     return settings.options().withCreateIfMissing(reason.isEmpty());
   }
 
-  /**
-   * Records the store if a broker has completed a start on it. The source of an unused copy has a
-   * mark of its own, which lets the broker go back and migrate again.
-   */
+  /** Records the store if there is one. */
   public void remember() {
-    Path store = settings.storeDirectory();
-    if (!isMissing()
-        && Files.exists(store.resolveSibling(BrokerLayout.NAME_FILE))
-        && !new UnusedCopy(store).exists()) {
+    if (!isMissing()) {
       records.write();
     }
   }
@@ -107,23 +102,26 @@ public final class ExpectedStore {
     if (reason.isEmpty() && settings.createIfMissing().isPresent()) {
       reason = Optional.of("createIfMissing is false");
     }
-    if (reason.isEmpty() && !migratesAgain()) {
-      reason = records.earlierStore();
-      if (reason.isEmpty() && settings.options().archive().isPresent() && wasArchived()) {
-        reason =
-            Optional.of(
-                "the archive in %s shows that broker '%s' had one"
-                    .formatted(archive(), settings.brokerName()));
+    if (reason.isEmpty()) {
+      reason = earlierStore();
+      // After going back, the source has the messages. The migration refuses an outdated source.
+      if (reason.isPresent()
+          && settings.copyFrom().isPresent()
+          && StoreCopy.isUsable(settings.copyFrom().get(), broker)) {
+        return Optional.empty();
       }
     }
     // The other broker of a new pair may have created the store meanwhile.
     return reason.filter(why -> isMissing());
   }
 
-  private boolean migratesAgain() throws IOException {
-    return settings.copyFrom().isPresent()
-        && (new UnusedCopy(settings.storeDirectory()).exists()
-            || UnusedCopy.isRollback(settings.copyFrom().get()));
+  private Optional<String> earlierStore() throws IOException {
+    Optional<String> recorded = records.earlierStore();
+    return recorded.isEmpty() && settings.options().archive().isPresent() && wasArchived()
+        ? Optional.of(
+            "the archive in %s shows that broker '%s' had one"
+                .formatted(archive(), settings.brokerName()))
+        : recorded;
   }
 
   private Path archive() {

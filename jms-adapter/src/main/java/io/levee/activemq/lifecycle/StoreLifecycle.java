@@ -41,7 +41,6 @@ public final class StoreLifecycle {
   private volatile CursorReconciler unfinishedReopening;
   private volatile ReportedSize reportedSize;
   private volatile StoreCopy migration;
-  private volatile Runnable recordStore = () -> {};
   private boolean rewritten; // at this start, so the files no longer tell of the last stop
 
   /**
@@ -113,7 +112,6 @@ public final class StoreLifecycle {
     if (settings.copyFrom().isPresent()) {
       migration = new StoreCopy(stores, jobs, broker, unread, stopping);
       migration.run(settings.copyFrom().get(), storeDirectory, !wiped, settings.retireCopyFrom());
-      recordStore = new ExpectedStore(settings, broker, false)::remember;
     }
     if (!brokerName.isEmpty()) {
       OtherBroker.noteOpened(brokerName, storeDirectory.getParent());
@@ -145,7 +143,7 @@ public final class StoreLifecycle {
   private void beforeClientCommit() throws IOException {
     StoreCopy copy = migration;
     if (copy != null && copy.awaitsFirstCommit()) {
-      copy.beforeFirstCommit(recordStore);
+      copy.beforeFirstCommit();
     }
   }
 

@@ -43,6 +43,16 @@ final class StoreRecords {
     boolean isUnmounted() throws IOException {
       return !mountOf(mount).equals(mount);
     }
+
+    /** Whether the store is deleted, or in a temporary directory of its own, as in a test. */
+    boolean isDisposed() {
+      Path temporary = temporary();
+      return !Files.exists(store)
+          || (store.startsWith(temporary)
+              && !place
+                  .file()
+                  .startsWith(temporary.resolve(temporary.relativize(store).getName(0))));
+    }
   }
 
   private final Path store;
@@ -65,13 +75,17 @@ final class StoreRecords {
     String conf = System.getProperty("activemq.conf", "");
     if (!conf.isEmpty() && Files.isWritable(Path.of(conf))) {
       places.add(new Place(absolute(conf).resolve(name), true, false));
-    } else if (!store.startsWith(absolute(System.getProperty("java.io.tmpdir")))) {
+    } else if (!store.startsWith(temporary()) && !store.startsWith("/dev/shm")) {
       Optional.ofNullable(System.getenv("XDG_STATE_HOME"))
           .map(Path::of)
           .or(() -> Optional.of(Path.of(System.getProperty("user.home"), ".local", "state")))
           .filter(Path::isAbsolute) // a user without an account has the home "?"
           .ifPresent(state -> places.add(new Place(state.resolve("levee/" + name), true, true)));
     }
+  }
+
+  private static Path temporary() {
+    return absolute(System.getProperty("java.io.tmpdir"));
   }
 
   private static Path absolute(String path) {
@@ -88,11 +102,11 @@ final class StoreRecords {
     return Optional.empty();
   }
 
-  /** Names the recorded store. One that was deleted, and is no longer configured, was given up. */
+  /** Names the recorded store, unless that was given up for another directory. */
   Optional<String> earlierStore() throws IOException {
     return entries().stream()
         .filter(entry -> !entry.place().shared())
-        .filter(entry -> entry.store().equals(store) || Files.exists(entry.store()))
+        .filter(entry -> entry.store().equals(store) || !entry.isDisposed())
         .map(this::describe)
         .findFirst();
   }

@@ -18,11 +18,19 @@ final class StockDirectory {
   private StockDirectory() {}
 
   /** Blocks the directory unless it holds another store. {@code broker} may be null. */
-  static void block(BrokerService broker, Path storeDirectory) throws IOException {
+  static void block(BrokerService broker, Path storeDirectory) {
     if (broker == null) {
       return;
     }
     Path path = broker.getDataDirectoryFile().toPath().toAbsolutePath().resolve("kahadb");
+    try {
+      block(path, storeDirectory);
+    } catch (IOException e) { // where the marker cannot be written, KahaDB cannot write either
+      LOG.warn("Cannot block {} for ActiveMQ's default configuration: {}", path, e.toString());
+    }
+  }
+
+  private static void block(Path path, Path storeDirectory) throws IOException {
     FormerDirectory directory = new FormerDirectory(path);
     if (JournalBlocker.isBlocked(path)) {
       return;

@@ -166,6 +166,15 @@ public final class StoreCopy implements AutoCloseable {
             .map(journals -> "%s in copyFrom has no data. %s".formatted(missing, journals)));
   }
 
+  /** Whether a broker can run on {@code former}: it has data, and is not retired. */
+  public static boolean isUsable(PersistenceAdapter former, BrokerService broker)
+      throws IOException {
+    requireSupported(former);
+    try (FormerSource source = sourceOf(former, broker)) {
+      return source.exists() && !source.isRetired();
+    }
+  }
+
   static boolean isKahaDb(PersistenceAdapter former) {
     return isA(former, KAHADB);
   }
@@ -259,8 +268,8 @@ public final class StoreCopy implements AutoCloseable {
     return due != null;
   }
 
-  /** Retires the source if that is due, and then runs {@code then}. Other callers wait for both. */
-  public synchronized void beforeFirstCommit(Runnable then) throws IOException {
+  /** Retires the source if that is due. Other callers wait for it. */
+  public synchronized void beforeFirstCommit() throws IOException {
     if (due != null) {
       try {
         due.beforeClientCommit();
@@ -268,7 +277,6 @@ public final class StoreCopy implements AutoCloseable {
         LOG.error("Refusing a client's commit. {}", e.getMessage());
         throw e;
       }
-      then.run();
       due = null;
     }
   }

@@ -13,10 +13,10 @@ import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.command.ConsumerInfo;
 
 /**
- * Enlarges the duplicate audit of durable subscriptions, unless a policy sets its size. With
- * priorities, a cursor can get a message from a page and again from its dispatch, and only the
- * audit drops the second. ActiveMQ's tracks 64 producers, or 32 without a policy, which one page
- * can exceed.
+ * Enlarges the duplicate audit of durable subscriptions with priorities, unless their policy sets
+ * its size. Such a cursor can get a message from a page and again from its dispatch, and only the
+ * audit drops the second. ActiveMQ's tracks 64 producers, which one page can exceed. Other
+ * subscriptions keep that size, because a full audit of this one takes about 800 KB.
  */
 public final class DurableAuditSize extends BrokerFilter {
 
@@ -50,8 +50,9 @@ public final class DurableAuditSize extends BrokerFilter {
     PolicyEntry policy =
         policies == null ? null : policies.getEntryFor(subscription.getActiveMQDestination());
     // A policy does not tell its default from the same value set explicitly.
-    if (policy == null
-        || policy.getMaxProducersToAudit() == BaseDestination.MAX_PRODUCERS_TO_AUDIT) {
+    if (policy != null
+        && policy.isPrioritizedMessages()
+        && policy.getMaxProducersToAudit() == BaseDestination.MAX_PRODUCERS_TO_AUDIT) {
       subscription.setMaxProducersToAudit(PRODUCERS);
     }
   }

@@ -25,6 +25,7 @@ import org.apache.activemq.broker.AbstractLocker;
 import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.util.ServiceStopper;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -214,7 +215,10 @@ final class MissingStoreTest extends FaultCase {
   }
 
   @Test
-  void brokerInATestStartsAfreshEachTime() throws Exception {
+  void brokerInATestStartsAfreshEachTime(@TempDir Path earlierTest) throws Exception {
+    moveTo(earlierTest);
+    storeOneMessage();
+    moveTo(directory.resolve("levee"));
     storeOneMessage();
     DurableFiles.deleteTree(adapterDirectory());
     moveTo(directory.resolve("next temporary directory"));

@@ -70,6 +70,7 @@ final class DurableAuditTest extends MemoryCase {
   @CsvSource({",1024", "32,32", "5000,5000"})
   void newAndStoredSubscriptionsTrack1024ProducersUnlessAPolicySetsAnother(
       Integer set, int expected) throws Exception {
+    policy.setPrioritizedMessages(true);
     if (set != null) {
       policy.setMaxProducersToAudit(set);
     }
@@ -84,12 +85,12 @@ final class DurableAuditTest extends MemoryCase {
   }
 
   @Test
-  void aBrokerWithoutPoliciesTracks1024Producers() throws Exception {
-    start();
+  void withoutPrioritiesTheAuditStaysSmall() throws Exception {
+    startBroker();
 
     connect("subscriber").createSession().createDurableSubscriber(EVENTS, "s");
 
-    assertThat(auditedProducers()).isEqualTo(1024);
+    assertThat(auditedProducers()).isEqualTo(64);
   }
 
   private int auditedProducers() throws Exception {

@@ -47,10 +47,11 @@ final class CopyPreconditionsTest extends KahaDbCopyCase {
   @Test
   void aDirectoryThatWasMovedWithoutItsTimesIsTheSame() throws Exception {
     sendBefore("before");
+    adapter.setRetireCopyFrom(false);
     startWithACopyOf(kahaDb());
     assertThat(drain()).containsExactly("before");
     stop();
-    Path journal = directory.resolve("kahadb").resolve("db-1.log.retired");
+    Path journal = directory.resolve("kahadb").resolve("db-1.log");
     Files.setLastModifiedTime(journal, FileTime.from(Instant.now().plusSeconds(60)));
 
     startWithACopyOf(kahaDb());

@@ -130,6 +130,31 @@ final class FirstCommitTest extends MigrationCase {
   }
 
   @Test
+  void volumeWithBothStoresIsExpectedBeforeTheFirstCommit() throws Exception {
+    sendThrough(kahaDb("volume/kahadb"), "old");
+    moveTo(directory.resolve("volume/levee"));
+    adapter.setCopyFrom(kahaDb("volume/kahadb"));
+    start();
+    stop();
+    Files.move(directory.resolve("volume"), directory.resolve(".unmounted"));
+
+    adapter.setCopyFrom(kahaDb("volume/kahadb"));
+    assertThat(refusal()).hasMessageContaining("records that this broker had one");
+  }
+
+  @Test
+  void defaultDirectoryThatCannotBeBlockedRefusesNothing() throws Exception {
+    sendThrough(kahaDb("elsewhere"), "old");
+    Files.createDirectories(kahaDb().getParent());
+    Files.createFile(kahaDb());
+    adapter.setCopyFrom(kahaDb("elsewhere"));
+    start();
+
+    assertThat(drain()).containsExactly("old");
+    assertThat(oldRefusal(kahaDb("elsewhere"))).hasMessageContaining(JournalBlocker.NOTICE);
+  }
+
+  @Test
   void removingCopyFromRetiresTheSource() throws Exception {
     sendThrough(stockKahaDb(), "old");
     migrate();
