@@ -71,7 +71,7 @@ final class MixedVersionsTest {
             if (name.equals(AdapterLog.class.getName())) {
               throw new ClassNotFoundException(name);
             }
-            return name.startsWith("io.levee.") ? findClass(name) : super.loadClass(name);
+            return name.startsWith("io.levee.activemq.") ? findClass(name) : super.loadClass(name);
           }
         }) {
       // It logs only when Spring calls it.
