@@ -85,6 +85,7 @@ public final class SpringTransactions {
     private final PlatformTransactionManager spring;
     private final TransactionStatus status;
     private final NodeTransaction transaction;
+    private final Runnable endObservation;
     private Runnable suspended; // null unless suspended through JTA
 
     SpringScope(
@@ -108,6 +109,7 @@ public final class SpringTransactions {
             spring + " does not use the transactionManager() of a running Narayana.");
       }
       transaction = begun;
+      endObservation = JmsUses.observe();
     }
 
     Runnable suspend() {
@@ -125,7 +127,7 @@ public final class SpringTransactions {
       }
     }
 
-    /** Only a job: other work may have received through JMS, and nothing would repeat it. */
+    /** Only a job: nothing repeats other work, so its sends must wait for its commit. */
     @Override
     public void commitJob() throws Exception {
       resume();
@@ -152,13 +154,19 @@ public final class SpringTransactions {
           throw rollback;
         }
         throw e;
+      } finally {
+        endObservation.run();
       }
     }
 
     @Override
     public void rollback() {
       resume();
-      spring.rollback(status);
+      try {
+        spring.rollback(status);
+      } finally {
+        endObservation.run();
+      }
     }
   }
 }
