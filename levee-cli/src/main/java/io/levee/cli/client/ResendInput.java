@@ -109,17 +109,6 @@ final class ResendInput implements Closeable {
           ScheduledMessage.AMQ_SCHEDULED_CRON,
           ScheduledMessage.AMQ_SCHEDULED_ID);
 
-  private static final String ORIGINAL_TIMESTAMP = "levee_original_timestamp";
-
-  /** The properties that can differ between a message and its dead letter or redelivery. */
-  private static final Set<String> DELIVERY_NOTES =
-      Set.of(
-          ActiveMQMessage.DLQ_DELIVERY_FAILURE_CAUSE_PROPERTY,
-          "originalExpiration",
-          "originalDeliveryMode",
-          "redeliveryDelay",
-          ORIGINAL_TIMESTAMP);
-
   private final Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
   private final FileChannel file;
   private final boolean keepRepeats;
@@ -194,14 +183,12 @@ final class ResendInput implements Closeable {
   }
 
   private static UUID fingerprint(Entry entry) throws IOException {
-    ActiveMQMessage headers = (ActiveMQMessage) entry.message().headers().copy();
-    JmsFields.editProperties(headers, properties -> properties.keySet().removeAll(DELIVERY_NOTES));
-    Bytes content = ContentDigest.of(new JmsMessage(headers, entry.message().content()));
+    Bytes content = ContentDigest.of(entry.message());
     String name =
         String.join(
             "\n",
             entry.source(),
-            headers.getMessageId().toProducerKey(),
+            entry.message().headers().getMessageId().toProducerKey(),
             HexFormat.of().formatHex(content.toArray()));
     return UUID.nameUUIDFromBytes(name.getBytes(UTF_8));
   }
@@ -225,7 +212,7 @@ final class ResendInput implements Closeable {
         origin.put(JmsFields.ORIGINAL_ID, message.headers().getJMSMessageID());
       }
       if (hasTime) {
-        origin.put(ORIGINAL_TIMESTAMP, message.headers().getTimestamp());
+        origin.put(JmsFields.ORIGINAL_TIMESTAMP, message.headers().getTimestamp());
       }
       JmsFields.editProperties(
           message.headers(),

@@ -77,6 +77,33 @@ final class ImportGuardsTest {
     assertThat(records(store())).filteredOn(it -> it.matches(".*\"(body|rawBody)\".*")).hasSize(2);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "dlqDeliveryFailureCause",
+        "originalExpiration",
+        "originalDeliveryMode",
+        "redeliveryDelay"
+      })
+  void aRetriedDeadLetterIsACopyOfItsOriginal(String note) throws IOException {
+    String original = MESSAGE.formatted("'body':'b'");
+    String retried = MESSAGE.formatted("'body':'b','properties':{'" + note + "':1}");
+
+    assertThat(succeed("import", write(root, EXPORT, original, retried, END), store()).err())
+        .containsExactly("Skipped 1 record that the store already had.");
+    assertThat(succeed("import", write(root, retried), store()).err())
+        .containsExactly("Skipped 1 record that the store already had.");
+  }
+
+  @Test
+  void undecodablePropertiesAreComparedAsBytes() throws IOException {
+    String raw = MESSAGE.formatted("'body':'b','rawProperties':'%s'");
+    succeed("import", write(root, raw.formatted("AQ=="), raw.formatted("AQ==")), store());
+
+    assertThat(fail("import", write(root, raw.formatted("Ag==")), store()))
+        .contains("has a different");
+  }
+
   @Test
   void deliveryStateEncodingAndTheOrderOfPropertiesAreNoDifference() throws IOException {
     Path file =

@@ -10,7 +10,9 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import org.apache.activemq.command.ActiveMQMessage;
 
 /** Tells a second copy of a message from another message with the same id. */
 public final class ContentDigest {
@@ -30,10 +32,19 @@ public final class ContentDigest {
           "body",
           RecordReader.STREAMED);
 
+  /** The properties that can differ between a message and its dead letter or redelivery. */
+  private static final Set<String> DELIVERY_NOTES =
+      Set.of(
+          ActiveMQMessage.DLQ_DELIVERY_FAILURE_CAUSE_PROPERTY,
+          "originalExpiration",
+          "originalDeliveryMode",
+          "redeliveryDelay",
+          JmsFields.ORIGINAL_TIMESTAMP);
+
   private ContentDigest() {}
 
   public static Bytes of(JmsMessage message) throws IOException {
-    JsonObject record = JmsFields.write(new JsonObject(), message, "");
+    JsonObject record = JmsFields.write(new JsonObject(), withoutDeliveryNotes(message), "");
     record.fields().keySet().retainAll(JMS_CONTENT);
     record.fields().replaceAll((name, value) -> sorted(value));
     return of(record);
@@ -42,6 +53,17 @@ public final class ContentDigest {
   /** For an application's message. */
   public static Bytes of(Bytes header, RawBody body) throws IOException {
     return of(new JsonObject().put("header", header).body(body));
+  }
+
+  private static JmsMessage withoutDeliveryNotes(JmsMessage message) throws IOException {
+    ActiveMQMessage headers = (ActiveMQMessage) message.headers().copy();
+    try {
+      JmsFields.editProperties(
+          headers, properties -> properties.keySet().removeAll(DELIVERY_NOTES));
+    } catch (IllegalArgumentException undecodable) {
+      return message; // its properties are compared as bytes
+    }
+    return new JmsMessage(headers, message.content());
   }
 
   /** The order of properties, and of a map message's entries, has no meaning. */

@@ -27,6 +27,9 @@ public final class JmsFields {
   /** The property in which a message with a new id keeps its former one. */
   public static final String ORIGINAL_ID = "levee_original_id";
 
+  /** The property in which a resent message keeps its former timestamp. */
+  public static final String ORIGINAL_TIMESTAMP = "levee_original_timestamp";
+
   private final ProducerId importer =
       new ProducerId("ID:levee-import-" + UUID.randomUUID() + ":1:1");
   private final long nowMillis = System.currentTimeMillis();
