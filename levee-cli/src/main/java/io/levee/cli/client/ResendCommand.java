@@ -19,7 +19,9 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.command.ActiveMQMessage;
 import picocli.CommandLine.Command;
@@ -108,7 +110,7 @@ public final class ResendCommand implements Callable<Integer> {
       paramLabel = "N",
       converter = Counts.class,
       description = "Continue an interrupted run at this line of the input.")
-  private int fromLine = 1;
+  private Integer fromLine;
 
   @Option(
       names = "--once",
@@ -125,17 +127,18 @@ public final class ResendCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   private final Set<String> sources = new HashSet<>();
+  private LongPredicate sentBefore = line -> false;
+  private LongConsumer sending = line -> {};
   private long firstLine;
   private String source;
   private boolean anyExpired;
-  private boolean anyToSend;
   private long total;
   private long skipped;
   private long repeated;
 
   @Override
   public Integer call() throws IOException, JMSException, PartialFailureException {
-    firstLine = fromLine;
+    firstLine = fromLine == null ? 1 : fromLine;
     if (once && again) {
       throw new ParameterException(spec.commandLine(), "Specify --once or --again, not both");
     }
@@ -148,21 +151,61 @@ public final class ResendCommand implements Callable<Integer> {
       if (pipe) {
         throw new ParameterException(spec.commandLine(), "--once needs a file, not a pipe");
       }
-      try (SentLines sent = new SentLines(file, target.destination().getQualifiedName())) {
-        long unsent = sent.nextLine();
-        firstLine = Math.max(firstLine, unsent);
+      // The URL is without its password, which a hash would give away to guessing.
+      try (SentLines sent =
+          new SentLines(file, target.destination().getQualifiedName(), target.url())) {
+        sentBefore = sent::has;
+        sending = sent::sending;
         check(input);
-        if (unsent > 1 && !anyToSend) {
-          throw new IOException(
-              "%s was already sent, as %s records. To send every message a second time, add --again."
-                  .formatted(file, sent.path));
-        }
-        if (unsent > fromLine) {
-          output.warn("Continuing at line %d, as %s records.".formatted(unsent, sent.path));
-        }
-        return connectAndSend(input, sent::record);
+        continueAfter(sent, input);
+        return connectAndSend(input, line -> sent.record());
       }
     }
+  }
+
+  /** Refuses a run that has nothing left to send, or that may repeat a run with another URL. */
+  private void continueAfter(SentLines sent, ResendInput input) throws IOException, JMSException {
+    boolean continues = sent.hasAnyFrom((int) firstLine);
+    if (continues) {
+      AtomicLong next = new AtomicLong();
+      forEachUnsent(
+          input,
+          entry -> {
+            if (!entry.repeated() && !(expired == Expired.SKIP && entry.isExpired())) {
+              next.compareAndSet(0, entry.line());
+            }
+          });
+      if (next.get() == 0) {
+        throw new IOException(
+            "%s was already sent%s, as %s records. To send every message a second time, add --again."
+                .formatted(
+                    file, firstLine > 1 ? " from line " + firstLine + " on" : "", sent.path));
+      }
+      firstLine = next.get();
+    }
+    int last = sent.lastWithAnotherUrl();
+    if (fromLine == null && last > 0) {
+      throw new IOException(
+          ("%s records a run up to line %d with another --url. If that is the same broker, use that"
+                  + " URL, or add --from-line %d. If it is another broker, add --from-line 1.")
+              .formatted(sent.path, last, last + 1));
+    }
+    if (continues) {
+      output.warn(
+          "Continuing at line %d, without the lines that %s records as sent."
+              .formatted(firstLine, sent.path));
+    }
+  }
+
+  private long forEachUnsent(ResendInput input, ResendInput.Visitor visitor)
+      throws IOException, JMSException {
+    return input.forEach(
+        firstLine,
+        entry -> {
+          if (!sentBefore.test(entry.line())) {
+            visitor.visit(entry);
+          }
+        });
   }
 
   private int connectAndSend(ResendInput input, LongConsumer progress)
@@ -198,8 +241,8 @@ public final class ResendCommand implements Callable<Integer> {
   private void check(ResendInput input) throws IOException, JMSException {
     try (ProgressBar bar = output.progressBar()) {
       long lastLine =
-          input.forEach(
-              firstLine,
+          forEachUnsent(
+              input,
               entry -> {
                 check(entry);
                 bar.progress("Checking messages", ++total, 0);
@@ -215,8 +258,8 @@ public final class ResendCommand implements Callable<Integer> {
                 .formatted(firstLine, lastLine));
       }
       if (anyExpired && expired == Expired.REFUSE) { // only now are the chosen copies known
-        input.forEach(
-            firstLine,
+        forEachUnsent(
+            input,
             entry -> {
               requireUnexpired(entry);
               bar.progress("Checking expirations", entry.line(), lastLine);
@@ -243,7 +286,6 @@ public final class ResendCommand implements Callable<Integer> {
               .formatted(source, entry.line(), entry.source()));
     }
     anyExpired |= entry.isExpired();
-    anyToSend |= !entry.repeated() && !(expired == Expired.SKIP && entry.isExpired());
   }
 
   private void requireUnexpired(ResendInput.Entry entry) throws IOException {
@@ -258,8 +300,8 @@ public final class ResendCommand implements Callable<Integer> {
   private int send(ResendInput input, BatchSender sender) throws PartialFailureException {
     Stopwatch watch = new Stopwatch();
     try (ProgressBar bar = output.progressBar()) {
-      input.forEach(
-          firstLine,
+      forEachUnsent(
+          input,
           entry -> {
             if (expired == Expired.SKIP && entry.isExpired()) {
               skipped++;
@@ -300,6 +342,7 @@ public final class ResendCommand implements Callable<Integer> {
     ActiveMQMessage headers = entry.message().headers();
     long expiration = headers.getExpiration();
     requireUnexpired(entry);
+    sending.accept(entry.line());
     if (!entry.isExpired()) {
       long left = expiration <= 0 ? 0 : expiration - entry.readAt();
       sender.send(entry.line(), entry.message().join(), left);

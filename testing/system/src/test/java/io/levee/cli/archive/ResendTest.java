@@ -303,6 +303,67 @@ final class ResendTest {
   }
 
   @Test
+  void anotherBrokerIsRefusedUntilTheFirstLineIsNamed() throws Exception {
+    Path file = copiesAroundACommit(0);
+    resendUntilRefused(file, "skip");
+    try (TestBroker other =
+        archivingTo(root.resolve("archive2"), root.resolve("levee2"))
+            .with(service -> service.setBrokerName("other"))
+            .start()) {
+      Levee.Result refused = Levee.run("resend", file, "--queue", "q", "--url", other.url());
+      assertThat(refused.status()).isEqualTo(Exit.FAILED);
+      assertThat(refused.err())
+          .singleElement()
+          .asString()
+          .contains("another --url", "--from-line 101.", "--from-line 1.");
+      assertThat(drain(other, "q")).isEmpty();
+
+      assertThat(
+              Levee.run("resend", file, "--queue", "q", "--url", other.url(), "--from-line", 1)
+                  .status())
+          .isZero();
+      assertThat(drain(other, "q")).hasSize(102);
+    }
+    assertThat(resend(file, "--from-line", 1).status()).isZero();
+    assertThat(drain(broker, "q")).hasSize(102);
+    assertThat(Path.of(file + ".sent")).content().matches("[-0-9a-f \n]+");
+  }
+
+  @Test
+  void aCompleteRunWithAnotherUrlIsNotCalledSent() throws Exception {
+    Path file = write("{'destination':'a','body':'x'}");
+    assertThat(
+            Levee.run("resend", file, "--queue", "q", "--url", "failover:(" + broker.url() + ")")
+                .status())
+        .isZero();
+
+    assertThat(resend(file).err())
+        .singleElement()
+        .asString()
+        .contains("another --url")
+        .doesNotContain("already sent");
+    assertThat(drainTexts(broker, "q")).containsExactly("x");
+  }
+
+  @Test
+  void skippedLinesAreNotRecordedAsSent() throws Exception {
+    String line = "{'destination':'a','body':'%d','expiration':%d}";
+    Path file =
+        write(
+            IntStream.rangeClosed(1, 5)
+                .mapToObj(n -> line.formatted(n, n == 4 ? 1000 : 0))
+                .toArray(String[]::new));
+
+    assertThat(resend(file, "--from-line", 3, "--expired", "skip").status()).isZero();
+    assertThat(drainTexts(broker, "q")).containsExactly("3", "5");
+    assertThat(resend(file, "--expired", "skip").status()).isZero();
+    assertThat(drainTexts(broker, "q")).containsExactly("1", "2");
+    assertThat(resend(file, "--expired", "renew").status()).isZero();
+    assertThat(drainTexts(broker, "q")).containsExactly("4");
+    assertThat(resend(file).err()).singleElement().asString().contains("was already sent");
+  }
+
+  @Test
   void aRecordWithoutADestinationAppliesToAll() throws Exception {
     Path file = write("{'destination':'a','body':'1'}", "{'destination':'a','body':'2'}");
     CRC32C checksum = new CRC32C();
