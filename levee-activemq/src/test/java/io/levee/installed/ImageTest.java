@@ -94,6 +94,38 @@ final class ImageTest {
     assertThat(home.resolve("conf/activemq.xml")).hasContent(own);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "login | <simpleAuthenticationPlugin/> | <bean class='com.example.Clock'/>",
+        "login | <simpleAuthenticationPlugin/> | <import resource='more.xml'/>",
+        "login | <simpleAuthenticationPlugin/> | <entry key='jmx.remote.x.password.file'/>",
+        "login | <simpleAuthenticationPlugin/> | <simpleAuthenticationPlugin anonymousAccessAllowed='true'/>",
+        "TLS | <transportConnector uri='ssl://h:1'/> | <transportConnector uri='${URI:tcp://h:1}'/>",
+        "TLS | <sslContext/><transportConnector uri='ssl://h:1'/> | <sslContext/>",
+        " | <simpleAuthenticationPlugin/> | <simpleAuthenticationPlugin anonymousAccessAllowed='false'/>",
+        " | <simpleAuthenticationPlugin/> | <bean class='org.apache.activemq.security.JaasAuthenticationPlugin'/>",
+        " | <simpleAuthenticationPlugin anonymousAccessAllowed='true'/> | <simpleAuthenticationPlugin anonymousAccessAllowed='true'/>",
+        " | <bean class='com.example.Gatekeeper'/> | <bean class='com.example.Gatekeeper'/>",
+        " | <bean class='com.example.Gatekeeper'/> | <simpleAuthenticationPlugin/>",
+        " | <transportConnector uri='ssl://h:1'/> | <transportConnector uri='${URI:ssl://h:1}'/>"
+      })
+  void aReplacementNeedsAsSureASignAsTheOriginal(String lacks, String old, String replacement)
+      throws Exception {
+    String sample = Files.readString(home.resolve("conf/activemq-levee.xml"));
+    Path config = home.resolve("conf/activemq.xml");
+    Files.writeString(config, sample.replace("</broker>", old + "</broker>"));
+    terminal.output(PREPARE);
+    Files.writeString(config, sample.replace("</broker>", replacement + "</broker>"));
+
+    if (lacks == null) {
+      assertThat(terminal.output(RUN)).endsWith("start xbean:activemq.xml\n");
+    } else {
+      assertThat(refusal(RUN)).contains("has no " + lacks);
+    }
+  }
+
   @Test
   void theBuildFailsRatherThanDropWhatTheBaseImageHas(@TempDir Path base) throws Exception {
     String prepare = "ACTIVEMQ_HOME='%s' ACTIVEMQ_CONF='%<s/conf' ".formatted(base);
