@@ -5,8 +5,8 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.engine.directory.Mount;
 import java.io.IOException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ final class StoreRecords {
   private record Entry(Place place, Path store, Path mount) {
 
     boolean isUnmounted() throws IOException {
-      return !mountOf(mount).equals(mount);
+      return !Mount.pointOf(mount).equals(mount);
     }
 
     /** Whether the store is deleted, or in a temporary directory of its own, as in a test. */
@@ -149,7 +149,7 @@ final class StoreRecords {
         entries.add(
             whole
                 ? new Entry(place, absolute(lines.get(0)), absolute(lines.get(1)))
-                : new Entry(place, store, mountOf(store)));
+                : new Entry(place, store, Mount.pointOf(store)));
       }
     }
     return entries;
@@ -163,8 +163,8 @@ final class StoreRecords {
   void write() {
     for (Place place : places) {
       try {
-        Path mount = mountOf(store);
-        if (place.forVolume() && mount.equals(mountOf(place.file()))) {
+        Path mount = Mount.pointOf(store);
+        if (place.forVolume() && mount.equals(Mount.pointOf(place.file()))) {
           Files.deleteIfExists(place.file());
         } else {
           replace(place, store + "\n" + mount + "\n");
@@ -190,22 +190,5 @@ final class StoreRecords {
       Files.move(next, file, ATOMIC_MOVE);
       DurableFiles.sync(file.getParent());
     }
-  }
-
-  /** The mount point of {@code path}, or of its nearest parent that exists. */
-  private static Path mountOf(Path path) throws IOException {
-    Path mount = path;
-    while (mount.getParent() != null && !Files.exists(mount)) {
-      mount = mount.getParent();
-    }
-    if (!Files.exists(mount)) {
-      return mount; // a missing drive, on which no store can be created
-    }
-    mount = mount.toRealPath();
-    FileStore disk = Files.getFileStore(mount);
-    while (mount.getParent() != null && Files.getFileStore(mount.getParent()).equals(disk)) {
-      mount = mount.getParent();
-    }
-    return mount;
   }
 }

@@ -486,7 +486,7 @@ public final class StoreCopy implements AutoCloseable {
         }
         source.retire(checksum, storeDirectory);
       }
-      StockDirectory.block(broker, storeDirectory);
+      OtherDirectories.block(broker, storeDirectory);
       new UnusedCopy(storeDirectory).end();
     } catch (Exception e) {
       throw cannotRetire(e instanceof FileSystemException ? e + "." : e.getMessage(), e);

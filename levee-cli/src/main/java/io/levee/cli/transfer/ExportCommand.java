@@ -346,7 +346,7 @@ public final class ExportCommand implements Callable<Integer> {
               + attribute(PlainText.of(Path.of(report.target(), KahaDbExport.SCHEDULER).toString()))
               + "\"");
       out.println(
-          "Retired the Levee store: no broker starts on it. To give this rollback up, delete "
+          "Retired the Levee store: no broker starts on it. Until a broker has used the export, you can give this rollback up: delete the export and "
               + PlainText.of(report.retired()));
     } else if (kahaDb != null) {
       out.println("No store was retired, so the source can deliver the same messages.");

@@ -477,7 +477,9 @@ final class DelayedJobsTest {
 
     assertThat(succeed("purge", source(), "work", "--dry-run").out())
         .containsExactly(
-            "Would delete 3 messages from queue://work.", "  including 2 delayed jobs");
+            "Would delete 3 messages from queue://work.",
+            "  including 2 delayed jobs",
+            "The store has no archive, so the deletion is final.");
     JsonNode result = json("purge", source(), "work", "--yes", "--json");
 
     assertThat(result.get("changed").asLong()).isEqualTo(3);

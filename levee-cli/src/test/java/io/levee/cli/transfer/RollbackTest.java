@@ -51,7 +51,7 @@ final class RollbackTest {
     String id = field(succeed("backup", data, root.resolve("backup"), "--json"), "storeId");
 
     assertThat(succeed("export", data.resolve("store"), "--kahadb", kahaDb).text())
-        .contains("Retired the Levee store", "delete " + marker);
+        .contains("Retired the Levee store", "delete the export and " + marker);
 
     assertThat(Files.readString(marker)).isEqualTo(kahaDb + "\n");
     assertThat(Files.readString(kahaDb.resolve(EXPORTED_FROM_FILE))).isEqualTo(id + "\n");

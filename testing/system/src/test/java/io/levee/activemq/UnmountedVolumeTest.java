@@ -125,6 +125,13 @@ final class UnmountedVolumeTest {
   }
 
   @Test
+  void bindMountFromTheSameFileSystemCounts() throws IOException {
+    unmount();
+
+    refusalNamesTheMount("installed");
+  }
+
+  @Test
   void storeBeneathTheMountIsRefusedButARestoreThereStarts() throws IOException {
     assertThat(start("installed")).contains("result: started");
     Launcher.of("cp", "-a", volume + "/.", root.resolve("disk").toString()).run();

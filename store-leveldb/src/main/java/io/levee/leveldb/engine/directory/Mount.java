@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -67,10 +68,7 @@ public record Mount(String type, List<String> options) {
       return new Mount(real.toString().startsWith("\\\\") ? "smb" : "local", List.of());
     }
     // A FileStore has no options, and reports an automounter instead of what it has mounted.
-    Optional<Mount> listed =
-        Files.isReadable(TABLE)
-            ? find(new String(Files.readAllBytes(TABLE), UTF_8), real.toString())
-            : Optional.empty();
+    Optional<Mount> listed = find(table(), real.toString());
     if (listed.isPresent()) {
       return listed.get();
     }
@@ -78,6 +76,31 @@ public record Mount(String type, List<String> options) {
       real = real.getParent();
     }
     return new Mount(Files.getFileStore(real).type(), List.of());
+  }
+
+  /** The mount point of {@code path}, or of its nearest parent that exists. */
+  public static Path pointOf(Path path) throws IOException {
+    Path point = path.toAbsolutePath();
+    while (point.getParent() != null && !Files.exists(point)) {
+      point = point.getParent();
+    }
+    if (!Files.exists(point)) {
+      return point; // a missing drive
+    }
+    point = point.toRealPath();
+    // Only the table shows a bind mount from the same file system.
+    List<String> listed = table().lines().map(line -> unescape(line.split(" ", -1)[1])).toList();
+    FileStore disk = Files.getFileStore(point);
+    while (point.getParent() != null
+        && !listed.contains(point.toString())
+        && Files.getFileStore(point.getParent()).equals(disk)) {
+      point = point.getParent();
+    }
+    return point;
+  }
+
+  private static String table() throws IOException {
+    return Files.isReadable(TABLE) ? new String(Files.readAllBytes(TABLE), UTF_8) : "";
   }
 
   /** The deepest mount above {@code path} in a table of fstab's format; of equal ones, the last. */

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.XaBrokerCase;
+import io.levee.testkit.process.Launcher;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
+import jakarta.jms.Message;
 import jakarta.jms.Session;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
@@ -14,9 +16,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Enumeration;
+import java.util.List;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
+import org.apache.activemq.ScheduledMessage;
+import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -28,6 +33,13 @@ import org.junit.jupiter.params.provider.ValueSource;
  * With default settings, KahaDB stays usable until a client commits, and is retired before that.
  */
 final class FirstCommitTest extends MigrationCase {
+
+  private boolean scheduler;
+
+  @Override
+  void configure(BrokerService service) {
+    service.setSchedulerSupport(scheduler);
+  }
 
   private Path kahaDb() {
     return directory.resolve("data/kahadb");
@@ -152,6 +164,36 @@ final class FirstCommitTest extends MigrationCase {
 
     assertThat(drain()).containsExactly("old");
     assertThat(oldRefusal(kahaDb("elsewhere"))).hasMessageContaining(JournalBlocker.NOTICE);
+  }
+
+  @Test
+  void oldJobsCannotFireOnAnotherKahaDb() throws Exception {
+    scheduler = true;
+    startOld(stockKahaDb());
+    inSession(
+        session -> {
+          Message job = session.createMessage();
+          job.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 3_600_000);
+          session.createProducer(QUEUE).send(job);
+        });
+    stopOld();
+    broker.setSchedulerSupport(true);
+    migrate();
+    send("new");
+    stop();
+    broker.setSchedulerSupport(true);
+    migrate();
+    assertThat(broker.getJobSchedulerStore().getJobScheduler("JMS").getAllJobs()).hasSize(1);
+    stop();
+
+    assertThat(oldRefusal(kahaDb("rolled-back"))).hasStackTraceContaining(JournalBlocker.NOTICE);
+
+    for (String old : List.of("data/kahadb", "data/fault/scheduler")) {
+      String undo = documented("Undo the retirement", "sh").replace("data/kahadb", old);
+      Launcher.of("sh", "-ec", undo).directory(directory).run();
+    }
+    assertThat(startOld(stockKahaDb()).getJobSchedulerStore().getJobScheduler("JMS").getAllJobs())
+        .hasSize(1);
   }
 
   @Test
