@@ -16,11 +16,6 @@ interface Demarcation {
     /** Throws what {@link TransactionManager#commit} throws, or a callback after the commit. */
     void commit() throws Exception;
 
-    /** Commits a job, which is repeated unless this succeeds. */
-    default void commitJob() throws Exception {
-      commit();
-    }
-
     /** Rolls back the thread's transaction, if it has one. */
     void rollback() throws SystemException;
   }

@@ -85,7 +85,6 @@ public final class SpringTransactions {
     private final PlatformTransactionManager spring;
     private final TransactionStatus status;
     private final NodeTransaction transaction;
-    private final Runnable endObservation;
     private Runnable suspended; // null unless suspended through JTA
 
     SpringScope(
@@ -109,7 +108,6 @@ public final class SpringTransactions {
             spring + " does not use the transactionManager() of a running Narayana.");
       }
       transaction = begun;
-      endObservation = JmsUses.observe();
     }
 
     Runnable suspend() {
@@ -125,16 +123,6 @@ public final class SpringTransactions {
         suspended.run();
         suspended = null;
       }
-    }
-
-    /** Only a job: nothing repeats other work, so its sends must wait for its commit. */
-    @Override
-    public void commitJob() throws Exception {
-      resume();
-      if (TransactionSynchronizationManager.isSynchronizationActive()) {
-        TransactionSynchronizationManager.registerSynchronization(new EarlyJmsCommit(transaction));
-      }
-      commit();
     }
 
     @Override
@@ -154,19 +142,13 @@ public final class SpringTransactions {
           throw rollback;
         }
         throw e;
-      } finally {
-        endObservation.run();
       }
     }
 
     @Override
     public void rollback() {
       resume();
-      try {
-        spring.rollback(status);
-      } finally {
-        endObservation.run();
-      }
+      spring.rollback(status);
     }
   }
 }

@@ -230,7 +230,7 @@ final class XaTransactor implements Transactor {
     boolean timedOut = transaction.isRolledBack();
     try {
       try {
-        scope.commitJob();
+        scope.commit();
       } catch (RuntimeException | Error e) {
         if (!transaction.isCommitted() || e instanceof OutOfMemoryError) {
           throw e;

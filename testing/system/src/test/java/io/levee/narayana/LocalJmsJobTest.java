@@ -4,19 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.arjuna.ats.jta.common.jtaPropertyManager;
-import io.levee.store.QueueHandler;
 import io.levee.store.topic.Settlement;
 import jakarta.jms.JMSException;
-import jakarta.jms.Message;
 import jakarta.jms.TextMessage;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.Synchronization;
-import java.lang.reflect.Proxy;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import javax.transaction.xa.XAException;
-import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerPluginSupport;
@@ -30,7 +23,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.jms.connection.CachingConnectionFactory;
 import org.springframework.jms.core.JmsTemplate;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -96,107 +88,6 @@ final class LocalJmsJobTest extends XaConsumerCase {
     assertSent(sender);
     assertThat(attempts).containsExactly(1, 2);
     assertCommitted(1);
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"handler", "listener", "flush"})
-  void aJobThatIsASpringTransactionCommitsItsSendsFirst(String sender) throws Exception {
-    narayana.close();
-    startNarayana();
-    try {
-      aJobIsRepeatedIfItsLocalCommitFails(sender);
-    } finally {
-      useTheDefault();
-    }
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"template", "cached", "callback"})
-  void aJobWhoseCommitFailsReceivesAgain(String receiver) throws Exception {
-    mail("input");
-    jms.setReceiveTimeout(5_000);
-    JmsTemplate replies =
-        new JmsTemplate(new ActiveMQConnectionFactory(broker.getVmConnectorURI()));
-    replies.setSessionTransacted(true);
-    CachingConnectionFactory cache = new CachingConnectionFactory(jms.getConnectionFactory());
-    if (receiver.equals("cached")) {
-      jms.setConnectionFactory(cache);
-    }
-    List<Object> received = new CopyOnWriteArrayList<>();
-
-    asSpringTransaction(
-        (job, tx) -> {
-          received.add(
-              receiver.equals("callback") ? receiveInCallback() : jms.receiveAndConvert("mails"));
-          replies.convertAndSend("replies", "reply");
-          if (received.size() == 1) {
-            narayana.transactionManager().getTransaction().enlistResource(refusingToPrepare());
-          }
-          return writeBoth(tx);
-        });
-    cache.destroy();
-
-    assertThat(received).containsExactly("input", "input");
-    assertSent();
-    assertThat(broker.getDestination(new ActiveMQQueue("replies")).browse()).hasSize(2);
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aJobThatSendsAndReceivesInOneSessionFailsAndLosesNeither(boolean sendsFirst)
-      throws Exception {
-    mail("input");
-    jms.setReceiveTimeout(5_000);
-    List<Object> received = new CopyOnWriteArrayList<>();
-
-    asSpringTransaction(
-        (job, tx) -> {
-          if (sendsFirst) {
-            mail("reply");
-          }
-          received.add(jms.receiveAndConvert("mails"));
-          if (!sendsFirst) {
-            mail("reply");
-          }
-          return writeBoth(tx);
-        });
-
-    assertThat(received).containsExactly("input", "input", "input");
-    assertSent("input");
-    assertThat(database.rows()).isZero();
-  }
-
-  private void asSpringTransaction(QueueHandler handler) throws Exception {
-    narayana.close();
-    startNarayana();
-    try {
-      start(THREE_ATTEMPTS, handler).drain();
-    } finally {
-      useTheDefault();
-    }
-  }
-
-  private String receiveInCallback() {
-    return jms.execute(
-        session -> {
-          Message message = session.createConsumer(session.createQueue("mails")).receive(5_000);
-          return message instanceof TextMessage text ? text.getText() : null;
-        },
-        true);
-  }
-
-  private static XAResource refusingToPrepare() {
-    return (XAResource)
-        Proxy.newProxyInstance(
-            LocalJmsJobTest.class.getClassLoader(),
-            new Class<?>[] {XAResource.class},
-            (proxy, method, arguments) ->
-                switch (method.getName()) {
-                  case "prepare" -> throw new XAException(XAException.XA_RBROLLBACK);
-                  case "equals", "isSameRM", "setTransactionTimeout" -> false;
-                  case "hashCode", "getTransactionTimeout" -> 0;
-                  default -> null;
-                });
   }
 
   @Test
