@@ -10,6 +10,7 @@ import io.levee.compatibility.Resources;
 import io.levee.leveldb.StoreArchive;
 import io.levee.leveldb.archive.ArchiveReport;
 import io.levee.store.ProgressListener;
+import io.levee.store.StoreException;
 import io.levee.system.Setups;
 import io.levee.system.TestBroker;
 import io.levee.system.TestCluster;
@@ -98,7 +99,8 @@ final class BrokerUpgradeTest {
       leaveBacklog(kahaDb);
     }
     try (TestBroker old = onBaseline(migrating())) {
-      await().until(this::hasBase);
+      // Until its first file is complete, the directory is no archive.
+      await().ignoreException(StoreException.class).until(this::hasBase);
       workAndEnd(old, killed);
     }
     assertThat(data().resolve("kahadb/db-1.log")).isRegularFile();
