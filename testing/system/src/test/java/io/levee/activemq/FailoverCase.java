@@ -102,6 +102,7 @@ public abstract class FailoverCase {
   public final void startReplicated() throws Exception {
     LeveePersistenceAdapter node = levee();
     node.setDirectory(directory.resolve("replica").toFile());
+    node.setCreateIfMissing(true); // also beside the single broker's store
     node.setNodeId("a");
     node.setPeers("a=127.0.0.1:" + replicationPort);
     start(node);

@@ -15,6 +15,7 @@ import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -175,6 +176,10 @@ final class FullHeapTest {
 
   private static BrokerService start(Path directory) throws Exception {
     BrokerService broker = create(directory);
+    if (Files.exists(directory.resolve("archive"))) {
+      ((LeveePersistenceAdapter) broker.getPersistenceAdapter())
+          .setArchiveDirectory(directory.resolve("archive").toString());
+    }
     broker.start();
     return broker;
   }

@@ -177,7 +177,7 @@ final class StartFaultsTest extends FaultCase {
     Files.write(adapterDirectory().resolve("broker"), new byte[] {(byte) 0xff, 0x1b, 'x'});
     adapter.setOtherBroker("refuse");
 
-    assertThat(refusal()).hasStackTraceContaining("?x', not to 'fault'");
+    assertThat(refusal()).hasStackTraceContaining("\\u001bx', not to 'fault'");
 
     assertNothingIsLost();
     assertThat(adapterDirectory().resolve("broker")).hasContent("fault");
