@@ -137,14 +137,7 @@ public final class StoreLifecycle {
   public Broker guardMigration(Broker next) {
     return handle.current().isPresent() && migration == null
         ? next
-        : new FirstCommitFilter(next, this::beforeClientCommit);
-  }
-
-  private void beforeClientCommit() throws IOException {
-    StoreCopy copy = migration;
-    if (copy != null && copy.awaitsFirstCommit()) {
-      copy.beforeFirstCommit();
-    }
+        : new FirstCommitFilter(next, () -> migration);
   }
 
   /** Uses the open store of a cluster's leader. {@code failures} hears of lasting failures. */

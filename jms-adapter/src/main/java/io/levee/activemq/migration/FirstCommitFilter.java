@@ -3,6 +3,7 @@ package io.levee.activemq.migration;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.apache.activemq.advisory.AdvisorySupport;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
@@ -26,22 +27,25 @@ import org.apache.activemq.command.TransactionId;
  */
 public final class FirstCommitFilter extends BrokerFilter {
 
-  /** Runs before a commit, and throws to refuse it. */
-  public interface Listener {
-    void beforeClientCommit() throws IOException;
-  }
-
-  private final Listener listener;
+  private final Supplier<StoreCopy> migration;
   private final Set<ConsumerId> browsers = ConcurrentHashMap.newKeySet();
 
-  public FirstCommitFilter(Broker next, Listener listener) {
+  /** {@code migration} supplies null if there is none. */
+  public FirstCommitFilter(Broker next, Supplier<StoreCopy> migration) {
     super(next);
-    this.listener = listener;
+    this.migration = migration;
+  }
+
+  /** Asked first, so that it is all that a message costs afterwards. */
+  private boolean isDue() {
+    StoreCopy copy = migration.get();
+    return copy != null && copy.awaitsFirstCommit();
   }
 
   private void announce(ConnectionContext context) throws IOException {
-    if (context != null && context.getConnection() != null) {
-      listener.beforeClientCommit();
+    StoreCopy copy = migration.get();
+    if (copy != null && isDue() && context != null && context.getConnection() != null) {
+      copy.beforeFirstCommit();
     }
   }
 
@@ -52,7 +56,7 @@ public final class FirstCommitFilter extends BrokerFilter {
 
   @Override
   public void send(ProducerBrokerExchange exchange, Message message) throws Exception {
-    if (!message.isInTransaction() && isStored(message.getDestination())) {
+    if (isDue() && !message.isInTransaction() && isStored(message.getDestination())) {
       announce(exchange.getConnectionContext());
     }
     super.send(exchange, message);
@@ -60,7 +64,8 @@ public final class FirstCommitFilter extends BrokerFilter {
 
   @Override
   public void acknowledge(ConsumerBrokerExchange exchange, MessageAck ack) throws Exception {
-    if (!ack.isInTransaction()
+    if (isDue()
+        && !ack.isInTransaction()
         && !ack.isDeliveredAck()
         && !ack.isRedeliveredAck()
         && isStored(ack.getDestination())

@@ -58,6 +58,10 @@ public final class StoreCopy implements AutoCloseable {
           "org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter",
           "org.apache.activemq.store.kahadb.MultiKahaDBPersistenceAdapter");
 
+  private interface Step {
+    void run() throws IOException;
+  }
+
   private final BrokerStores stores;
   private final BrokerService broker;
   private final StoredJobSchedulers jobs;
@@ -66,7 +70,7 @@ public final class StoreCopy implements AutoCloseable {
   private FormerSource source;
 
   /** What must precede the first commit of a client; null if nothing is left. */
-  private volatile FirstCommitFilter.Listener due;
+  private volatile Step due;
 
   /**
    * A copy into {@code stores} and {@code jobs}.
@@ -264,15 +268,15 @@ public final class StoreCopy implements AutoCloseable {
   }
 
   /** Whether {@link #beforeFirstCommit} has work to do. */
-  public boolean awaitsFirstCommit() {
+  boolean awaitsFirstCommit() {
     return due != null;
   }
 
   /** Retires the source if that is due. Other callers wait for it. */
-  public synchronized void beforeFirstCommit() throws IOException {
+  synchronized void beforeFirstCommit() throws IOException {
     if (due != null) {
       try {
-        due.beforeClientCommit();
+        due.run();
       } catch (IOException e) {
         LOG.error("Refusing a client's commit. {}", e.getMessage());
         throw e;
