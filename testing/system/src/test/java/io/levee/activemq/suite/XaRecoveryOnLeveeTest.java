@@ -17,7 +17,9 @@ public class XaRecoveryOnLeveeTest extends XARecoveryBrokerTest {
   @Override
   protected void configureBroker(BrokerService broker) throws Exception {
     super.configureBroker(broker);
-    broker.setPersistenceAdapter(new LeveePersistenceAdapter());
+    LeveePersistenceAdapter levee = new LeveePersistenceAdapter();
+    levee.setAllowJmxAdmin(true); // testPreparedJmxView completes branches through JMX
+    broker.setPersistenceAdapter(levee);
   }
 
   /** The test's unsubscribe names no connection, unlike a client's. A 6.3.3 broker refuses that. */
