@@ -50,7 +50,9 @@ final class TransferClient implements AutoCloseable {
       BrokerSetups.logTopic(LOGGED).apply(service);
     }
     broker =
-        TestBroker.levee(data.resolveSibling("broker-data")).storeIn(data).start(service, adapter);
+        TestBroker.levee(data.resolveSibling(data.getFileName() + "-broker"))
+            .storeIn(data)
+            .start(service, adapter);
     connection = (ActiveMQConnection) broker.connect("jms.clientID=" + CLIENT);
   }
 
