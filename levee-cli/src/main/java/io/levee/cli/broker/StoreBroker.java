@@ -1,5 +1,6 @@
 package io.levee.cli.broker;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.util.stream.Collectors.joining;
 
 import io.levee.activemq.LeveePersistenceAdapter;
@@ -163,12 +164,18 @@ final class StoreBroker implements RunnableBroker {
     }
     // Only the store: an archive beside it does not count, and its disk may hang.
     Path store = settings.directory().resolve(BrokerLayout.STORE);
-    try (Stream<Path> files =
-        Files.isDirectory(store) ? Files.walk(store.toRealPath()) : Stream.empty()) {
-      // Not Files.size: another broker may have the store yet, and deletes files meanwhile.
-      long stored = files.map(Path::toFile).filter(File::isFile).mapToLong(File::length).sum();
-      return Math.min(ACTIVEMQ_STORE_LIMIT_BYTES, stored + usableBytes);
-    }
+    long stored = Files.isDirectory(store) ? bytesIn(store.toRealPath().toFile()) : 0;
+    return Math.min(ACTIVEMQ_STORE_LIMIT_BYTES, stored + usableBytes);
+  }
+
+  /** Not {@code Files.walk}, which fails on a file that the active broker deletes meanwhile. */
+  static long bytesIn(File directory) {
+    return Stream.ofNullable(directory.listFiles())
+        .flatMap(Stream::of)
+        .mapToLong(
+            file ->
+                Files.isDirectory(file.toPath(), NOFOLLOW_LINKS) ? bytesIn(file) : file.length())
+        .sum();
   }
 
   /** Where clients connect to. */
