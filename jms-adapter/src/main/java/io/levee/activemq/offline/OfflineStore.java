@@ -4,6 +4,7 @@ import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.migration.CopySelector;
 import io.levee.activemq.repair.JmsNameResolver;
+import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.store.MessageStore;
 import io.levee.store.NameResolver;
@@ -23,6 +24,11 @@ public final class OfflineStore {
   /** Returns a new converter between stored messages and the broker's. */
   public JmsMessages newMessageCodec() {
     return new JmsMessages(store);
+  }
+
+  /** Returns what addresses the messages of one commit to their targets. */
+  public MessageCopies newMessageCopies() {
+    return new MessageCopies(store);
   }
 
   /** Opens the jobs of {@code scheduler}. Keep the result: its first new job costs an fsync. */
