@@ -7,6 +7,8 @@ import io.levee.faults.cluster.Brokers;
 import io.levee.faults.cluster.Brokers.Shape;
 import io.levee.faults.cluster.edit.EditFault;
 import io.levee.faults.cluster.edit.Edits;
+import io.levee.faults.cluster.edit.LetterFault;
+import io.levee.faults.cluster.edit.Letters;
 import io.levee.faults.cluster.fault.BrokerFault;
 import io.levee.faults.cluster.fault.FsyncCount;
 import io.levee.faults.cluster.load.Queues;
@@ -215,6 +217,14 @@ public final class Campaigns {
   private void traffic() {
     edit("online-edit", "SIGKILL of the leader or the command during an edit", Shape.CLUSTER);
     edit("online-edit-single", "the same on one broker without replication", Shape.SINGLE);
+    row("dead-letters", 60, "SIGKILL during dead letters, parking and retries", Letters::brokers)
+        .workload(Letters::new)
+        .options(Letters.TOPOLOGY)
+        .faults(LetterFault.values())
+        .checks(Progress.EVENTUALLY, Delivery.CHECK)
+        .checks(BrokerCheck.values())
+        .needs(Need.LEVEE_COMMAND)
+        .series(50, 1, 1);
     network("network", "SIGKILL of the leaders of two bridged groups in turn", false);
     network("network-audit", "the same with auditNetworkProducers", true);
     delivery("broker-restarts", 200, "clean restarts under competing consumers", Shape.SINGLE)

@@ -20,6 +20,8 @@ public enum Finding {
   EARLY,
   /** A healthy message is in a dead-letter queue. */
   DEAD_LETTERED,
+  /** A message was delivered again without {@code JMSRedelivered}. */
+  UNMARKED,
   /** A prepared branch or a logged decision outlasts recovery, or has a heuristic outcome. */
   IN_DOUBT,
   /** A former owner or leader confirmed a commit, or keeps running. */

@@ -93,7 +93,7 @@ public final class Edits extends QueueClients {
         };
     startSender(url(), List.of(ORDERS), 10, slowly);
     startReceiver(url(), ORDERS, slowly);
-    burst(url(), ORDERS, BURST);
+    burst(url(), List.of(ORDERS), BURST);
   }
 
   private String url() throws IOException {
@@ -105,19 +105,26 @@ public final class Edits extends QueueClients {
   /** Adds a backlog for the next edit, and returns that edit. */
   Edit prepareNext() throws Exception {
     Edit edit = CYCLE.get(edits++ % CYCLE.size());
-    burst(url(), edit == Edit.PURGE ? SCRATCH : ORDERS, edit == Edit.PURGE ? 4 * BURST : BURST);
+    burst(
+        url(),
+        List.of(edit == Edit.PURGE ? SCRATCH : ORDERS),
+        edit == Edit.PURGE ? 4 * BURST : BURST);
     return edit;
   }
 
   ChildProcess launch(Edit edit, TestBroker broker) throws IOException {
+    return levee(run, broker, edit.words, "--online", "--yes");
+  }
+
+  /** Starts the command, with the broker's directory for the word {@code DIR}. */
+  static ChildProcess levee(Run run, TestBroker broker, List<String> words, String... more)
+      throws IOException {
     return Launcher.jdkTool("java")
         .arguments("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
         .arguments("-jar", Need.commandJar().toString())
         .arguments(
-            edit.words.stream()
-                .map(word -> word.replace("DIR", broker.directory().toString()))
-                .toList())
-        .arguments("--online", "--yes")
+            words.stream().map(word -> word.replace("DIR", broker.directory().toString())).toList())
+        .arguments(more)
         .outputTo(run.directory().resolve("command.log"))
         .start();
   }

@@ -100,26 +100,40 @@ public abstract class QueueClients implements Workload {
     return Client.commit(session);
   }
 
+  /** Ends a receiver's transaction, which has begun in the history. */
+  protected Event process(String client, String transaction, Session session, List<Item> items)
+      throws JMSException, InterruptedException {
+    return commit(session);
+  }
+
+  /** Returns a message's time to live in milliseconds, or 0 if it never expires. */
+  protected long timeToLive(long sequence) {
+    return 0;
+  }
+
   /** Starts a client that sends to the queues in turn. With a size of 0 it has no transactions. */
   protected final void startSender(String url, List<String> queues, int transactionSize, Gate gate)
       throws JMSException, InterruptedException {
-    LongFunction<String> inTurn = sequence -> queues.get((int) (sequence % queues.size()));
     launch(
         senders,
         new Sender(
             "sender",
             url,
-            new Traffic(() -> transactionSize, inTurn, () -> bodyBytes, Long.MAX_VALUE),
+            new Traffic(() -> transactionSize, inTurn(queues), () -> bodyBytes, Long.MAX_VALUE),
             gate));
   }
 
+  private static LongFunction<String> inTurn(List<String> queues) {
+    return sequence -> queues.get((int) (sequence % queues.size()));
+  }
+
   /** Adds a backlog in large transactions, and waits for them. */
-  protected final void burst(String url, String queue, int messages) throws Exception {
+  protected final void burst(String url, List<String> queues, int messages) throws Exception {
     Sender sender =
         new Sender(
             "sender",
             url,
-            new Traffic(() -> 500, sequence -> queue, () -> bodyBytes, messages),
+            new Traffic(() -> 500, inTurn(queues), () -> bodyBytes, messages),
             Gate.OPEN);
     launch(senders, sender).join();
     senders.remove(sender);
@@ -129,6 +143,23 @@ public abstract class QueueClients implements Workload {
   protected final void startReceiver(String url, String queue, Gate gate)
       throws JMSException, InterruptedException {
     launch(receivers, new Receiver("receiver-" + started++, url, queue, 10, gate));
+  }
+
+  /** Starts a receiver of a queue, or of a topic's durable subscription {@code name}. */
+  protected final void startReceiver(String name, String url, String source, int transactionSize)
+      throws JMSException, InterruptedException {
+    launch(receivers, new Receiver(name, url, source, transactionSize, Gate.OPEN));
+  }
+
+  /** Sends each destination a last message, and waits until all receivers have consumed theirs. */
+  protected final void endReceivers(String url, List<String> destinations) throws Exception {
+    Traffic once = new Traffic(() -> 0, inTurn(destinations), () -> 0, destinations.size());
+    launch(senders, new Sender(LAST, url, once, Gate.OPEN));
+    for (Looping receiver : receivers) {
+      receiver.join();
+    }
+    stopSenders();
+    stopReceivers();
   }
 
   /** Returns when the client is connected, so that the first fault finds it at work. */
@@ -211,7 +242,7 @@ public abstract class QueueClients implements Workload {
   }
 
   private interface Step {
-    void take() throws JMSException;
+    void take() throws JMSException, InterruptedException;
   }
 
   abstract class Looping extends Client implements Client.Work {
@@ -281,6 +312,7 @@ public abstract class QueueClients implements Workload {
             Body.of(
                 new Item(labels(target, sequence).get(0), name, sequence),
                 traffic.bodyBytes().getAsInt()));
+        producer.setTimeToLive(timeToLive(sequence));
         message.setLongProperty(SEQUENCE, sequence++);
         storing = !session.getTransacted();
         producer.send(destination(target), message);
@@ -317,7 +349,8 @@ public abstract class QueueClients implements Workload {
       repeat(() -> receive(session, consumer));
     }
 
-    private void receive(Session session, MessageConsumer consumer) throws JMSException {
+    private void receive(Session session, MessageConsumer consumer)
+        throws JMSException, InterruptedException {
       List<Item> items = new ArrayList<>();
       long bytes = 0;
       for (Message next;
@@ -332,7 +365,7 @@ public abstract class QueueClients implements Workload {
         return;
       }
       String transaction = history.begin(name, Event.RECEIVE, items);
-      Event outcome = QueueClients.this.commit(session);
+      Event outcome = process(name, transaction, session, items);
       history.end(name, transaction, outcome);
       if (outcome != Event.ROLLED_BACK
           && items.stream().anyMatch(item -> item.producer().startsWith(LAST))) {

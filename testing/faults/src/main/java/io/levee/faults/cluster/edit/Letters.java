@@ -1,0 +1,270 @@
+package io.levee.faults.cluster.edit;
+
+import io.levee.faults.cluster.Brokers;
+import io.levee.faults.cluster.Brokers.Shape;
+import io.levee.faults.cluster.load.QueueClients;
+import io.levee.faults.harness.Option;
+import io.levee.faults.harness.Run;
+import io.levee.faults.history.Body;
+import io.levee.faults.history.Event;
+import io.levee.faults.history.Finding;
+import io.levee.faults.history.Item;
+import io.levee.system.Setups;
+import io.levee.system.TestBroker;
+import io.levee.testkit.process.ChildProcess;
+import jakarta.jms.BytesMessage;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.apache.activemq.ActiveMQSession;
+import org.apache.activemq.command.ActiveMQMessage;
+
+/**
+ * Fan-out to consumers that fail, with messages that expire. A copy is known by its body and its
+ * target, never by its ID. A consumer commits a receipt with its acknowledgements, which tells the
+ * outcome of a commit whose reply was lost.
+ */
+public final class Letters extends QueueClients {
+  public static final Option TOPOLOGY =
+      Option.choice(
+          "--topology",
+          "with all, series of 50 rounds take them in turn",
+          "all",
+          Shape.SINGLE,
+          Shape.CLUSTER);
+
+  static final String PARKED = "parked";
+  static final String BILLING = "Consumer.billing.VirtualTopic.orders";
+  static final String SHIPPING = "Consumer.shipping.VirtualTopic.orders";
+
+  /** It has no consumer until the end, like the subscription {@link #OFFLINE}. */
+  static final String IDLE = "Consumer.idle.VirtualTopic.orders";
+
+  /** A parked message that expires would have the parking queue as its origin. */
+  static final String LASTING = "JMSExpiration = 0";
+
+  private static final String OFFLINE = "offline";
+  private static final String NEWS = "topic://news";
+  private static final String RECEIPTS = "receipts";
+  private static final List<String> DESTINATIONS =
+      List.of("topic://VirtualTopic.orders", "left,right", NEWS);
+  private static final List<String> SUBSCRIPTIONS = List.of("first", "second", OFFLINE);
+  private static final List<List<String>> TARGETS =
+      List.of(List.of(BILLING, SHIPPING, IDLE), List.of("left", "right"), SUBSCRIPTIONS);
+
+  /** A copy's stay in its target. A move or retry begins a new one, whose delivery is a first. */
+  private record Stay(Item copy, long since, long brokerSequence) {}
+
+  private final Run run;
+  private final Brokers brokers;
+  private final Map<Item, Integer> attempts = new ConcurrentHashMap<>();
+  private final AtomicLong receipts = new AtomicLong();
+  private final Set<String> seen = ConcurrentHashMap.newKeySet();
+  private final Set<Item> unmarked = ConcurrentHashMap.newKeySet();
+
+  /** The number of kills before each stay's latest delivery. */
+  private final Map<Stay, Integer> delivered = new ConcurrentHashMap<>();
+
+  final AtomicInteger kills = new AtomicInteger();
+  private volatile boolean ending;
+
+  public static Brokers brokers(Run run) {
+    Shape inTurn = run.number() % 2 == 0 ? Shape.SINGLE : Shape.CLUSTER;
+    boolean all = run.options().text(TOPOLOGY).equals("all");
+    return new Brokers(
+        run, all ? inTurn : run.options().choice(TOPOLOGY, Shape.class), run.directory());
+  }
+
+  public Letters(Run run, Brokers brokers) {
+    super(run.history(), 0);
+    this.run = run;
+    this.brokers = brokers;
+    brokers
+        .settings()
+        .jvmOptions("-Djava.rmi.server.hostname=127.0.0.1")
+        .with(
+            broker -> {
+              broker.setUseJmx(true);
+              Setups.defaultPolicy(broker).setSendDuplicateFromStoreToDLQ(false); // the default
+              // No broker lives for the default of 30 s.
+              Setups.defaultPolicy(broker).setExpireMessagesPeriod(1_000);
+            });
+  }
+
+  @Override
+  protected List<String> labels(String destination, long sequence) {
+    return TARGETS.get(DESTINATIONS.indexOf(destination));
+  }
+
+  /** From expiry on arrival to expiry in a backlog. A sender's first messages last. */
+  @Override
+  protected long timeToLive(long sequence) {
+    return sequence % 5 == 4 ? 1L << (sequence % 13) : 0;
+  }
+
+  /** Some messages fail in all targets, and some in one. Most succeed after a retry. */
+  private boolean fails(Item copy) {
+    long number = copy.sequence();
+    boolean bad = number % 23 == 0 || (number + copy.queue().hashCode()) % 29 == 0;
+    return number % 101 == 100 || (bad && attempts.merge(copy, 1, Integer::sum) <= 1 + number % 4);
+  }
+
+  @Override
+  protected Event process(String client, String transaction, Session session, List<Item> items)
+      throws JMSException, InterruptedException {
+    Item receipt = new Item(RECEIPTS, client, receipts.incrementAndGet());
+    history.write(client, transaction, Event.SEND, List.of(receipt));
+    BytesMessage message = session.createBytesMessage();
+    message.writeBytes(Body.of(receipt, 0));
+    try (MessageProducer producer = session.createProducer(session.createQueue(RECEIPTS))) {
+      producer.send(message);
+    } catch (jakarta.jms.IllegalStateException e) {
+      if (!((ActiveMQSession) session).getTransactionContext().isRollbackOnly()) {
+        throw e;
+      }
+      session.rollback(); // a failover has interrupted the transaction
+      return Event.ROLLED_BACK;
+    }
+    Thread.sleep(10); // so that a kill finds delivered messages
+    if (!ending && items.stream().anyMatch(this::fails)) {
+      session.rollback();
+      return Event.ROLLED_BACK;
+    }
+    run.tally().add("copies", ending ? "pending" : "consumed", items.size());
+    return commit(session);
+  }
+
+  @Override
+  protected Item read(String source, Message received) throws JMSException {
+    ActiveMQMessage message = (ActiveMQMessage) received;
+    String origin =
+        message.getOriginalDestination() == null
+            ? ""
+            : message.getOriginalDestination().getPhysicalName();
+    boolean setAside = source.equals(DEAD_LETTERS) || source.equals(PARKED);
+    Item copy = Body.read(setAside ? origin : source, received.getBody(byte[].class));
+    Integer before =
+        delivered.put(
+            new Stay(
+                setAside ? new Item(source, copy.toString(), 0) : copy,
+                message.getBrokerInTime(),
+                message.getMessageId().getBrokerSequenceId()),
+            kills.get());
+    if (before != null && !message.getJMSRedelivered()) {
+      unmarked.add(copy);
+    } else if (before != null && before < kills.get()) {
+      saw("redelivered-after-kill", copy);
+    } else if (before == null && (source.equals(DEAD_LETTERS) || origin.equals(DEAD_LETTERS))) {
+      String cause = message.getStringProperty(ActiveMQMessage.DLQ_DELIVERY_FAILURE_CAUSE_PROPERTY);
+      saw(String.valueOf(cause).contains("Expired") ? "expired" : "given-up", copy);
+    }
+    return copy;
+  }
+
+  private void saw(String event, Item copy) {
+    String kind = SUBSCRIPTIONS.contains(copy.queue()) ? "subscriptions" : "queues";
+    seen.add(event + " in " + kind);
+    run.tally().add("in " + kind, event, 1);
+  }
+
+  private String url() throws IOException {
+    return brokers.url()
+        + "&jms.redeliveryPolicy.initialRedeliveryDelay=0&jms.redeliveryPolicy.redeliveryDelay=0"
+        + "&jms.redeliveryPolicy.maximumRedeliveries="
+        + (ending ? -1 : 1)
+        + (ending ? "" : "&jms.prefetchPolicy.all=20");
+  }
+
+  private void receive(Stream<String> targets) throws Exception {
+    for (String target : targets.toList()) {
+      String source = SUBSCRIPTIONS.contains(target) ? NEWS : target;
+      startReceiver(target, url(), source, ending ? 500 : 2);
+    }
+  }
+
+  private static Stream<String> targets() {
+    return TARGETS.stream().flatMap(List::stream);
+  }
+
+  @Override
+  public void start() throws Exception {
+    run.watch(this::requireNoError);
+    receive(Stream.of(IDLE, OFFLINE, PARKED, DEAD_LETTERS)); // creates them
+    stopReceivers();
+    receive(targets().filter(target -> !target.equals(IDLE) && !target.equals(OFFLINE)));
+    startReceiver("competitor", url(), BILLING, 1);
+    for (int transactionSize : List.of(0, 3)) {
+      Gate slowly =
+          () -> {
+            Thread.sleep(100);
+            return true;
+          };
+      startSender(url(), DESTINATIONS, transactionSize, slowly);
+    }
+  }
+
+  /** Gives each target more than its consumers have prefetched. */
+  void addBacklog(int size) throws Exception {
+    burst(url(), DESTINATIONS, 500 * size);
+  }
+
+  /** Runs the command, which must succeed, and returns its output. */
+  String levee(TestBroker broker, List<String> words, String... more) throws Exception {
+    try (ChildProcess command = Edits.levee(run, broker, words, more)) {
+      Finding.STALLED.unless(command.endsWithin(Run.LIMIT), words + " hangs. See command.log.");
+      String output = Files.readString(run.directory().resolve("command.log"));
+      String report = "%s ended with status %d: %s".formatted(words, command.join(), output);
+      history.note(report);
+      Finding.FAILED.unless(command.join() == 0, report);
+      return output;
+    }
+  }
+
+  @Override
+  public boolean finishesAfterFailure() {
+    return true;
+  }
+
+  /** Consumes each copy where it is, but a topic's dead letters only after their retry. */
+  @Override
+  public void finish() throws Exception {
+    brokers.recover();
+    stopSenders();
+    stopReceivers();
+    levee(brokers.active(), List.of("check", "DIR"));
+    ending = true;
+    receive(targets());
+    endReceivers(url(), DESTINATIONS);
+    // The stop completes the dead letters of the copies that expired just now.
+    brokers.active().terminate();
+    brokers.recover();
+    // Only a retry shows for which subscription a dead letter stands.
+    List<String> retry = List.of("dlq", "retry", "DIR", "--selector", SEQUENCE + " % 3 = 2");
+    levee(brokers.active(), retry, "--online", "--yes");
+    receive(SUBSCRIPTIONS.stream());
+    endReceivers(url(), List.of(NEWS));
+    for (String queue : List.of(DEAD_LETTERS, PARKED, RECEIPTS)) {
+      List<Item> items = drain(brokers.cluster(), queue);
+      history.consumed(queue, items);
+      run.tally().add("at the end", queue, items.size());
+    }
+    history.report(Finding.UNMARKED, "delivered again without JMSRedelivered", unmarked);
+    for (String event : List.of("given-up", "expired", "redelivered-after-kill")) {
+      for (String kind : List.of(" in queues", " in subscriptions")) {
+        if (!seen.contains(event + kind)) {
+          history.report(Finding.FAILED, "The run had no copy " + event + kind);
+        }
+      }
+    }
+  }
+}
