@@ -18,7 +18,7 @@ import org.apache.activemq.command.MessageId;
 
 /**
  * The private members of queues and cursors that edits and a reopened store use. ActiveMQ's own
- * operations reach only the messages that fit into memory. A broker starts without these members.
+ * operations reach only the messages that fit into memory.
  */
 public final class CursorMembers {
 

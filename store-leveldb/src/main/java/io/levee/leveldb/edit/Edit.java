@@ -1,6 +1,9 @@
 package io.levee.leveldb.edit;
 
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.Set;
 
 /** An operation, and what has become of it so far. Used by one thread. */
 public final class Edit {
@@ -9,6 +12,7 @@ public final class Edit {
   public static final String GONE = "removed or no longer waiting when the edit was applied";
 
   private final Operation operation;
+  private final Set<String> disconnected = new LinkedHashSet<>();
   private long changed;
   private long dispatched;
   private long unstored;
@@ -55,6 +59,15 @@ public final class Edit {
   /** The non-persistent messages that a queue had, which no snapshot of the store shows. */
   public Subject.Unstored counted() {
     return counted;
+  }
+
+  /** Records a consumer that is disconnected for this edit, or for another of its request. */
+  public void disconnect(String consumer) {
+    disconnected.add(consumer);
+  }
+
+  public Set<String> disconnected() {
+    return Collections.unmodifiableSet(disconnected);
   }
 
   public long dispatched() {

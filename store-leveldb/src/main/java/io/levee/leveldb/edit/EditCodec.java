@@ -23,16 +23,18 @@ import java.util.Optional;
  * The bytes of a request for edits, and of its result.
  *
  * <pre>
- *   request   = version u8, in version 2 a label u64, count u32, operation*
+ *   request   = version u8, from version 2 a label u64, count u32, operation*
  *   operation = action, subject's tag u8, subject's fields, target?
  *   result    = error?, 1 if its outcome is unknown u8, count u32, (changed u64, reason?)*,
  *               (dispatched u64, not persistent u64)*, last commit u64, URL?,
- *               (counted u32, their broker sequence limit u64)*
+ *               (counted u32, their broker sequence limit u64)*,
+ *               (count u32, disconnected consumer*)*
  * </pre>
  *
  * <p>A text is its length, a u32, and UTF-8. An optional field starts with 1, or is only 0. Release
  * 1.1 knows only version 1, and neither writes nor reads the second line of a result. Release 1.2
- * has no third line, and its purges, with the tags W and L, have no end and are refused.
+ * has no third line, and its purges, with the tags W and L, have no end and are refused. Version 3,
+ * which release 1.2 refuses, lets a broker disconnect consumers.
  */
 public final class EditCodec {
 
@@ -41,6 +43,7 @@ public final class EditCodec {
 
   private static final int VERSION = 1;
   private static final int LABELLED_VERSION = 2;
+  private static final int DISPATCHED_VERSION = 3;
 
   /** The process that has answered: its last commit, and its URL if it is a broker. */
   public record Owner(long commit, Optional<String> url) {
@@ -55,12 +58,18 @@ public final class EditCodec {
 
   /** Only a store that has named its {@link Owner} accepts a label. */
   public static byte[] request(List<Edit> edits, long label) throws IOException {
+    return request(edits, label, false);
+  }
+
+  /** For {@code dispatched}, see {@link Editor.Client#takesDispatched}. */
+  public static byte[] request(List<Edit> edits, long label, boolean dispatched)
+      throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     DataOutputStream out = new DataOutputStream(bytes);
-    if (label == EditMark.NO_LABEL) {
+    if (label == EditMark.NO_LABEL && !dispatched) {
       out.writeByte(VERSION);
     } else {
-      out.writeByte(LABELLED_VERSION);
+      out.writeByte(dispatched ? DISPATCHED_VERSION : LABELLED_VERSION);
       out.writeLong(label);
     }
     out.writeInt(edits.size());
@@ -103,10 +112,21 @@ public final class EditCodec {
     return label(new DataInputStream(new ByteArrayInputStream(request)));
   }
 
+  /** Call after {@link #readRequest}. */
+  static boolean takesDispatched(byte[] request) {
+    return request[0] == DISPATCHED_VERSION;
+  }
+
+  /** Whether {@code error} is that of a release which cannot take dispatched messages. */
+  public static boolean refusesDispatched(IOException error) {
+    return String.valueOf(error.getMessage())
+        .contains("its version is " + DISPATCHED_VERSION + ",");
+  }
+
   private static long label(DataInputStream in) throws IOException {
     int version = in.readUnsignedByte();
-    if (version != VERSION && version != LABELLED_VERSION) {
-      throw new IOException("its version is " + version + ", and not 1 or 2");
+    if (version < VERSION || version > DISPATCHED_VERSION) {
+      throw new IOException("its version is " + version + ", and not 1, 2 or 3");
     }
     return version == VERSION ? EditMark.NO_LABEL : in.readLong();
   }
@@ -135,6 +155,12 @@ public final class EditCodec {
     write(out, owner.url().map(Bytes::utf8));
     for (Edit edit : edits) {
       write(out, edit.counted());
+    }
+    for (Edit edit : edits) {
+      out.writeInt(edit.disconnected().size());
+      for (String consumer : edit.disconnected()) {
+        write(out, consumer);
+      }
     }
     return bytes.toByteArray();
   }
@@ -171,6 +197,13 @@ public final class EditCodec {
       if (in.available() > 0) {
         for (Edit edit : edits.subList(0, count)) {
           edit.found(unstored(in));
+        }
+      }
+      if (in.available() > 0) {
+        for (Edit edit : edits.subList(0, count)) {
+          for (int consumers = in.readInt(); consumers > 0; consumers--) {
+            edit.disconnect(text(in));
+          }
         }
       }
     } catch (IOException e) {
@@ -221,6 +254,9 @@ public final class EditCodec {
       write(out, log.topic());
       out.writeLong(log.createdAtMillis());
       out.writeLong(log.lastPosition());
+    } else if (subject instanceof Subject.Damaged damaged) {
+      out.writeByte('D');
+      write(out, damaged.key().toArray());
     } else {
       out.writeByte('B');
       write(out, ((Subject.Branch) subject).id().toString());
@@ -238,6 +274,7 @@ public final class EditCodec {
       case 'S' -> new Subject.Scheduled(text(in), text(in), in.readLong(), in.readLong());
       case 'P' -> new Subject.Whole(destination(in), in.readInt(), in.readLong(), unstored(in));
       case 'T' -> new Subject.Log(text(in), in.readLong(), in.readLong());
+      case 'D' -> new Subject.Damaged(Bytes.wrap(bytes(in)));
       case 'B' -> new Subject.Branch(BranchId.parse(text(in)));
       default -> throw new IOException("a subject has the unknown kind " + tag);
     };

@@ -60,6 +60,7 @@ public final class EditRequests {
           edits,
           new Editor.LabelledClient(
               label,
+              EditCodec.takesDispatched(request),
               () -> {
                 requireWanted(wanted);
                 committing.set(true);
@@ -105,7 +106,7 @@ public final class EditRequests {
   private static void report(List<Edit> edits) {
     Map<String, long[]> counts = new LinkedHashMap<>();
     for (Edit edit : edits) {
-      if (edit.operation().action() == Operation.Action.COUNT) {
+      if (edit.operation().action().onlyReads()) {
         continue;
       }
       long[] count = counts.computeIfAbsent(describe(edit.operation()), any -> new long[2]);
@@ -134,7 +135,7 @@ public final class EditRequests {
           case COMMIT -> "commit";
           case ROLLBACK -> "roll back";
           case FORGET -> "forget";
-          case COUNT -> "count";
+          case COUNT, FIND_CONSUMERS -> "inspect";
         };
     return verb + " " + subject.location() + operation.target().map(it -> " to " + it).orElse("");
   }

@@ -11,7 +11,11 @@ import java.util.Optional;
 public interface Editor {
 
   /** A client with a label. */
-  record LabelledClient(long label, Client command) implements Client {
+  record LabelledClient(long label, boolean takesDispatched, Client command) implements Client {
+    public LabelledClient(long label, Client command) {
+      this(label, command.takesDispatched(), command);
+    }
+
     @Override
     public void requireWaiting() throws IOException {
       command.requireWaiting();
@@ -27,6 +31,11 @@ public interface Editor {
     /** The label under which the archive finds what the command deletes. */
     default long label() {
       return EditMark.NO_LABEL;
+    }
+
+    /** Whether a broker may disconnect the consumers that have the messages. */
+    default boolean takesDispatched() {
+      return false;
     }
 
     /** Gives {@code transaction} that label, and returns it. */

@@ -20,7 +20,13 @@ public record Operation(Action action, Subject subject, Optional<Destination> ta
     ROLLBACK,
     FORGET,
     /** Changes nothing, and finds the {@link Edit#counted} messages. */
-    COUNT;
+    COUNT,
+    /** Changes nothing, and finds whom a move or deletion would {@linkplain Edit#disconnect}. */
+    FIND_CONSUMERS;
+
+    boolean onlyReads() {
+      return this == COUNT || this == FIND_CONSUMERS;
+    }
 
     private boolean fits(Subject subject) {
       return switch (this) {
@@ -33,6 +39,7 @@ public record Operation(Action action, Subject subject, Optional<Destination> ta
         case RUN_NOW ->
             List.of(Subject.Job.class, Subject.Retry.class, Subject.Append.class)
                 .contains(subject.getClass());
+        case FIND_CONSUMERS -> subject instanceof Subject.Stored;
         case COUNT -> subject instanceof Subject.Whole;
         case COMMIT, ROLLBACK, FORGET -> subject instanceof Subject.Branch;
       };

@@ -39,10 +39,11 @@ public final class StoreEditor implements Editor {
     StoreTransaction transaction = client.labelled(store.begin());
     Map<Integer, Edit> byOutcome = new LinkedHashMap<>();
     for (Edit edit : edits) {
+      if (edit.operation().action().onlyReads()) {
+        continue; // a store has neither unstored messages nor connections
+      }
       if (edit.subject() instanceof Subject.Whole whole) {
-        if (edit.operation().action() == Action.DELETE) { // a store has nothing unstored to count
-          purge(whole, edit, client);
-        }
+        purge(whole, edit, client);
       } else if (edit.subject() instanceof Subject.Log log) {
         client.requireWaiting();
         edit.count(

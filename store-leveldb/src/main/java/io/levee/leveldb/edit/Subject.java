@@ -17,6 +17,14 @@ public sealed interface Subject {
   /** Describes where the subject is stored, for the log. */
   String location();
 
+  /** A damaged message or job, by the key of its record. Deleting it sets it aside. */
+  record Damaged(Bytes key) implements Subject {
+    @Override
+    public String location() {
+      return "the damaged record " + key.toHex();
+    }
+  }
+
   /** A stored message, for every reader or for one subscription. */
   record Stored(Destination source, Position position, Optional<Bytes> subscription)
       implements Subject {
