@@ -219,8 +219,11 @@ public final class BrokerEditor implements Editor {
 
   /** The broker's queue or topic without its interceptors, or null if it has none. */
   static Destination region(Broker broker, io.levee.store.Destination storeDestination) {
-    Destination destination =
-        broker.getDestinationMap(name(storeDestination)).get(name(storeDestination));
+    return unwrap(broker.getDestinationMap(name(storeDestination)).get(name(storeDestination)));
+  }
+
+  static Destination unwrap(Destination outermost) {
+    Destination destination = outermost;
     while (destination instanceof DestinationFilter filter) {
       destination = filter.getNext();
     }

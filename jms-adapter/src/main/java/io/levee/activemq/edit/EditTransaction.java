@@ -1,159 +1,253 @@
 package io.levee.activemq.edit;
 
 import io.levee.activemq.destination.DestinationStore;
-import io.levee.activemq.limit.BrokerTransactions;
-import io.levee.activemq.registry.BrokerStores;
+import io.levee.activemq.fanout.FanOutFilter;
+import io.levee.activemq.fanout.FanOutTransaction;
+import io.levee.activemq.reflect.PrivateMembers;
+import io.levee.activemq.schema.MessageCopies;
+import io.levee.activemq.schema.Origin;
+import io.levee.activemq.topic.TopicStoreAdapter;
+import io.levee.activemq.transaction.TransactionStoreAdapter;
 import io.levee.leveldb.edit.Editor;
 import io.levee.store.CommitDurability;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.RegionBroker;
+import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.region.Topic;
-import org.apache.activemq.command.ConnectionId;
-import org.apache.activemq.command.LocalTransactionId;
+import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.ProducerInfo;
 import org.apache.activemq.command.TransactionId;
-import org.apache.activemq.security.SecurityContext;
+import org.apache.activemq.filter.MessageEvaluationContext;
+import org.apache.activemq.filter.NonCachedMessageEvaluationContext;
 import org.apache.activemq.state.ProducerState;
-import org.apache.activemq.util.IntrospectionSupport;
+import org.apache.activemq.transaction.Synchronization;
 
 /**
- * A local transaction of the broker itself. Unlike a move through JMX, it commits the copy and the
- * removal of the original together. Closing it rolls it back unless it has ended.
+ * Commits the copies of a queue's messages and the removal of the originals together. Closing it
+ * rolls it back unless it has committed.
  */
 final class EditTransaction implements AutoCloseable {
 
-  private static final ConnectionId OWNER = new ConnectionId("levee-edit");
-  private static final AtomicLong NUMBERS = new AtomicLong();
-
-  private final TransactionId id = new LocalTransactionId(OWNER, NUMBERS.incrementAndGet());
-  private final ConnectionContext context = new ConnectionContext();
-  private final ProducerBrokerExchange producer = new ProducerBrokerExchange();
-  private final Broker broker;
-  private final BrokerStores stores;
-  private final Map<io.levee.store.Destination, Destination> targets = new HashMap<>();
-
-  EditTransaction(Broker broker, BrokerStores stores) throws Exception {
-    this.broker = broker;
-    this.stores = stores;
-    context.setBroker(broker);
-    context.setSecurityContext(SecurityContext.BROKER_SECURITY_CONTEXT);
-    context.setTransactions(new ConcurrentHashMap<>());
-    context.setProducerFlowControl(false);
-    context.getStopping().set(true); // so that a full store fails a send instead of blocking it
-    // Exempts it from maxOpenTransactions. Older brokers have neither property.
-    IntrospectionSupport.setProperty(context, "internalTransaction", true);
-    producer.setConnectionContext(context);
-    producer.setProducerState(new ProducerState(new ProducerInfo()));
-    producer.setMutable(true);
-    broker.beginTransaction(context, id);
-  }
-
-  void remove(Queue queue, Message message) throws IOException {
-    message.setRegionDestination(queue);
-    MessageAck ack = new MessageAck(message, MessageAck.STANDARD_ACK_TYPE, 1);
-    ack.setDestination(queue.getActiveMQDestination());
-    ack.setTransactionId(id);
-    queue.acknowledge(context, null, ack, message);
+  /** What a copy passes on the way to its target. */
+  enum Route {
+    /** Nothing, as in a stopped store. The target has to store it. */
+    DIRECT,
+    /** The plug-ins. A virtual destination would give other queues the message again. */
+    PLUGINS,
+    /** All that a producer's message passes. */
+    PLUGINS_AND_FORWARDING
   }
 
   /**
-   * Sends a copy to the target itself. As in a stopped store, no virtual destination forwards it:
-   * that could give other queues the message again, or return it to its source.
-   *
-   * @return false if the target will not store it
+   * @param region null for a composite name
    */
-  boolean resend(Message original, io.levee.store.Destination storeDestination) throws Exception {
-    Destination target = targets.get(storeDestination);
-    if (target == null) {
-      target = open(storeDestination);
-      targets.put(storeDestination, target);
-    }
-    Message copy = original.copy();
-    copy.setDestination(target.getActiveMQDestination());
-    copy.setOriginalDestination(null);
-    forget(copy, target);
-    copy.setOriginalDestination(original.getDestination());
-    copy.setOriginalTransactionId(original.getTransactionId());
-    copy.setTransactionId(id);
-    copy.setMemoryUsage(null);
-    copy.setRedeliveryCounter(0);
-    copy.setBrokerInTime(System.currentTimeMillis());
-    copy.getMessageId().setDataLocator(null);
-    int before = stores.transactions().countSends(id);
-    context.setTransaction(BrokerTransactions.get(broker, context, id));
-    try {
-      target.send(producer, copy);
-    } finally {
-      context.setTransaction(null);
-    }
-    return stores.transactions().countSends(id) > before;
+  private record Target(Destination region, ProducerBrokerExchange producer, boolean forwards) {}
+
+  private final Queue source;
+  private final Route route;
+  private final TransactionStoreAdapter transactions;
+  private final FanOutTransaction transaction;
+  private final TransactionId id;
+  private final ConnectionContext context;
+  private final MessageCopies copies;
+  private final Map<ActiveMQDestination, Target> targets = new HashMap<>();
+  private final Set<DestinationStore> guarded = new HashSet<>();
+  private boolean spoiled;
+
+  EditTransaction(Queue source, DestinationStore store, ConnectionContext caller, Route route) {
+    this.source = source;
+    this.route = route;
+    transactions = store.session().transactions();
+    transaction = new FanOutTransaction(transactions, CommitDurability.SYNC, false);
+    id = transaction.getTransactionId();
+    copies = new MessageCopies(store.gate());
+    context = caller.copy();
+    context.setTransaction(null);
+    context.setTransactions(new ConcurrentHashMap<>(Map.of(id, transaction)));
+    context.setProducerFlowControl(false);
+    context.getStopping().set(true); // so that a full store fails a send instead of blocking it
   }
 
-  /** A commit leaves out the copies for a target that is gone, so this one must fail instead. */
-  private Destination open(io.levee.store.Destination storeDestination) throws Exception {
-    broker.addDestination(context, BrokerEditor.name(storeDestination), false);
-    DestinationStore store = stores.find(storeDestination).orElse(null);
-    Destination target = BrokerEditor.region(broker, storeDestination);
-    if (store == null || target == null) {
-      throw new IOException("it was removed");
+  void remove(Message message) throws IOException {
+    message.setRegionDestination(source);
+    MessageAck ack = new MessageAck(message, MessageAck.STANDARD_ACK_TYPE, 1);
+    ack.setDestination(source.getActiveMQDestination());
+    ack.setTransactionId(id);
+    source.acknowledge(context, null, ack, message);
+  }
+
+  /** Sends a copy, and returns false if the broker would drop it. */
+  boolean resend(Message original, ActiveMQDestination name) throws Exception {
+    Target target = target(name);
+    Message copy = original.copy();
+    Origin origin = Origin.of(source.getActiveMQDestination());
+    if (target.forwards()) { // to any queue, which may hold the id
+      copies.copy(copy, origin, name);
+    } else {
+      copies.move(copy, origin, name);
     }
-    MessageStore messages = stores.gate().unguarded();
-    Consumer<StoreTransaction> check =
-        any -> {
-          if (store.isRemoved() || !store.hasReaders(messages)) {
-            throw new StoreException(
-                StoreException.Code.UNKNOWN_DESTINATION,
-                storeDestination + " or its last subscription was removed. Run the command again.");
-          }
-        };
-    stores.transactions().perform(id, CommitDurability.SYNC, collected -> collected.join(check));
+    copy.setTransactionId(id);
+    copy.setBrokerInTime(System.currentTimeMillis());
+    if (target.region() instanceof Topic topic) {
+      forget(copy, topic);
+    }
+    int steps = transaction.countCopies();
+    int sends = transactions.countSends(id);
+    boolean accepted = false;
+    try {
+      send(target, copy);
+      accepted = follow(copy, target, transaction.copiesAfter(steps), sends);
+      return accepted;
+    } finally {
+      spoiled |= !accepted && (transaction.countCopies() > steps || transaction.isRollbackOnly());
+    }
+  }
+
+  /** Whether a send that was not accepted has left a part of its work, so that none may commit. */
+  boolean isSpoiled() {
+    return spoiled;
+  }
+
+  private Target target(ActiveMQDestination name) throws Exception {
+    Target target = targets.get(name);
+    if (target == null) {
+      target = open(name);
+      targets.put(name, target);
+    }
     return target;
   }
 
-  /** A destination that has had the message before would drop it, now or as a dead letter. */
-  private static void forget(Message copy, Destination target) {
-    if (target instanceof Queue queue) {
-      queue.getMessages().rollback(copy.getMessageId());
-    } else if (target instanceof Topic topic) {
-      topic
-          .getDurableTopicSubs()
-          .values()
-          .forEach(subscription -> subscription.getPending().rollback(copy.getMessageId()));
+  private Target open(ActiveMQDestination name) throws Exception {
+    ProducerBrokerExchange producer = new ProducerBrokerExchange();
+    producer.setConnectionContext(context);
+    producer.setProducerState(new ProducerState(new ProducerInfo()));
+    producer.setMutable(true);
+    if (name.isComposite()) {
+      return new Target(null, producer, true);
     }
+    Broker broker = context.getBroker();
+    Destination outermost = broker.addDestination(context, name, false);
+    Destination region = BrokerEditor.unwrap(outermost);
+    if (route == Route.PLUGINS_AND_FORWARDING) {
+      return new Target(region, producer, FanOutFilter.forwards(outermost));
+    }
+    producer.setMutable(false); // so the broker does not look the destination up
+    producer.setRegion(((RegionBroker) broker.getAdaptor(RegionBroker.class)).getRegion(name));
+    producer.setRegionDestination(region);
+    return new Target(region, producer, false);
+  }
+
+  private void send(Target target, Message copy) throws Exception {
+    if (route != Route.DIRECT) {
+      context.getBroker().send(target.producer(), copy);
+      return;
+    }
+    context.setTransaction(transaction);
+    try {
+      target.region().send(target.producer(), copy);
+    } finally {
+      context.setTransaction(null);
+    }
+  }
+
+  /** Prepares the destinations that have taken the copy, and returns whether there are any. */
+  private boolean follow(Message copy, Target target, List<Synchronization> steps, int sendsBefore)
+      throws IOException {
+    int stored = transactions.countSends(id) - sendsBefore;
+    List<Message> queued = new ArrayList<>();
+    steps.forEach(step -> PrivateMembers.sentMessage(step).ifPresent(queued::add));
+    for (Message each : queued) {
+      Queue queue = (Queue) each.getRegionDestination();
+      forget(each, queue);
+      guard(each, queue);
+    }
+    if (target.region() instanceof Topic topic && stored > queued.size()) {
+      guard(copy, topic);
+    }
+    if (stored > 0 || route == Route.DIRECT) {
+      return stored > 0;
+    }
+    return !queued.isEmpty() || (!steps.isEmpty() && !isUnheard(copy, target.region()));
+  }
+
+  /** A JMS topic that does not store a message drops it, unless a subscriber is waiting for it. */
+  private static boolean isUnheard(Message copy, Destination target) throws IOException {
+    if (!(target instanceof Topic topic && topic.getMessageStore() instanceof TopicStoreAdapter)) {
+      return false;
+    }
+    MessageEvaluationContext evaluation = new NonCachedMessageEvaluationContext();
+    evaluation.setDestination(topic.getActiveMQDestination());
+    evaluation.setMessageReference(copy);
+    for (Subscription subscriber : topic.getConsumers()) {
+      if (subscriber.matches(copy, evaluation)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** A commit leaves out the copies for a target that is gone, so this one must fail instead. */
+  private void guard(Message copy, Destination target) throws IOException {
+    if (copy.isPersistent()
+        && target.getMessageStore() instanceof DestinationStore store
+        && guarded.add(store)) {
+      MessageStore messages = store.gate().unguarded();
+      Consumer<StoreTransaction> check =
+          any -> {
+            if (store.isRemoved() || !store.hasReaders(messages)) {
+              throw new StoreException(
+                  StoreException.Code.UNKNOWN_DESTINATION,
+                  store.storeDestination()
+                      + " or its last subscription was removed. Run the command again.");
+            }
+          };
+      transactions.perform(id, CommitDurability.SYNC, collected -> collected.join(check));
+    }
+  }
+
+  /** A destination that has had the message before would drop it, now or as a dead letter. */
+  private static void forget(Message copy, Queue target) {
+    target.getMessages().rollback(copy.getMessageId());
     if (target.getDeadLetterStrategy() != null) {
       target.getDeadLetterStrategy().rollback(copy);
     }
   }
 
-  void commit(Editor.Client client) throws Exception {
-    stores
-        .transactions()
-        .perform(id, CommitDurability.SYNC, collected -> collected.join(client::labelled));
-    broker.commitTransaction(context, id, true);
+  private static void forget(Message copy, Topic target) {
+    target
+        .getDurableTopicSubs()
+        .values()
+        .forEach(subscription -> subscription.getPending().rollback(copy.getMessageId()));
+    if (target.getDeadLetterStrategy() != null) {
+      target.getDeadLetterStrategy().rollback(copy);
+    }
+  }
+
+  void commit(Editor.Client client) throws IOException {
+    transactions.perform(id, CommitDurability.SYNC, collected -> collected.join(client::labelled));
+    transaction.commit(true);
   }
 
   @Override
-  public void close() throws IOException {
-    if (context.getTransactions().containsKey(id)) {
-      try {
-        broker.rollbackTransaction(context, id);
-      } catch (Exception e) {
-        throw new IOException("Cannot roll back the edit: " + e, e);
-      }
-    }
+  public void close() {
+    transaction.rollback();
   }
 }

@@ -1,9 +1,11 @@
 package io.levee.activemq.edit;
 
-import io.levee.activemq.edit.QueueClaims.Action;
+import io.levee.activemq.edit.EditTransaction.Route;
 import io.levee.activemq.memory.BudgetedQueue;
 import io.levee.activemq.queue.QueueStoreAdapter;
 import io.levee.activemq.reflect.CursorMembers;
+import io.levee.activemq.schema.MessageCopies;
+import io.levee.activemq.schema.Origin;
 import io.levee.leveldb.edit.Subject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,8 +32,8 @@ import org.apache.activemq.util.BrokerSupport;
 
 /**
  * A queue whose JMX operations reach each of its messages once. ActiveMQ's own loops end where the
- * memory does, and its copy repeats and recounts every earlier page. What happens to one message is
- * still ActiveMQ's code.
+ * memory does, and its copy repeats and recounts every earlier page. Its move is also a send and a
+ * removal, with a commit each.
  */
 final class EditableQueue extends BudgetedQueue {
 
@@ -51,47 +53,62 @@ final class EditableQueue extends BudgetedQueue {
   public int copyMatchingMessages(
       ConnectionContext context, MessageReferenceFilter filter, ActiveMQDestination to, int max)
       throws Exception {
-    Action copy = message -> BrokerSupport.resend(context, message.getMessage(), to);
-    return destination.equals(to) ? 0 : new QueueWalk(this, context, filter, max).read(copy);
+    return destination.equals(to)
+        ? 0
+        : new QueueWalk(this, context, filter, max).read(message -> copy(context, message, to));
+  }
+
+  private void copy(ConnectionContext context, Message original, ActiveMQDestination to)
+      throws Exception {
+    Message copy = original.copy();
+    new MessageCopies(stored.gate()).copy(copy, Origin.of(destination), to);
+    // The resend records these two as the original ones.
+    copy.setDestination(copy.getOriginalDestination());
+    copy.setTransactionId(copy.getOriginalTransactionId());
+    BrokerSupport.resendNoCopy(context, copy, to);
   }
 
   @Override
   public int moveMatchingMessagesTo(
       ConnectionContext context, MessageReferenceFilter filter, ActiveMQDestination to, int max)
       throws Exception {
-    Action move = message -> super.moveMessageTo(context, message, to);
-    return destination.equals(to) ? 0 : new QueueWalk(this, context, filter, max).remove(move);
+    return destination.equals(to)
+        ? 0
+        : new QueueWalk(this, context, filter, max).move(Route.PLUGINS_AND_FORWARDING, any -> to);
   }
 
   @Override
   public int removeMatchingMessages(MessageReferenceFilter filter, int max) throws Exception {
-    ConnectionContext context = createConnectionContext();
-    return new QueueWalk(this, context, filter, max)
-        .remove(message -> removeMessage(context, message));
+    return new QueueWalk(this, createConnectionContext(), filter, max).remove();
   }
 
   @Override
   public int retryMessages(ConnectionContext context, int max) throws Exception {
-    if (!isDLQ()) {
-      return super.retryMessages(context, max); // throws
-    }
-    MessageReferenceFilter hasOrigin = (unused, message) -> origin(message) != null;
-    Action retry = message -> super.moveMessageTo(context, message, origin(message));
-    return new QueueWalk(this, context, hasOrigin, max).remove(retry);
+    return isDLQ()
+        ? retry(context, (unused, any) -> true, max)
+        : super.retryMessages(context, max); // throws
   }
 
-  private static ActiveMQDestination origin(MessageReference message) {
-    return message.getMessage().getOriginalDestination();
+  private int retry(ConnectionContext context, MessageReferenceFilter filter, int max)
+      throws Exception {
+    MessageReferenceFilter withOrigin =
+        (same, message) -> {
+          ActiveMQDestination origin = message.getMessage().getOriginalDestination();
+          return origin != null && !origin.equals(destination) && filter.evaluate(same, message);
+        };
+    return new QueueWalk(this, context, withOrigin, max)
+        .move(Route.PLUGINS, Message::getOriginalDestination);
   }
 
-  /** A result of {@link #getMessage} may still be in the cursor, which would dispatch it too. */
+  /** This is how JMX retries one message. */
   @Override
   public boolean moveMessageTo(
       ConnectionContext context, QueueMessageReference message, ActiveMQDestination to)
       throws Exception {
-    return pagedIn().contains(message)
-        ? super.moveMessageTo(context, message, to)
-        : moveMessageTo(context, message.getMessageId().toString(), to);
+    String id = message.getMessageId().toString();
+    return to.equals(message.getMessage().getOriginalDestination())
+        ? retry(context, createMessageIdFilter(id), 1) > 0
+        : moveMessageTo(context, id, to);
   }
 
   @Override

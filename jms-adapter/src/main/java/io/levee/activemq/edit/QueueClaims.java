@@ -9,12 +9,13 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.locks.Lock;
-import java.util.function.Consumer;
 import org.apache.activemq.broker.region.IndirectMessageReference;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.QueueMessageReference;
+import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.region.cursors.AbstractPendingMessageCursor;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.broker.region.cursors.PendingList;
@@ -29,11 +30,6 @@ import org.apache.activemq.command.MessageId;
  */
 final class QueueClaims {
 
-  /** What an operator does with one message. */
-  interface Action {
-    void apply(QueueMessageReference message) throws Exception;
-  }
-
   private final Queue queue;
   private final QueueStoreAdapter store;
   private final PendingMessageCursor cursor;
@@ -47,40 +43,34 @@ final class QueueClaims {
     this.cursor = PrivateMembers.persistent(queue.getMessages());
   }
 
-  /** Claims those of {@code messages}, just read from the store, that no consumer has. */
-  void take(List<Message> messages) throws ReflectiveOperationException {
-    take(messages, wanted -> takeFrom(cursor, wanted));
-  }
-
   /**
-   * Claims a message that {@link CursorScan#find} has returned, unless it has spilled since or a
-   * consumer has it.
+   * Claims those of {@code messages} that no consumer has.
+   *
+   * @param part where {@link CursorScan#find} has found them, if it has. In a VM or file cursor,
+   *     the first one that has moved on ends the claims.
    */
-  void take(Message message, PendingMessageCursor part) throws ReflectiveOperationException {
-    take(
-        List.of(message),
-        wanted -> {
-          if (part instanceof AbstractStoreCursor) {
-            takeFrom(part, wanted);
-          } else if (!wanted.isEmpty() && CursorScan.remove(part, message)) {
-            claim(message, wanted);
-          }
-        });
-  }
-
-  private void take(List<Message> messages, Consumer<Map<MessageId, Message>> fromCursor)
+  void take(List<Message> messages, Optional<PendingMessageCursor> part)
       throws ReflectiveOperationException {
-    PrivateMembers.updateCursor(queue);
     Map<MessageId, Message> wanted = new LinkedHashMap<>();
-    messages.forEach(message -> wanted.put(message.getMessageId(), message));
+    messages.stream()
+        .filter(message -> !has(message))
+        .forEach(message -> wanted.put(message.getMessageId(), message));
+    if (wanted.isEmpty()) {
+      return;
+    }
+    PrivateMembers.updateCursor(queue);
     locked(
         () -> {
           recount(); // after a reset, this is what makes the store's cursor current
           locked(CursorMembers.pagedInLock(queue), () -> takePagedIn(wanted));
-          fromCursor.accept(wanted);
+          if (part.isEmpty() || part.get() instanceof AbstractStoreCursor) {
+            takeFrom(part.orElse(cursor), wanted);
+          } else {
+            takeFound(part.get(), wanted);
+          }
           takeUnpaged(wanted);
           // The message can come back as soon as the edit commits, and is no duplicate then.
-          claims.keySet().forEach(cursor::rollback);
+          claims.keySet().forEach(queue.getMessages()::rollback);
           recount();
         });
   }
@@ -113,6 +103,15 @@ final class QueueClaims {
       CursorScan.take(part, message -> wanted.containsKey(message.getMessageId()), wanted.size())
           .values()
           .forEach(own -> claim(own, wanted));
+    }
+  }
+
+  private void takeFound(PendingMessageCursor part, Map<MessageId, Message> wanted) {
+    for (Message message : List.copyOf(wanted.values())) {
+      if (!CursorScan.remove(part, message)) {
+        return;
+      }
+      claim(message, wanted);
     }
   }
 
@@ -171,6 +170,19 @@ final class QueueClaims {
     return pagedIn(message) != null;
   }
 
+  /** The consumer to which the queue has dispatched the message, if any. */
+  Optional<Subscription> consumer(Message message) {
+    QueueMessageReference reference = pagedIn(message);
+    return reference != null && reference.getLockOwner() instanceof Subscription consumer
+        ? Optional.of(consumer)
+        : Optional.empty();
+  }
+
+  /** Pauses the queue, and waits for a dispatch that is under way. */
+  void pauseDispatch() {
+    locked(queue::pauseDispatch);
+  }
+
   private QueueMessageReference pagedIn(Message message) {
     Lock lock = CursorMembers.pagedInLock(queue);
     lock.lock();
@@ -198,31 +210,6 @@ final class QueueClaims {
         });
     queue.wakeup();
     return true;
-  }
-
-  /**
-   * Ends the claim on a message by one of the queue's own removals, which also counts it.
-   *
-   * @param read a reference to the claimed message as it was read from the store
-   */
-  void removeBy(QueueMessageReference read, Action removal) throws Exception {
-    QueueMessageReference own = claims.get(read.getMessageId());
-    QueueMessageReference reference = own == null ? read : own;
-    if (own == null) {
-      read.incrementReferenceCount(); // the queue's, which it releases
-    }
-    try {
-      removal.apply(reference);
-    } finally {
-      if (reference.isDropped()) {
-        claims.remove(read.getMessageId());
-        if (own == null) {
-          store.endClaim(position(read.getMessage()), false);
-        }
-      } else if (own == null) {
-        read.decrementReferenceCount();
-      }
-    }
   }
 
   /** Gives the queue those of {@code messages} back that are still claimed. */

@@ -1,6 +1,9 @@
 package io.levee.activemq.edit;
 
 import io.levee.activemq.cursor.LaneScan;
+import io.levee.activemq.edit.EditTransaction.Route;
+import io.levee.activemq.edit.QueueBatch.Item;
+import io.levee.activemq.edit.QueueBatch.Outcome;
 import io.levee.activemq.queue.QueueStoreAdapter;
 import io.levee.activemq.registry.BrokerStores;
 import io.levee.leveldb.edit.Edit;
@@ -15,26 +18,21 @@ import io.levee.store.Position;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.command.Message;
+import org.apache.activemq.util.BrokerSupport;
 
 /** Deletes and moves the messages of one running queue. */
 final class QueueEditor {
-
-  private static final int BATCH_MESSAGES = 1_000;
-  private static final long BATCH_BYTES = 4 << 20;
-
-  /** A message as it was just read from the store. */
-  private record Item(Edit edit, Message message) {
-    boolean moves() {
-      return edit.operation().target().isPresent();
-    }
-  }
 
   private final Broker broker;
   private final BrokerStores stores;
@@ -57,47 +55,70 @@ final class QueueEditor {
 
   /** Each subject is a {@link Subject.Stored} of this queue. */
   void apply(List<Edit> edits) throws Exception {
-    List<Item> items = new ArrayList<>();
+    Map<Item, Edit> items = new LinkedHashMap<>();
     Set<Position> seen = new HashSet<>();
     for (Edit edit : edits) {
       Position at = ((Subject.Stored) edit.subject()).position();
-      // Unlike a read, a page skips the messages that branches hold.
-      Optional<StoredMessage> free =
-          store.page(PageRequest.after(at.sequence() - 1, 1).inLane(at.lane())).items().stream()
-              .filter(message -> message.position().equals(at))
-              .findAny();
+      Optional<StoredMessage> free = readUnlessHeld(at);
       if (free.isPresent() && seen.add(at)) {
         load(edit, free.get(), items);
       } else {
-        boolean held = free.isEmpty() && store.read(open -> open.read(at)).isPresent();
-        edit.leave(held ? BrokerEditor.HELD : Edit.GONE);
+        edit.leave(free.isEmpty() ? whyUnread(at) : Edit.GONE);
       }
     }
-    change(items);
+    if (edits.get(0).operation().action() == Operation.Action.FIND_CONSUMERS) {
+      Disconnects.list(consumers(items.keySet()), edits.get(0));
+    } else if (client.takesDispatched() && !items.isEmpty()) {
+      changeDispatched(items);
+    } else {
+      change(items);
+    }
   }
 
-  private void load(Edit edit, StoredMessage stored, List<Item> items) throws IOException {
+  private void load(Edit edit, StoredMessage stored, Map<Item, Edit> items) throws IOException {
     Optional<Message> message = stores.messages().toJms(stored);
     Optional<Destination> target = edit.operation().target();
     if (message.isEmpty()) {
       edit.leave(Edit.GONE);
-    } else if (target.isPresent() && message.get().isExpired()) {
-      edit.leave("expired, so the target would not accept it");
-    } else if (target.isPresent() && !accepts(target.get(), stored)) {
+    } else if (target.filter(this::isUnfit).isPresent()) {
       edit.leave(target.get() + " cannot take it now");
     } else {
-      items.add(new Item(edit, message.get()));
+      items.put(new Item(message.get(), target.map(BrokerEditor::name)), edit);
     }
   }
 
-  /** A topic that still holds the message would not store it again for its other subscriptions. */
-  private boolean accepts(Destination target, StoredMessage stored) throws IOException {
-    return switch (target.kind()) {
-      case QUEUE -> !target.equals(store.storeDestination());
-      case TOPIC ->
-          store.read(open -> stored.identity().flatMap(id -> open.locate(target, id))).isEmpty();
-      case DEAD_LETTER_CHANNEL -> false;
-    };
+  private boolean isUnfit(Destination target) {
+    return target.kind() == Destination.Kind.DEAD_LETTER_CHANNEL
+        || target.equals(store.storeDestination())
+        || BrokerEditor.name(target).isComposite();
+  }
+
+  private List<Subscription> consumers(Collection<Item> items) {
+    QueueClaims claims = new QueueClaims(queue, store);
+    return items.stream()
+        .filter(item -> item.target.isEmpty() || !item.message.isExpired())
+        .flatMap(item -> claims.consumer(item.message).stream())
+        .distinct()
+        .toList();
+  }
+
+  /** The pause keeps the messages from other consumers, and from one that reconnects at once. */
+  private void changeDispatched(Map<Item, Edit> items) throws Exception {
+    batch(client).requireRoom(items.keySet());
+    boolean pauses = !queue.isDispatchPaused();
+    if (pauses) {
+      new QueueClaims(queue, store).pauseDispatch();
+    }
+    try {
+      client.requireWaiting();
+      Disconnects.of(broker)
+          .disconnect(consumers(items.keySet()), items.values().iterator().next());
+      change(items);
+    } finally {
+      if (pauses) {
+        queue.resumeDispatch();
+      }
+    }
   }
 
   /**
@@ -124,31 +145,19 @@ final class QueueEditor {
   }
 
   /** Uses a label of their own, because their consumers may still process them. */
-  private void purgeDispatched(List<Item> items, Edit purge) throws Exception {
-    QueueClaims claims = new QueueClaims(queue, store);
-    List<Item> dispatched =
-        items.stream()
-            .filter(item -> item.edit().changed() == 0 && claims.isPagedIn(item.message()))
-            .toList();
-    if (dispatched.isEmpty()) {
-      return;
-    }
-    try (EditTransaction transaction = new EditTransaction(broker, stores)) {
-      for (Item item : dispatched) {
-        transaction.remove(queue, item.message());
-      }
-      client.requireWaiting();
-      transaction.commit(
-          client.label() == EditMark.NO_LABEL
-              ? client
-              : new Editor.LabelledClient(EditMark.dispatched(client.label()), client));
-    }
-    for (Item item : dispatched) {
-      if (!isStored(item) && claims.dropDispatched(item.message())) {
-        purge.count(1);
-        purge.countDispatched(1);
-      }
-    }
+  private void purgeDispatched(Collection<Item> items, Edit purge) throws Exception {
+    List<Item> dispatched = items.stream().filter(item -> item.outcome == Outcome.MISSED).toList();
+    batch(
+            client.label() == EditMark.NO_LABEL
+                ? client
+                : new Editor.LabelledClient(EditMark.dispatched(client.label()), client))
+        .apply(dispatched, Optional.empty(), true);
+    purge.count(countDone(dispatched));
+    purge.countDispatched(countDone(dispatched));
+  }
+
+  private static long countDone(List<Item> items) {
+    return items.stream().filter(item -> item.outcome == Outcome.DONE).count();
   }
 
   private void purgeLane(LaneScan scan, long lastSequence, Edit purge) throws Exception {
@@ -156,18 +165,17 @@ final class QueueEditor {
     long bytes = 0;
     boolean more = true;
     while (more) {
-      more = scan.advance(BATCH_MESSAGES) && scan.current().position().sequence() <= lastSequence;
+      more =
+          scan.advance(QueueBatch.MAX_MESSAGES)
+              && scan.current().position().sequence() <= lastSequence;
       if (more) {
         StoredMessage stored = scan.current();
-        load(new Edit(Operation.of(Operation.Action.DELETE, purge.subject())), stored, items);
+        stores.messages().toJms(stored).ifPresent(it -> items.add(new Item(it, Optional.empty())));
         bytes += stored.countedBytes();
       }
-      if (!more || items.size() >= BATCH_MESSAGES || bytes >= BATCH_BYTES) {
-        try {
-          change(items);
-        } finally {
-          items.forEach(item -> purge.count(item.edit().changed()));
-        }
+      if (!more || items.size() >= QueueBatch.MAX_MESSAGES || bytes >= QueueBatch.MAX_BYTES) {
+        batch(client).apply(items, Optional.empty(), false);
+        purge.count(countDone(items));
         purgeDispatched(items, purge);
         items.clear();
         bytes = 0;
@@ -175,123 +183,47 @@ final class QueueEditor {
     }
   }
 
-  /** Commits all items but those that their target refuses or a consumer has. */
-  private void change(List<Item> items) throws Exception {
-    if (items.stream().anyMatch(Item::moves)) {
-      requireRoom(null);
-    }
-    for (List<Item> rest = items; !rest.isEmpty(); ) {
-      int refused = attempt(rest);
-      if (refused == rest.size()) {
-        return;
-      }
-      change(rest.subList(0, refused));
-      rest = rest.subList(refused + 1, rest.size());
-    }
+  private QueueBatch batch(Editor.Client labelled) {
+    return new QueueBatch(
+        queue, store, BrokerSupport.getConnectionContext(broker), Route.DIRECT, labelled);
   }
 
-  /**
-   * Returns the index of a refused item, and has changed nothing then; otherwise their number. It
-   * claims the messages last, because giving one back can change its place in the queue.
-   */
-  private int attempt(List<Item> items) throws Exception {
-    QueueClaims claims = new QueueClaims(queue, store);
-    try {
-      List<Item> claimed;
-      try (EditTransaction transaction = new EditTransaction(broker, stores)) {
-        int accepted = resend(items, transaction);
-        if (accepted < items.size()) {
-          return accepted;
-        }
-        client.requireWaiting();
-        claimed = claim(items, claims);
-        if (claimed.size() == items.size() || items.stream().noneMatch(Item::moves)) {
-          commit(claimed, transaction, claims);
-          return items.size();
-        }
-      }
-      try (EditTransaction transaction = new EditTransaction(broker, stores)) {
-        if (resend(claimed, transaction) < claimed.size()) {
-          throw new IOException("A target has begun to refuse messages. Run the command again.");
-        }
-        commit(claimed, transaction, claims);
-        return items.size();
-      }
-    } finally {
-      claims.end(items.stream().map(Item::message).toList());
-    }
-  }
-
-  private List<Item> claim(List<Item> items, QueueClaims claims) throws Exception {
-    claims.take(items.stream().map(Item::message).toList());
-    List<Item> claimed = new ArrayList<>();
-    for (Item item : items) {
-      if (claims.has(item.message())) {
-        claimed.add(item);
-      } else {
-        item.edit().leave(isStored(item) ? BrokerEditor.DISPATCHED : Edit.GONE);
+  private void change(Map<Item, Edit> items) throws Exception {
+    batch(client).apply(List.copyOf(items.keySet()), Optional.empty(), false);
+    for (Map.Entry<Item, Edit> each : items.entrySet()) {
+      Item item = each.getKey();
+      Edit edit = each.getValue();
+      Destination target = edit.operation().target().orElse(null);
+      switch (item.outcome) {
+        case DONE -> edit.count(1);
+        case EXPIRED -> edit.leave("expired, so the target would not accept it");
+        case DROPPED -> edit.leave("the broker would not store it in " + target);
+        case REFUSED ->
+            edit.leave(target + " has refused it: " + BrokerEditor.reason(item.refusal));
+        default -> edit.leave(whyMissed(item.message));
       }
     }
-    return claimed;
   }
 
-  private void commit(List<Item> items, EditTransaction transaction, QueueClaims claims)
-      throws Exception {
-    if (items.isEmpty()) {
-      return;
+  private String whyMissed(Message message) throws IOException {
+    Position at = QueueClaims.position(message);
+    if (readUnlessHeld(at).isEmpty()) {
+      return whyUnread(at);
     }
-    for (Item item : items) {
-      transaction.remove(queue, item.message());
-    }
-    client.requireWaiting();
-    try {
-      transaction.commit(client);
-    } catch (Exception e) {
-      if (!isStored(items.get(0))) { // only a step after the commit has failed
-        items.forEach(item -> removed(item, claims));
-      }
-      throw e;
-    }
-    items.forEach(item -> removed(item, claims));
+    return new QueueClaims(queue, store)
+        .consumer(message)
+        .map(Disconnects::refusal)
+        .orElse("on its way to or from a consumer, or in an open transaction; run the edit again");
   }
 
-  /** Returns how many were accepted before the first refusal. */
-  private int resend(List<Item> items, EditTransaction transaction) throws IOException {
-    int accepted = 0;
-    while (accepted < items.size() && resend(items.get(accepted), transaction)) {
-      accepted++;
-    }
-    return accepted;
+  /** Unlike a read, a page skips the messages that branches hold. */
+  private Optional<StoredMessage> readUnlessHeld(Position at) throws IOException {
+    return store.page(PageRequest.after(at.sequence() - 1, 1).inLane(at.lane())).items().stream()
+        .filter(message -> message.position().equals(at))
+        .findAny();
   }
 
-  private boolean resend(Item item, EditTransaction transaction) throws IOException {
-    Optional<Destination> target = item.edit().operation().target();
-    try {
-      if (target.isEmpty() || transaction.resend(item.message(), target.get())) {
-        return true;
-      }
-      item.edit().leave("the broker would not store it in " + target.get());
-    } catch (Exception e) {
-      requireRoom(e);
-      item.edit().leave(target.orElseThrow() + " has refused it: " + BrokerEditor.reason(e));
-    }
-    return false;
-  }
-
-  private void requireRoom(Exception cause) throws IOException {
-    if (broker.getBrokerService().getSystemUsage().getStoreUsage().isFull()) {
-      throw new IOException(
-          "The broker's store is full, so it cannot move messages. Delete some, or free disk space.",
-          cause);
-    }
-  }
-
-  private boolean isStored(Item item) throws IOException {
-    return store.read(open -> open.read(QueueClaims.position(item.message()))).isPresent();
-  }
-
-  private static void removed(Item item, QueueClaims claims) {
-    claims.removed(item.message());
-    item.edit().count(1);
+  private String whyUnread(Position at) throws IOException {
+    return store.read(open -> open.read(at)).isPresent() ? BrokerEditor.HELD : Edit.GONE;
   }
 }

@@ -1,29 +1,44 @@
 package io.levee.activemq.edit;
 
+import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.cursor.LaneScan;
-import io.levee.activemq.edit.QueueClaims.Action;
+import io.levee.activemq.edit.EditTransaction.Route;
+import io.levee.activemq.edit.QueueBatch.Item;
+import io.levee.activemq.edit.QueueBatch.Outcome;
 import io.levee.activemq.queue.QueueStoreAdapter;
 import io.levee.activemq.schema.PriorityBand;
 import io.levee.store.DestinationInfo;
 import jakarta.jms.JMSException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.MessageReferenceFilter;
 import org.apache.activemq.broker.region.QueueMessageReference;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
 import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
+import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
+import org.slf4j.Logger;
 
 /**
  * One JMX operation on the messages that a queue has at its start. It visits them where they are:
  * paged in, in the cursor, or only in the store. So it neither fills the memory nor dispatches.
  */
 final class QueueWalk {
+
+  /** What is done with a message that stays in the queue. */
+  interface Reader {
+    void read(Message message) throws Exception;
+  }
+
+  private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
 
   private final EditableQueue queue;
   private final QueueStoreAdapter store;
@@ -34,10 +49,17 @@ final class QueueWalk {
   private final Set<MessageId> visited = new HashSet<>();
 
   private final int max;
-  private Action action;
-  private boolean removes;
+
+  /** The copies of a batch count against the broker's memory until its commit. */
+  private final long batchBytes;
+
+  private Reader reader;
+  private QueueBatch batches;
+  private Function<Message, ActiveMQDestination> target;
   private long endOfSends;
   private int done;
+  private int dispatched;
+  private int dropped;
 
   /** There is no limit unless {@code max} is positive. */
   QueueWalk(
@@ -47,24 +69,51 @@ final class QueueWalk {
     this.context = context;
     this.filter = filter;
     this.max = max > 0 ? max : Integer.MAX_VALUE;
+    this.batchBytes = Math.min(QueueBatch.MAX_BYTES, queue.brokerMemoryLimit() / 16);
   }
 
-  /** Applies an action that removes its message to each match, and returns their number. */
-  int remove(Action removal) throws Exception {
-    removes = true;
-    return read(removal);
+  /** Shows each match to {@code each}, and returns their number. */
+  int read(Reader each) throws Exception {
+    reader = each;
+    return walk();
   }
 
-  /** Applies an action to each match, and returns their number. */
-  int read(Action each) throws Exception {
-    action = each;
+  /** Removes each match, as a purge does also if a consumer has it, and returns their number. */
+  int remove() throws Exception {
+    batches = new QueueBatch(queue, store, context, Route.DIRECT, () -> {});
+    return walk();
+  }
+
+  /** Moves each match that no consumer has, and returns their number. */
+  int move(Route route, Function<Message, ActiveMQDestination> to) throws Exception {
+    batches = new QueueBatch(queue, store, context, route, () -> {});
+    target = to;
+    walk();
+    if (dispatched > 0) {
+      LOG.warn(
+          "A move has left {} messages in {}, because consumers had them. 'levee move --online"
+              + " --dispatched' takes such messages.",
+          dispatched,
+          queue.getActiveMQDestination());
+    }
+    if (dropped > 0) {
+      LOG.warn(
+          "A move has left {} messages in {}, because no queue or subscription would have received"
+              + " them. Move them to a queue.",
+          dropped,
+          queue.getActiveMQDestination());
+    }
+    return done;
+  }
+
+  private int walk() throws Exception {
     long lastStored =
         store
             .read(open -> open.find(store.storeDestination()))
             .map(DestinationInfo::lastSequence)
             .orElse(0L);
     endOfSends = queue.nextSequence();
-    visitPagedIn();
+    visitPagedIn(queue.pagedIn());
     if (queue.getMessages() instanceof StoreQueueCursor both) {
       visit(both.getPersistent());
       visit(both.getNonPersistent());
@@ -77,22 +126,28 @@ final class QueueWalk {
     return done;
   }
 
-  /** As in ActiveMQ, this includes the messages that consumers have not acknowledged yet. */
-  private void visitPagedIn() throws Exception {
-    for (MessageReference message : queue.pagedIn()) {
-      if (done < max && !message.isDropped() && !wasSentLater(message) && matches(message)) {
-        visited.add(message.getMessageId());
-        action.apply((QueueMessageReference) message);
-        done++;
+  private void visitPagedIn(List<MessageReference> pagedIn) throws Exception {
+    List<Message> matches = new ArrayList<>();
+    for (MessageReference each : pagedIn) {
+      if (done < max && !each.isDropped() && !wasSentLater(each) && matches(each)) {
+        visited.add(each.getMessageId());
+        QueueMessageReference reference = (QueueMessageReference) each;
+        // An acknowledged message belongs to a transaction, which may be prepared.
+        if (reference.isAcked() || (target != null && reference.getLockOwner() != null)) {
+          dispatched++;
+        } else {
+          matches.add(each.getMessage());
+        }
       }
     }
+    dispatched += apply(matches, Optional.empty(), target == null).size();
   }
 
   /** Works in rounds, because the matches in a temporary store need not fit into the heap. */
   private void visit(PendingMessageCursor part) throws Exception {
     long mostBytes = max == 1 ? 0 : queue.brokerMemoryLimit() / 8;
     long bytes = mostBytes;
-    MessageId missed = null;
+    MessageId lastMissed = null;
     boolean more = true;
     while (more && done < max) {
       List<MessageReference> pagedIn;
@@ -101,42 +156,44 @@ final class QueueWalk {
         pagedIn = queue.pagedIn();
         matches = queue.find(part, this::isWanted, bytes);
       }
-      for (MessageReference each : pagedIn) {
-        if (done < max
-            && !each.isDropped()
-            && isWanted(each.getMessage())
-            && !apply(each.getMessage(), Optional.of(part))) {
-          visited.add(each.getMessageId());
-        }
-      }
+      visitPagedIn(pagedIn);
       long found = matches.stream().mapToLong(Message::getSize).sum();
       more = found > bytes;
       bytes = Math.min(mostBytes, 2 * found);
-      for (int i = 0; i < matches.size() && done < max; i++) {
-        if (!apply(matches.get(i), Optional.of(part)) && part.isTransient()) {
-          // It has spilled or a consumer is ahead, and each further miss could cost a scan.
-          MessageId id = matches.get(i).getMessageId();
-          if (id.equals(missed)) { // ActiveMQ's lists cannot remove a second message with one id
-            visited.add(id);
-          }
-          missed = id;
-          more = true;
-          bytes = 0;
-          break;
+      List<MessageId> missed = apply(matches, Optional.of(part), false);
+      if (!missed.isEmpty() && part.isTransient()) {
+        if (missed.get(0).equals(lastMissed)) {
+          visited.add(lastMissed); // ActiveMQ's lists cannot remove a second message with one id
         }
+        lastMissed = missed.get(0);
+        more = true;
+        bytes = 0;
       }
     }
   }
 
   private void visit(LaneScan scan, long lastStored) throws Exception {
+    List<Message> matches = new ArrayList<>();
+    long bytes = 0;
     while (done < max
         && scan.advance(Integer.MAX_VALUE)
         && scan.current().position().sequence() <= lastStored) {
       Optional<Message> message = store.toJms(scan.current());
       if (message.isPresent() && matchesUnexpired(message.get())) {
-        apply(message.get(), Optional.empty());
+        matches.add(message.get());
+        bytes += message.get().getSize();
+      }
+      if (isFull(matches.size(), bytes)) {
+        apply(matches, Optional.empty(), false);
+        matches.clear();
+        bytes = 0;
       }
     }
+    apply(matches, Optional.empty(), false);
+  }
+
+  private boolean isFull(int messages, long bytes) {
+    return messages >= Math.min(QueueBatch.MAX_MESSAGES, max - done) || bytes > batchBytes;
   }
 
   private boolean isWanted(Message message) {
@@ -161,29 +218,54 @@ final class QueueWalk {
     }
   }
 
-  /** Returns false if the message has moved on, for example to a consumer. */
-  private boolean apply(Message message, Optional<PendingMessageCursor> part) throws Exception {
-    if (!removes) {
-      part.ifPresent(unused -> visited.add(message.getMessageId()));
-      action.apply(queue.reference(message));
-      done++;
-      return true;
-    }
-    QueueClaims claims = new QueueClaims(queue, store);
-    try {
-      if (part.isPresent()) {
-        claims.take(message, part.get());
-      } else {
-        claims.take(List.of(message));
+  /**
+   * Returns the matches that have moved on, for example to a consumer. A miss in a transient part
+   * ends it: the part has spilled or a consumer is ahead, and each further miss could cost a scan.
+   */
+  private List<MessageId> apply(
+      List<Message> matches, Optional<PendingMessageCursor> part, boolean evenDispatched)
+      throws Exception {
+    List<MessageId> missed = new ArrayList<>();
+    boolean endsAtMiss = part.filter(PendingMessageCursor::isTransient).isPresent();
+    for (int next = 0; next < matches.size() && done < max && (missed.isEmpty() || !endsAtMiss); ) {
+      List<Item> batch = firstBatch(matches.subList(next, matches.size()));
+      next += batch.size();
+      if (reader == null) {
+        batches.apply(batch, part, evenDispatched);
       }
-      if (!claims.has(message)) {
-        return false;
+      for (Item item : batch) {
+        MessageId id = item.message.getMessageId();
+        if (reader != null) {
+          reader.read(item.message);
+          done++;
+        } else if (item.outcome == Outcome.DONE) {
+          visited.remove(id);
+          done++;
+          continue;
+        } else if (item.outcome == Outcome.MISSED) {
+          missed.add(id);
+          continue;
+        } else if (item.outcome == Outcome.REFUSED) {
+          throw item.refusal;
+        }
+        dropped += item.outcome == Outcome.DROPPED ? 1 : 0;
+        part.ifPresent(unused -> visited.add(id));
       }
-      claims.removeBy(queue.reference(message), action);
-      done++;
-      return true;
-    } finally {
-      claims.end(List.of(message));
     }
+    return missed;
+  }
+
+  private List<Item> firstBatch(List<Message> matches) {
+    List<Item> batch = new ArrayList<>();
+    Set<MessageId> ids = new HashSet<>();
+    long bytes = 0;
+    for (Message message : matches) {
+      if (isFull(batch.size(), bytes) || !ids.add(message.getMessageId())) {
+        break;
+      }
+      batch.add(new Item(message, Optional.ofNullable(target).map(to -> to.apply(message))));
+      bytes += message.getSize();
+    }
+    return batch;
   }
 }

@@ -91,7 +91,7 @@ public final class FanOutFilter extends BrokerFilter {
   }
 
   /** Only ActiveMQ's own interceptors are known to pass a transaction on with their copies. */
-  private static boolean forwards(Destination destination) {
+  public static boolean forwards(Destination destination) {
     return destination instanceof DestinationFilter filter
         && (filter instanceof VirtualTopicInterceptor
             || filter instanceof CompositeDestinationFilter

@@ -16,10 +16,10 @@ import org.apache.activemq.transaction.Transaction;
 import org.slf4j.Logger;
 
 /**
- * The transaction of one {@link FanOut}. Unlike the broker's local transaction, it syncs only if
- * the send needs that, and fails with the store's own exception.
+ * The transaction of one {@link FanOut}, or of an edit. Unlike the broker's local transaction, it
+ * syncs only if the send needs that, and fails with the store's own exception.
  */
-final class FanOutTransaction extends Transaction {
+public final class FanOutTransaction extends Transaction {
 
   private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
   private static final ConnectionId OWNER = new ConnectionId("levee");
@@ -38,7 +38,7 @@ final class FanOutTransaction extends Transaction {
    * @param transactedSend whether the broker would use a transaction on any store, so that the
    *     queues should see one
    */
-  FanOutTransaction(
+  public FanOutTransaction(
       TransactionStoreAdapter store, CommitDurability durability, boolean transactedSend) {
     this.store = store;
     this.durability = durability;
@@ -52,6 +52,18 @@ final class FanOutTransaction extends Transaction {
     if (rolledBack) {
       rollback();
     }
+  }
+
+  /**
+   * How many steps the destinations have added. Unlike {@link #size}, it counts against no limit.
+   */
+  public synchronized int countCopies() {
+    return copies.size();
+  }
+
+  /** The steps after the first {@code count}. */
+  public synchronized List<Synchronization> copiesAfter(int count) {
+    return List.copyOf(copies.subList(count, copies.size()));
   }
 
   /** Called by a log topic that refuses its copy. */

@@ -7,16 +7,29 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** A thread-safe set that compares by identity and does not keep its elements alive. */
-final class WeakIdentitySet<T> {
+public final class WeakIdentitySet<T> {
 
   private final Set<Reference<?>> keys = ConcurrentHashMap.newKeySet();
   private final ReferenceQueue<Object> collected = new ReferenceQueue<>();
 
-  void add(T element) {
+  public void add(T element) {
+    dropCollected();
+    keys.add(new Key(element, collected));
+  }
+
+  /** Allocates nothing while the set is empty. */
+  public boolean contains(T element) {
+    if (keys.isEmpty()) {
+      return false;
+    }
+    dropCollected();
+    return keys.contains(new Key(element, null));
+  }
+
+  private void dropCollected() {
     for (Reference<?> key = collected.poll(); key != null; key = collected.poll()) {
       keys.remove(key);
     }
-    keys.add(new Key(element, collected));
   }
 
   boolean remove(T element) {

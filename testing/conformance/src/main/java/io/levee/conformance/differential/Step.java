@@ -173,6 +173,7 @@ interface Step {
   record Move(Address from, Address to, String selector) implements Step {
     @Override
     public void apply(Execution run) throws Exception {
+      run.closeConsumers(); // KahaDB also moves what a consumer has, which then exists twice
       run.trace().observe("moved " + run.broker().move(from, to, selector));
     }
   }

@@ -225,17 +225,16 @@ final class JmxOperationsTest extends FaultCase {
     assertNothingIsLeft();
   }
 
-  /** ActiveMQ's cursor holds both copies, but knows only one. */
   @Test
-  void aMoveGoesOnAfterAMessageThatWasCopiedTwice() throws Exception {
+  void aMoveKeepsBothCopiesOfAMessageThatWasCopiedTwice() throws Exception {
     QueueViewMBean queue = fill(Backlog.NON_PERSISTENT);
     queue.copyMatchingMessagesTo("n = 0", "copies");
     queue.copyMatchingMessagesTo("", "copies");
 
     assertThat(view(new ActiveMQQueue("copies")).moveMatchingMessagesTo("", "target"))
-        .isEqualTo(COUNT);
+        .isEqualTo(COUNT + 1);
 
-    assertDelivers(TARGET, n -> true);
+    assertThat(receive(TARGET, COUNT + 1)).startsWith(0, 0, 1).endsWith(COUNT - 1);
   }
 
   /** Millions of ids would exhaust the heap. */

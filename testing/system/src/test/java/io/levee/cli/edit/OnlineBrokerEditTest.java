@@ -324,7 +324,7 @@ final class OnlineBrokerEditTest {
     assertThat(next(consumer)).isZero();
 
     assertThat(edit("move,orders,--to,parked,--selector,n < 3", Exit.BAD))
-        .contains("Moved 2 ", "Left 1 message: dispatched to a consumer");
+        .contains("Moved 2 ", "Left 1 message: dispatched to consumer ID:", "of client app at ");
     session.commit();
     consumer.close();
 

@@ -1,0 +1,192 @@
+package io.levee.activemq.edit;
+
+import io.levee.activemq.reflect.PrivateMembers;
+import io.levee.activemq.replay.WeakIdentitySet;
+import io.levee.leveldb.edit.Edit;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.Connection;
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.region.AbstractRegion;
+import org.apache.activemq.broker.region.PrefetchSubscription;
+import org.apache.activemq.broker.region.RegionBroker;
+import org.apache.activemq.broker.region.Subscription;
+import org.apache.activemq.command.ConsumerInfo;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageDispatch;
+import org.apache.activemq.command.RemoveInfo;
+import org.apache.activemq.util.SubscriptionKey;
+
+/**
+ * Takes messages back from consumers by closing their connections. No protocol can recall one
+ * message, and only a closed connection can neither acknowledge it nor commit.
+ *
+ * <p>The connection's other messages have not failed. They are marked as redelivered, but their
+ * counts stay, or a few edits would make dead letters of them.
+ */
+public final class Disconnects extends BrokerFilter {
+
+  private static final int WAIT_SECONDS = 10;
+  private static final int MAX_NAME_CHARS = 120;
+
+  /** With it, ActiveMQ's client does not reject a message on arrival for its redelivery count. */
+  private static final String SPARES_MESSAGE = "redeliveryDelay";
+
+  private final Set<Connection> closing = ConcurrentHashMap.newKeySet();
+  private final Map<SubscriptionKey, Integer> keptOut = new ConcurrentHashMap<>();
+  private final WeakIdentitySet<Message> returned = new WeakIdentitySet<>();
+
+  public Disconnects(Broker next) {
+    super(next);
+  }
+
+  static Disconnects of(Broker broker) {
+    return (Disconnects) broker.getAdaptor(Disconnects.class);
+  }
+
+  /** Why a message of {@code consumer} stays, and the way out. */
+  static String refusal(Subscription consumer) {
+    return "dispatched to "
+        + name(consumer)
+        + (canDisconnect(consumer)
+            ? "; 'levee move' and 'levee delete' take it with --dispatched, which disconnects that"
+                + " client"
+            : "; it may have passed the message on, so stop it and run the edit again");
+  }
+
+  /** A network bridge acknowledges only after the other broker has stored the message. */
+  private static boolean canDisconnect(Subscription consumer) {
+    return consumer.getContext().getConnection() != null
+        && !consumer.getConsumerInfo().isNetworkSubscription();
+  }
+
+  private static String name(Subscription consumer) {
+    ConnectionContext context = consumer.getContext();
+    Connection connection = context.getConnection();
+    return "%s %s of client %s at %s"
+        .formatted(
+            consumer.getConsumerInfo().isNetworkSubscription() ? "network bridge" : "consumer",
+            shorten(consumer.getConsumerInfo().getConsumerId()),
+            shorten(context.getClientId()),
+            shorten(connection == null ? "the broker" : connection.getRemoteAddress()));
+  }
+
+  private static String shorten(Object name) {
+    String text = String.valueOf(name);
+    return text.length() > MAX_NAME_CHARS ? text.substring(0, MAX_NAME_CHARS) + "..." : text;
+  }
+
+  /** Records in {@code edit} whom {@link #disconnect} would disconnect. */
+  static void list(Collection<? extends Subscription> consumers, Edit edit) {
+    consumers.stream()
+        .filter(Disconnects::canDisconnect)
+        .forEach(consumer -> edit.disconnect(name(consumer)));
+  }
+
+  /**
+   * Returns when the broker has rolled back the open transactions of {@code consumers}, and has
+   * their messages back. The caller keeps those from being dispatched again.
+   */
+  void disconnect(Collection<? extends Subscription> consumers, Edit edit) throws Exception {
+    List<FutureTask<Void>> stops = new ArrayList<>();
+    list(consumers, edit);
+    consumers.stream()
+        .filter(Disconnects::canDisconnect)
+        .map(consumer -> consumer.getContext().getConnection())
+        .distinct()
+        .forEach(connection -> stops.add(new FutureTask<>(() -> stop(connection))));
+    stops.forEach(getBrokerService().getTaskRunnerFactory()::execute);
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS);
+    try {
+      for (FutureTask<Void> stop : stops) {
+        stop.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      }
+    } catch (TimeoutException | ExecutionException e) {
+      throw new IllegalStateException(
+          "A consumer's connection has not closed within %d s. Run the command again."
+              .formatted(WAIT_SECONDS),
+          e);
+    }
+  }
+
+  /** The broker stops a connection on another thread, and waits for that without a limit. */
+  private Void stop(Connection connection) throws Exception {
+    closing.add(connection);
+    try {
+      connection.serviceException(
+          new IOException("an operator has disconnected it, to take a message from its consumer"));
+      connection.stop();
+      return null;
+    } finally {
+      closing.remove(connection);
+    }
+  }
+
+  /** Runs {@code edit} while no client can resume {@code subscriptions}, which have no pause. */
+  void keepingOut(Set<SubscriptionKey> subscriptions, Callable<?> edit) throws Exception {
+    List<SubscriptionKey> keys = List.copyOf(subscriptions);
+    keys.forEach(key -> keptOut.merge(key, 1, Integer::sum));
+    try {
+      edit.call();
+    } finally {
+      keys.forEach(key -> keptOut.compute(key, (any, edits) -> edits == 1 ? null : edits - 1));
+    }
+  }
+
+  @Override
+  public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
+    while (info.isDurable()
+        && keptOut.containsKey(
+            new SubscriptionKey(context.getClientId(), info.getSubscriptionName()))
+        && !context.getStopping().get()) { // the edit may be waiting for this very connection
+      Thread.sleep(10);
+    }
+    return next.addConsumer(context, info);
+  }
+
+  @Override
+  public void removeConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
+    if (context.getConnection() != null
+        && closing.contains(context.getConnection())
+        && info.getLastDeliveredSequenceId() == RemoveInfo.LAST_DELIVERED_UNKNOWN
+        && getAdaptor(RegionBroker.class) instanceof RegionBroker regions
+        && regions.getRegion(info.getDestination()) instanceof AbstractRegion region
+        && region.getSubscriptions().get(info.getConsumerId()) instanceof PrefetchSubscription own
+        && !own.isBrowser()) {
+      PrivateMembers.dispatched(own).forEach(each -> returned.add(each.getMessage()));
+      info.setLastDeliveredSequenceId(RemoveInfo.LAST_DELIVERED_UNSET);
+    }
+    next.removeConsumer(context, info);
+  }
+
+  @Override
+  public void preProcessDispatch(MessageDispatch dispatch) {
+    Message message = dispatch.getMessage();
+    boolean mark = dispatch.getRedeliveryCounter() == 0 && returned.contains(message);
+    next.preProcessDispatch(dispatch);
+    if (mark) {
+      Message copy = dispatch.getMessage().copy();
+      try {
+        copy.setProperty(SPARES_MESSAGE, 0L);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      copy.setRedeliveryCounter(1);
+      dispatch.setRedeliveryCounter(1);
+      dispatch.setMessage(copy);
+    }
+  }
+}
