@@ -20,6 +20,7 @@ import io.levee.activemq.xa.PreparedBranches;
  * @param memory the broker's memory for copies of stored messages
  * @param sends the queues' pending sends
  * @param sequence the broker's sequence numbers
+ * @param marks the messages that may have been delivered
  * @param room whether the disk has space for new messages
  * @param limits the size limits of messages and transactions
  * @param earlyBodyBytes the largest body that qualifies for concurrent store and dispatch; negative
@@ -35,6 +36,7 @@ public record StoreSession(
     MemoryBudget memory,
     SendsInFlight sends,
     BrokerSequence sequence,
+    DeliveryMarks marks,
     DiskSpaceCheck room,
     TransactionLimits limits,
     long earlyBodyBytes,
@@ -59,6 +61,7 @@ public record StoreSession(
         new MemoryBudget(),
         new SendsInFlight(),
         new BrokerSequence(gate),
+        DeliveryMarks.load(gate),
         new DiskSpaceCheck(gate),
         limits,
         earlyBodyBytes,

@@ -25,11 +25,15 @@ public final class BrokerCollections {
   /** The positions of purged messages that prepared branches still hold. */
   public static final String DISMISSED = "activemq.dismissed";
 
+  /** The messages of each queue and durable subscription that may have been delivered. */
+  public static final String DELIVERED = "activemq.delivered";
+
   /** The name of the one scheduler that a broker uses. */
   public static final String BROKER_SCHEDULER = "JMS";
 
   private static final String SCHEDULER_PREFIX = "activemq.scheduler.";
-  private static final Set<String> FIXED = Set.of(MIGRATION, SEQUENCE, PARTS, FENCES, DISMISSED);
+  private static final Set<String> FIXED =
+      Set.of(MIGRATION, SEQUENCE, PARTS, FENCES, DISMISSED, DELIVERED);
 
   private BrokerCollections() {}
 
