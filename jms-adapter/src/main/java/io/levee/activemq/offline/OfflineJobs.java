@@ -5,6 +5,7 @@ import io.levee.activemq.scheduler.JobTable;
 import io.levee.activemq.scheduler.JobTimes;
 import io.levee.activemq.schema.BrokerCollections;
 import io.levee.activemq.schema.DueJob;
+import io.levee.activemq.schema.JobEntry;
 import io.levee.activemq.schema.JobKey;
 import io.levee.activemq.schema.StoredJob;
 import io.levee.store.Bytes;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Lists and adds the jobs of one scheduler while no broker runs, for export and import. */
@@ -50,18 +52,27 @@ public final class OfflineJobs {
   private static final int PAGE = 500;
 
   private final StoreAccess store;
+  private final String scheduler;
   private final JobTable table;
 
   OfflineJobs(StoreAccess store, String scheduler) {
     this.store = store;
+    this.scheduler = scheduler;
     this.table = new JobTable(store, BrokerCollections.jobsOf(scheduler));
   }
 
   public void forEach(Visitor visitor) throws IOException {
+    forEach(any -> true, visitor);
+  }
+
+  /** Visits only the jobs that are {@code wanted}. */
+  public void forEach(Predicate<JobEntry> wanted, Visitor visitor) throws IOException {
     forEachPage(
         page -> {
           for (DueJob due : page) {
-            visitor.visit(toJob(due), !table.storedIn(due.key()).isEmpty());
+            if (wanted.test(JobEntry.of(scheduler, due.key(), due.job()))) {
+              visitor.visit(toJob(due), !table.storedIn(due.key()).isEmpty());
+            }
           }
         });
   }

@@ -13,6 +13,7 @@ import java.util.List;
  *
  * @param number tells jobs with the same due time apart
  * @param cron its cron entry, or empty
+ * @param startMillis when it was scheduled
  * @param repeat how often it will be due again; negative for ever
  * @param payload usually a marshalled message
  */
@@ -22,6 +23,7 @@ public record JobEntry(
     long number,
     String id,
     String cron,
+    long startMillis,
     long periodMillis,
     int repeat,
     Bytes payload) {
@@ -41,13 +43,14 @@ public record JobEntry(
         .toList();
   }
 
-  private static JobEntry of(String scheduler, JobKey key, StoredJob job) {
+  public static JobEntry of(String scheduler, JobKey key, StoredJob job) {
     return new JobEntry(
         scheduler,
         key.dueAtMillis(),
         key.number(),
         job.id(),
         job.cron(),
+        job.startMillis(),
         job.periodMillis(),
         job.repeat(),
         job.payload());

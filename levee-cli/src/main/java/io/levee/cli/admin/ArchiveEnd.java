@@ -9,6 +9,9 @@ import picocli.CommandLine.Option;
 /** A picocli mixin with the options that name the last commit to read from an archive. */
 public final class ArchiveEnd {
 
+  static final String TIMELINE_HELP =
+      "In an archive with several timelines: one that 'levee backup --verify' lists.";
+
   @Option(
       names = "--until",
       paramLabel = "TIME|COMMIT",
@@ -18,10 +21,7 @@ public final class ArchiveEnd {
               + PointConverter.HELP)
   private PointConverter.Point until;
 
-  @Option(
-      names = "--timeline",
-      paramLabel = "ID",
-      description = "In an archive with several timelines: one that 'levee backup --verify' lists.")
+  @Option(names = "--timeline", paramLabel = "ID", description = TIMELINE_HELP)
   private String timeline;
 
   /** Whether one of the options was given. */

@@ -1,7 +1,7 @@
 package io.levee.cli.admin;
 
 import io.levee.cli.console.ProgressBar;
-import io.levee.cli.option.PointConverter;
+import io.levee.cli.option.TimeRange;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.archive.RestorePoint;
 import io.levee.leveldb.archive.read.CommitRange;
@@ -12,18 +12,16 @@ import io.levee.leveldb.key.EditMark;
 import io.levee.store.PlainText;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 
-/** A picocli mixin with the options that select messages from an archive. */
+/** A picocli mixin with the options that only a selection from an archive has. */
 public final class ArchiveSelection {
 
   private static final String LOG = "log://";
@@ -32,14 +30,8 @@ public final class ArchiveSelection {
   /** Holds a second copy of a large transaction's messages until they are published. */
   private static final String STAGING = LOG + "levee-staging://";
 
-  @Option(
-      names = "--since",
-      paramLabel = "TIME|COMMIT",
-      converter = PointConverter.class,
-      description = "In an archive: the first time or commit to include (default: the oldest).")
-  private PointConverter.Point since;
-
-  @Mixin private ArchiveEnd end;
+  @Option(names = "--timeline", paramLabel = "ID", description = ArchiveEnd.TIMELINE_HELP)
+  private Optional<String> timeline = Optional.empty();
 
   @Option(
       names = "--removed",
@@ -55,6 +47,9 @@ public final class ArchiveSelection {
       description =
           "In an archive: select what one 'levee purge' or 'levee delete' removed. It prints this ID.")
   private long edit = EditMark.NO_LABEL;
+
+  /** Whether the jobs that an edit removed are wanted under the name of their destination. */
+  private boolean withJobs;
 
   static final class LabelConverter implements ITypeConverter<Long> {
     @Override
@@ -73,17 +68,19 @@ public final class ArchiveSelection {
    *
    * @param storeOptions those of the command's options that need a store
    */
-  public boolean appliesTo(StorePlace place, CommandSpec spec, String... storeOptions) {
+  public boolean appliesTo(
+      StorePlace place, TimeRange times, CommandSpec spec, String... storeOptions) {
     removed |= isOfEdit();
     if (!ArchiveDirectory.holdsArchive(place.path())) {
-      if (since != null || end.isGiven() || removed) {
+      if (timeline.isPresent() || removed) {
         throw new ParameterException(
             spec.commandLine(),
             PlainText.of(
-                "--edit, --since, --until, --removed and --timeline need an archive, and there is none in "
+                "--edit, --removed and --timeline need an archive, and there is none in "
                     + place.path()
                     + ". Check the path, and that its disk is mounted"));
       }
+      times.validate(spec, false);
       return false;
     }
     for (String option : storeOptions) {
@@ -94,14 +91,8 @@ public final class ArchiveSelection {
             option + " needs a store, not an archive. Make one with 'levee restore'");
       }
     }
-    if (since != null) {
-      since.reading().ifPresent(reading -> place.warnings().accept("--since " + reading));
-    }
-    end.announce(place.warnings());
-    Optional<Instant> first = start().flatMap(RestorePoint::time);
-    if (first.isPresent() && end.point().time().filter(first.get()::isAfter).isPresent()) {
-      throw new ParameterException(spec.commandLine(), "--since is later than --until");
-    }
+    withJobs = spec.commandLine().getParseResult().hasMatchedOption("--delayed");
+    times.validate(spec, true);
     return true;
   }
 
@@ -110,12 +101,14 @@ public final class ArchiveSelection {
    *
    * @param names addresses or bare names; empty for all destinations and log topics
    */
-  public Inspection open(StorePlace place, List<String> names, Supplier<ProgressBar> bars)
+  public Inspection open(
+      StorePlace place, List<String> names, TimeRange times, Supplier<ProgressBar> bars)
       throws IOException {
+    RestorePoint end = times.until().orElse(RestorePoint.NEWEST);
     MessageQuery query =
         new MessageQuery(
-            start(),
-            end.point(),
+            times.since(),
+            timeline.map(end::onTimeline).orElse(end),
             removed,
             address ->
                 names.isEmpty()
@@ -147,10 +140,6 @@ public final class ArchiveSelection {
     return edit != EditMark.NO_LABEL;
   }
 
-  private Optional<RestorePoint> start() {
-    return Optional.ofNullable(since).map(PointConverter.Point::value);
-  }
-
   private static String commits(SelectedMessages selected) {
     CommitRange range = selected.range();
     String commits =
@@ -163,9 +152,9 @@ public final class ArchiveSelection {
   }
 
   /** The broker's log of {@code topic://news} is also called {@code log://news}. */
-  private static boolean matches(String name, String address) {
+  private boolean matches(String name, String address) {
     return address.equals(name)
-        || (address.equals(MessageQuery.JOBS) && name.startsWith(address))
+        || (address.equals(MessageQuery.JOBS) && (withJobs || name.startsWith(address)))
         || address.replaceFirst("^[a-z]+://", "").equals(name)
         || address.equals(
             BROKER_LOG + (name.startsWith(LOG) ? name.substring(LOG.length()) : name));

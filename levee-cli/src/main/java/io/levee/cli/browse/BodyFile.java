@@ -1,6 +1,7 @@
 package io.levee.cli.browse;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.levee.cli.message.BodyStream;
 import io.levee.cli.message.FoundMessage;
 import io.levee.leveldb.engine.directory.TargetChecks;
 import java.io.IOException;

@@ -1,6 +1,7 @@
 package io.levee.cli.browse;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.levee.cli.message.BodyStream;
 import io.levee.cli.message.FoundMessage;
 import io.levee.cli.message.RawBody;
 import java.io.EOFException;

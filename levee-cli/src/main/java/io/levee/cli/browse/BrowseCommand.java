@@ -12,9 +12,9 @@ import io.levee.cli.message.Bookmark;
 import io.levee.cli.message.DelayFilter;
 import io.levee.cli.message.FoundMessage;
 import io.levee.cli.message.MessageSource;
+import io.levee.cli.message.Search;
 import io.levee.cli.message.Selection;
 import io.levee.cli.message.Sources;
-import io.levee.cli.option.Counts;
 import io.levee.cli.option.SizeConverter;
 import io.levee.cli.option.StoreConverter;
 import io.levee.store.MessageStore;
@@ -26,7 +26,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,25 +38,30 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "browse",
     description =
-        "Prints messages of a running or stopped store, a backup or an archive. Changes nothing.",
+        "Prints messages of a running or stopped store, a backup or an archive. Changes nothing. Without --limit, it prints a page of "
+            + BrowseCommand.PAGE
+            + ".",
     mixinStandardHelpOptions = true,
     footer = {
       "",
       "Examples:",
       "  levee browse data/levee orders",
       "  levee browse data/levee ActiveMQ.DLQ --selector \"region = 'eu'\" --json",
+      "  levee browse data/levee orders --contains C-1042 --since 2h",
       "  levee browse data/levee topic://events --subscription app:audit --after 20",
       "  levee browse data/levee reminders --delayed",
       "  levee browse data/levee orders --id 1/42 --save-body order.bin",
       "  levee browse /archive orders --removed --since 2030-01-31T12:00:00Z",
       "",
       "Exit status:",
-      "  0  success, even if no message matches the selector",
-      "  1  no message has one of the IDs",
+      "  0  success, even if no message matches",
+      "  1  no message has one of the IDs, or one could not be searched",
       "  2  invalid command line or selector",
       "  3  the store or the source could not be read"
     })
 public final class BrowseCommand implements Callable<Integer> {
+
+  static final int PAGE = 20;
 
   /** A longer listing is read from a copy, so that it can wait for a pager. */
   private static final int BRIEF_LIMIT = 500;
@@ -83,14 +87,6 @@ public final class BrowseCommand implements Callable<Integer> {
   @Mixin private Selection selection;
 
   @Mixin private DelayFilter filter;
-
-  @Option(
-      names = "--limit",
-      paramLabel = "N",
-      defaultValue = "20",
-      converter = Counts.class,
-      description = "Messages per page (default: ${DEFAULT-VALUE}).")
-  private int limit;
 
   @Option(
       names = "--after",
@@ -121,33 +117,49 @@ public final class BrowseCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
+  private int limit;
   private Optional<Bookmark> next = Optional.empty();
 
   @Override
   public Integer call() throws IOException {
-    selection.validate(spec);
+    limit = selection.limit().orElse(PAGE);
     filter.validate(spec);
     StorePlace place = StorePlace.in(directory, output::warn);
     try (HeldOutput held = new HeldOutput(spec.commandLine());
         Inspection inspection = open(place);
         MessageStore store = inspection.openStore()) {
       inspection.warnings().forEach(output::warn);
-      held.holdIf(inspection.isRunning() && limit <= BRIEF_LIMIT);
-      MessageSource whole = Sources.resolve(store, sourceName, subscription);
-      MessageSource source = filter.narrow(whole).orElse(whole);
+      boolean holds = inspection.isRunning() && limit <= BRIEF_LIMIT;
+      held.holdIf(holds);
+      MessageSource source = resolve(store);
       Bookmark start = start(source);
       if (bodyFile != null) {
         saveBody(source, start);
       }
-      Set<String> missing = list(source, start, inspection);
-      missing.forEach(id -> output.warn("No message " + id + " in " + source.name() + "."));
-      return missing.isEmpty() ? Exit.DONE : Exit.BAD;
+      Search search = list(source, start, inspection, holds);
+      search.warnings().forEach(output::warn);
+      search
+          .missing()
+          .forEach(id -> output.warn("No message " + id + " in " + source.name() + "."));
+      return search.missing().isEmpty() && search.undecided().isEmpty() ? Exit.DONE : Exit.BAD;
+    }
+  }
+
+  /** Finding or counting a destination's jobs reads all jobs. */
+  private MessageSource resolve(MessageStore store) throws IOException {
+    try (ProgressBar bar = output.progressBar()) {
+      bar.progress("Reading " + sourceName, 0, 0);
+      MessageSource whole = Sources.resolve(store, sourceName, subscription);
+      MessageSource source = filter.narrow(whole).orElse(whole);
+      source.count(); // remembered for the listing
+      return source;
     }
   }
 
   private Inspection open(StorePlace place) throws IOException {
-    if (archive.appliesTo(place, spec, "--subscription", "--delayed", "--retries")) {
-      return archive.open(place, List.of(sourceName), output::progressBar);
+    if (archive.appliesTo(
+        place, selection.times(), spec, "--subscription", "--delayed", "--retries")) {
+      return archive.open(place, List.of(sourceName), selection.times(), output::progressBar);
     }
     return limit <= BRIEF_LIMIT
         ? Inspection.openBriefly(place, output::progressBar)
@@ -170,17 +182,17 @@ public final class BrowseCommand implements Callable<Integer> {
                     spec.commandLine(), "--after needs a position such as " + example));
   }
 
-  private Set<String> list(MessageSource source, Bookmark start, Inspection inspection)
+  private Search list(MessageSource source, Bookmark start, Inspection inspection, boolean held)
       throws IOException {
-    try (Listing listing = new Listing(output, source, inspection)) {
-      Set<String> missing =
-          selection.forEach(
-              selection.partsOf(source),
-              start,
-              listing,
-              message -> show(withRemoval(message, inspection), source, listing));
+    try (Listing listing = new Listing(output, source, inspection, held)) {
+      Search search = selection.search();
+      search.forEach(
+          selection.partsOf(source),
+          start,
+          listing,
+          message -> show(withRemoval(message, inspection), source, listing));
       listing.finish(next);
-      return missing;
+      return search;
     }
   }
 
@@ -222,11 +234,13 @@ public final class BrowseCommand implements Callable<Integer> {
     }
     List<FoundMessage> found = new ArrayList<>();
     try (ProgressBar bar = output.progressBar()) {
-      selection.forEach(
-          selection.partsOf(source),
-          start,
-          bar,
-          message -> found.add(message) && found.size() < Math.min(limit, 2));
+      selection
+          .search()
+          .forEach(
+              selection.partsOf(source),
+              start,
+              bar,
+              message -> found.add(message) && found.size() < Math.min(limit, 2));
     }
     if (found.size() != 1) {
       throw new IOException(

@@ -7,6 +7,7 @@ import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.ProgressBar;
 import io.levee.cli.message.Bookmark;
+import io.levee.cli.message.DestinationJobs;
 import io.levee.cli.message.MessageSource;
 import io.levee.store.PlainText;
 import io.levee.store.ProgressListener;
@@ -26,16 +27,19 @@ final class Listing implements ProgressListener, AutoCloseable {
   private final MessageSource source;
   private final Optional<SnapshotInfo> snapshot;
   private final boolean archived;
+  private final boolean sharesTerminal;
   private ProgressBar bar;
   private int reportsSinceMessage;
   private long count;
   private boolean truncated;
 
-  Listing(Output output, MessageSource source, Inspection inspection) {
+  /** If the output is {@code held}, no message appears before the end. */
+  Listing(Output output, MessageSource source, Inspection inspection, boolean held) {
     this.output = output;
     this.out = output.out();
     this.source = source;
     this.snapshot = inspection.snapshot();
+    this.sharesTerminal = !held && Output.showsProgressOnTerminal();
     this.archived = inspection.selection().isPresent();
   }
 
@@ -52,7 +56,9 @@ final class Listing implements ProgressListener, AutoCloseable {
   }
 
   void add(MessageView message) throws IOException {
-    close();
+    if (sharesTerminal) {
+      close();
+    }
     if (output.isJson()) {
       out.println(count == 0 ? opening() : ",");
       out.print("  " + toJson(message));
@@ -85,12 +91,19 @@ final class Listing implements ProgressListener, AutoCloseable {
               + Plural.of(retries, "waiting retry", "waiting retries")
               + ". To list only retries, add: --retries");
     }
-    long delayed = countOf(source.delayed());
+    Optional<DestinationJobs> jobs = source.jobs();
+    long delayed = countOf(source.delayed()) + countOf(jobs.filter(DestinationJobs::isCheap));
     if (delayed > 0) {
       out.println(
           "It also has "
               + Plural.of(delayed, "delayed message")
               + ". To list delayed ones, add: --delayed");
+    }
+    if (jobs.isPresent() && !jobs.get().isCheap()) {
+      out.println(
+          "The broker has "
+              + Plural.of(jobs.get().scheduler().count(), "scheduled job")
+              + ". To list those for this destination, add: --delayed");
     }
     if (truncated) {
       out.println("For whole bodies, raise --max-body or use --save-body.");
@@ -106,12 +119,16 @@ final class Listing implements ProgressListener, AutoCloseable {
         + source.count()
         + ", \"delayedCount\": "
         + countOf(source.delayed())
+        + source
+            .jobs()
+            .map(jobs -> ", \"jobCount\": " + (jobs.isCheap() ? jobs.count() : "null"))
+            .orElse("")
         + ", \"retryCount\": "
         + countOf(source.retries())
         + ", \"messages\": [";
   }
 
-  private static long countOf(Optional<MessageSource> part) {
+  private static long countOf(Optional<? extends MessageSource> part) {
     return part.map(MessageSource::count).orElse(0L);
   }
 

@@ -2,6 +2,7 @@ package io.levee.cli.browse;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.levee.cli.console.Plural;
+import io.levee.cli.message.BodyStream;
 import io.levee.cli.message.FoundMessage;
 import io.levee.cli.message.JmsMessage;
 import io.levee.cli.message.RawBody;

@@ -8,6 +8,7 @@ import io.levee.cli.console.PartialFailureException;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.ProgressBar;
 import io.levee.cli.console.Stopwatch;
+import io.levee.cli.message.Selection;
 import io.levee.cli.option.Counts;
 import io.levee.store.PlainText;
 import jakarta.jms.Connection;
@@ -45,11 +46,13 @@ import picocli.CommandLine.Spec;
       "",
       "Examples:",
       "  levee resend lost.jsonl --queue orders",
+      "  levee resend lost.jsonl --queue orders --contains C-1042",
       "  levee resend lost.jsonl --queue replay --expired renew",
       "",
       "Exit status:",
       "  0  all messages were sent",
-      "  1  the broker went away or refused; the error says how to continue",
+      "  1  the broker went away or refused, and the error says how to continue;",
+      "     or a message could not be searched",
       "  2  invalid command line",
       "  3  nothing was sent: no broker, or unreadable or invalid input"
     })
@@ -89,6 +92,8 @@ public final class ResendCommand implements Callable<Integer> {
   private Path file;
 
   @Mixin private Target target;
+
+  @Mixin private Selection selection;
 
   @Option(
       names = "--expired",
@@ -138,12 +143,13 @@ public final class ResendCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, JMSException, PartialFailureException {
+    selection.validate(spec);
     firstLine = fromLine == null ? 1 : fromLine;
     if (once && again) {
       throw new ParameterException(spec.commandLine(), "Specify --once or --again, not both");
     }
     boolean pipe = file.equals(FileBodySource.STANDARD_INPUT) || !Files.isRegularFile(file);
-    try (ResendInput input = new ResendInput(file, keepRepeats)) {
+    try (ResendInput input = new ResendInput(file, selection, keepRepeats)) {
       if (again || (pipe && !once)) {
         check(input);
         return connectAndSend(input, line -> {});
@@ -179,7 +185,11 @@ public final class ResendCommand implements Callable<Integer> {
         throw new IOException(
             "%s was already sent%s, as %s records. To send every message a second time, add --again."
                 .formatted(
-                    file, firstLine > 1 ? " from line " + firstLine + " on" : "", sent.path));
+                    selection.isRestricted() || selection.limit().isPresent()
+                        ? "What the filters choose in " + file
+                        : file,
+                    firstLine > 1 ? " from line " + firstLine + " on" : "",
+                    sent.path));
       }
       firstLine = next.get();
     }
@@ -199,8 +209,14 @@ public final class ResendCommand implements Callable<Integer> {
 
   private long forEachUnsent(ResendInput input, ResendInput.Visitor visitor)
       throws IOException, JMSException {
+    return forEachUnsent(input, line -> {}, visitor);
+  }
+
+  private long forEachUnsent(ResendInput input, LongConsumer progress, ResendInput.Visitor visitor)
+      throws IOException, JMSException {
     return input.forEach(
         firstLine,
+        progress,
         entry -> {
           if (!sentBefore.test(entry.line())) {
             visitor.visit(entry);
@@ -243,12 +259,18 @@ public final class ResendCommand implements Callable<Integer> {
       long lastLine =
           forEachUnsent(
               input,
+              line -> bar.progress("Checking lines", line, 0),
               entry -> {
                 check(entry);
-                bar.progress("Checking messages", ++total, 0);
+                total++;
               });
       if (lastLine == 0) {
         throw new IOException("The input has no records.");
+      }
+      if (!input.search().missing().isEmpty()) {
+        throw new IOException(
+            "The input has no message %s. Check the ID, or leave it out."
+                .formatted(String.join(", ", input.search().missing())));
       }
       // A run that is interrupted after its last commit names the line after the last one.
       if (firstLine > lastLine + 1) {
@@ -265,6 +287,12 @@ public final class ResendCommand implements Callable<Integer> {
               bar.progress("Checking expirations", entry.line(), lastLine);
             });
       }
+    }
+    input.search().warnings().forEach(output::warn);
+    if (input.foreign() > 0) {
+      output.warn(
+          "Skipped %s, such as jobs, that only 'levee import' takes."
+              .formatted(Plural.of(input.foreign(), "record")));
     }
   }
 
@@ -334,7 +362,7 @@ public final class ResendCommand implements Callable<Integer> {
     String summary =
         "Resent " + Plural.of(report.messages(), "message") + " to " + report.destination() + ".";
     output.print(report, out -> out.println(PlainText.of(summary)));
-    return Exit.DONE;
+    return input.search().undecided().isEmpty() ? Exit.DONE : Exit.BAD;
   }
 
   /** A message that has not expired keeps its expiration. Any other is refused or renewed. */

@@ -2,7 +2,13 @@ package io.levee.cli.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.levee.activemq.schema.PriorityBand;
+import io.levee.cli.message.Bookmark;
+import io.levee.cli.message.FoundMessage;
 import io.levee.cli.message.JmsMessage;
+import io.levee.cli.message.RawBody;
+import io.levee.cli.message.Search;
+import io.levee.cli.message.Selection;
 import io.levee.cli.transfer.format.Address;
 import io.levee.cli.transfer.format.ContentDigest;
 import io.levee.cli.transfer.format.Fields;
@@ -25,6 +31,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -34,6 +41,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -112,12 +121,16 @@ final class ResendInput implements Closeable {
   private final Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
   private final FileChannel file;
   private final boolean keepRepeats;
+  private final Selection selection;
+  private Search search;
+  private long foreign;
 
   /** The keys are hashes, which need less heap than the IDs. */
   private final Map<UUID, Copy> chosen = new HashMap<>();
 
   /** Standard input, which is {@code -}, and a pipe are first copied to a temporary file. */
-  ResendInput(Path path, boolean keepRepeats) throws IOException {
+  ResendInput(Path path, Selection selection, boolean keepRepeats) throws IOException {
+    this.selection = selection;
     this.keepRepeats = keepRepeats;
     boolean standard = path.equals(FileBodySource.STANDARD_INPUT);
     if (!standard && (!Files.isReadable(path) || Files.isDirectory(path))) {
@@ -146,30 +159,62 @@ final class ResendInput implements Closeable {
   }
 
   /**
-   * Visits the messages from {@code firstLine} on. Returns the last record's line, or 0. The first
-   * pass cannot yet mark a message as repeated by a later line.
+   * Visits the selected messages from {@code firstLine} on. Returns the last record's line, or 0.
+   * The first pass cannot yet mark a message as repeated by a later line. A limit counts from the
+   * start of the input, so that a continued run selects the same messages.
    */
-  long forEach(long firstLine, Visitor visitor) throws IOException, JMSException {
+  long forEach(long firstLine, LongConsumer progress, Visitor visitor)
+      throws IOException, JMSException {
     JmsFields codec = new JmsFields();
+    search = selection.search();
+    foreign = 0;
+    long room = selection.limit().map(Integer::longValue).orElse(Long.MAX_VALUE);
+    boolean filtered = selection.isRestricted() || selection.limit().isPresent();
     long lastLine = 0;
     InputStream in = Channels.newInputStream(file.position(0));
     try (RecordSequence lines = new RecordSequence(new RecordReader(in, temporary), new Totals())) {
       for (Optional<Line> line = lines.next(); line.isPresent(); line = lines.next()) {
         lastLine = line.get().number();
-        if (!DECLARATIONS.contains(line.get().type())) {
-          // Also before the first line, because the interrupted run has sent those messages.
-          boolean compared = !keepRepeats && line.get().fields().has("id");
-          if (compared || lastLine >= firstLine) {
-            Entry entry = entry(line.get(), codec, System.currentTimeMillis());
-            boolean repeated = compared && isRepeated(entry);
-            if (lastLine >= firstLine) {
-              visitor.visit(repeated ? entry.asRepeated() : entry);
-            }
+        // Also before the first line, because the interrupted run has sent those messages.
+        boolean compared = !keepRepeats && line.get().fields().has("id");
+        boolean needed = compared || filtered || lastLine >= firstLine;
+        if (!needed || room == 0 || DECLARATIONS.contains(line.get().type())) {
+          continue;
+        }
+        progress.accept(lastLine);
+        if (selection.isRestricted() && !isJms(line.get())) {
+          foreign++;
+          continue;
+        }
+        Optional<Entry> entry = entry(line.get(), codec, System.currentTimeMillis());
+        if (entry.isPresent()) {
+          room--;
+          boolean repeated = compared && isRepeated(entry.get());
+          if (lastLine >= firstLine) {
+            visitor.visit(repeated ? entry.get().asRepeated() : entry.get());
           }
         }
       }
     }
+    if (room == 0) {
+      search.stop();
+    }
     return lastLine;
+  }
+
+  /** The filters' last pass. */
+  Search search() {
+    return search;
+  }
+
+  /** How many records the filters' last pass skipped, because they are no JMS messages. */
+  long foreign() {
+    return foreign;
+  }
+
+  private static boolean isJms(Line line) {
+    return line.type() == RecordType.MESSAGE
+        || (line.type() == RecordType.LOG_MESSAGE && line.fields().has("bodyType"));
   }
 
   /**
@@ -193,11 +238,11 @@ final class ResendInput implements Closeable {
     return UUID.nameUUIDFromBytes(name.getBytes(UTF_8));
   }
 
-  private static Entry entry(Line line, JmsFields codec, long now) throws IOException {
+  /** Empty if the filters do not choose it. They see the message as it was stored. */
+  private Optional<Entry> entry(Line line, JmsFields codec, long now) throws IOException {
     Fields fields = line.fields();
     try {
-      if (line.type() != RecordType.MESSAGE
-          && !(line.type() == RecordType.LOG_MESSAGE && fields.has("bodyType"))) {
+      if (!isJms(line)) {
         throw new IllegalArgumentException(
             "The record is no JMS message of a queue or topic. Filter it out, or use 'levee import'.");
       }
@@ -206,8 +251,14 @@ final class ResendInput implements Closeable {
       boolean hasId = fields.has("id");
       boolean hasTime = fields.has("timestamp");
       JmsMessage message = codec.read(fields, new ActiveMQQueue(address.name()));
+      boolean taken =
+          !selection.isRestricted()
+              || search.accepts(address.toString(), found(fields, address, message, hasTime));
       STORE_FIELDS.forEach(fields::optional);
       fields.requireAllRead();
+      if (!taken) {
+        return Optional.empty();
+      }
       if (hasId) {
         origin.put(JmsFields.ORIGINAL_ID, message.headers().getJMSMessageID());
       }
@@ -221,10 +272,33 @@ final class ResendInput implements Closeable {
             origin.forEach(properties::putIfAbsent); // a message can be resent twice
           });
       forgetDelivery(message.headers());
-      return new Entry(line.number(), address.toString(), message, false, now);
+      return Optional.of(new Entry(line.number(), address.toString(), message, false, now));
     } catch (IllegalArgumentException e) {
       throw new InvalidLine(line.number(), e);
     }
+  }
+
+  /** With the position that {@code levee browse} showed, and the best known time of arrival. */
+  private static FoundMessage found(
+      Fields fields, Address source, JmsMessage jms, boolean hasTime) {
+    ActiveMQMessage headers = jms.headers();
+    PriorityBand band =
+        fields.flag("prioritized") ? PriorityBand.of(headers.getPriority()) : PriorityBand.DEFAULT;
+    Bookmark position =
+        new Bookmark(
+            source.kind() == Address.Kind.QUEUE ? band.lane() : Bookmark.NO_GROUP,
+            fields.count(source.kind() == Address.Kind.LOG ? "position" : "sequence"));
+    Map<String, Object> known = new HashMap<>();
+    LongStream.of(
+            fields.time("appendedAt"),
+            headers.getBrokerInTime(),
+            hasTime ? headers.getTimestamp() : 0)
+        .filter(millis -> millis != 0)
+        .findFirst()
+        .ifPresent(millis -> known.put("storedAt", Instant.ofEpochMilli(millis)));
+    // A selector makes its message cache the properties, which are edited afterwards.
+    JmsMessage copy = new JmsMessage((ActiveMQMessage) headers.copy(), jms.content());
+    return FoundMessage.detached(position, known, RawBody.of(Bytes.EMPTY), Optional.of(copy));
   }
 
   /** Clears what brokers had added. A send replaces the id, the times and the transaction. */

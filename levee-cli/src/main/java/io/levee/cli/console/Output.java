@@ -57,7 +57,12 @@ public final class Output {
 
   /** As {@link #progressBar}, for a command without this mixin. */
   public static ProgressBar progressBarOn(PrintWriter err) {
-    return new ProgressBar(err, Boolean.getBoolean("levee.errorTerminal"));
+    return new ProgressBar(err, showsProgressOnTerminal());
+  }
+
+  /** Whether standard error is a terminal. The launcher script detects this. */
+  public static boolean showsProgressOnTerminal() {
+    return Boolean.getBoolean("levee.errorTerminal");
   }
 
   /**
@@ -66,8 +71,7 @@ public final class Output {
    */
   public ProgressDisplay narration(Supplier<String> text) {
     return json
-        ? new ProgressDisplay(
-            spec.commandLine().getErr(), Boolean.getBoolean("levee.errorTerminal"), text)
+        ? new ProgressDisplay(spec.commandLine().getErr(), showsProgressOnTerminal(), text)
         : new ProgressDisplay(out(), ProgressDisplay.onTerminal(), text);
   }
 

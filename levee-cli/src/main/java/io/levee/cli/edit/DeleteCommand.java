@@ -23,6 +23,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  levee delete data/levee orders --selector \"region = 'eu'\" --dry-run",
       "  levee delete data/levee orders --id ID:shop-4021-1764567890-1:1:1:1:7 --yes",
+      "  levee delete data/levee orders --contains C-1042 --until 2h --online",
       "  levee delete data/levee reminders --delayed --selector \"header = 'trial'\" --yes",
       "",
       EditCommand.EXIT_STATUS
@@ -46,7 +47,8 @@ public final class DeleteCommand extends EditCommand {
     selection.validate(command);
     if (!selection.isRestricted()) {
       throw new ParameterException(
-          command.commandLine(), "Specify --id or --selector, or use 'levee purge' to delete all");
+          command.commandLine(),
+          "Specify " + Selection.FILTERS + ", or use 'levee purge' to delete all");
     }
     return selection;
   }

@@ -12,8 +12,10 @@ import io.levee.cli.console.ProgressBar;
 import io.levee.cli.console.YesOption;
 import io.levee.cli.message.Bookmark;
 import io.levee.cli.message.DelayFilter;
+import io.levee.cli.message.DestinationJobs;
 import io.levee.cli.message.DestinationSource;
 import io.levee.cli.message.MessageSource;
+import io.levee.cli.message.Search;
 import io.levee.cli.message.Selection;
 import io.levee.cli.option.StoreConverter;
 import io.levee.engine.Engine;
@@ -108,11 +110,6 @@ abstract class EditCommand implements Callable<Integer> {
   /** Reads what the action needs from below the store's API, before the edit is planned. */
   void inspect(Engine engine) {}
 
-  /** The most messages to change. */
-  long limit() {
-    return Long.MAX_VALUE;
-  }
-
   /** What to delete to do the whole edit in one step, if that is possible. */
   Optional<Subject> shortcut(MessageSource source) {
     return Optional.empty();
@@ -140,11 +137,17 @@ abstract class EditCommand implements Callable<Integer> {
           !dryRun && (!running || new OnlineEditor(inspection).requireAccepting().isPresent());
       inspect(inspection.engine());
       plannedCommit = store.status().commitNumber();
-      shortcut = planShortcut(source(store), inspection);
+      MessageSource source = source(store);
+      shortcut = planShortcut(source, inspection);
       plan = run(store, selection, Optional.empty());
       isFinal = verb.equals(Verb.DELETE) && store.archiveStatus().isEmpty();
       if (labels && verb.equals(Verb.DELETE) && store.archiveStatus().isPresent()) {
-        undo = Optional.of(new Undo(inspection, address(source(store)), plan.delayed() > 0));
+        undo =
+            Optional.of(
+                new Undo(
+                    inspection,
+                    address(filter.narrow(source).orElse(source), source),
+                    plan.delayed() > 0));
         if (!store.archiveStatus().get().restorable()) {
           output.warn(
               "The archive cannot be restored at present, so it may be unable to undo this. 'levee stats' shows why.");
@@ -164,7 +167,11 @@ abstract class EditCommand implements Callable<Integer> {
     return write(place, selection, running);
   }
 
-  private static String address(MessageSource source) {
+  /** The name under which an archive has the messages of that {@code part} of a source. */
+  private static String address(MessageSource part, MessageSource source) {
+    if (part instanceof DestinationJobs jobs) {
+      return jobs.scheduler().name();
+    }
     return source instanceof DestinationSource stored
         ? stored.info().destination().toString()
         : source.name();
@@ -277,8 +284,8 @@ abstract class EditCommand implements Callable<Integer> {
     List<MessageSource> parts =
         narrowed.isPresent() ? List.of(narrowed.get()) : parts(source, selection);
     Optional<MessageSource> unselected =
-        source
-            .delayed()
+        DelayFilter.delayedOf(source)
+            .filter(delayed -> !(delayed instanceof DestinationJobs jobs) || jobs.isCheap())
             .filter(
                 delayed -> parts.stream().noneMatch(part -> part.name().equals(delayed.name())));
     try (ProgressBar bar = output.progressBar()) {
@@ -294,11 +301,28 @@ abstract class EditCommand implements Callable<Integer> {
         return EditReport.ofPurge(source.name(), all + unstored, delayed, retries)
             .keepingDelayed(kept);
       }
-      EditRun run = new EditRun(store, action(store, source), planned, writer);
+      Action action =
+          parts.get(0) instanceof DestinationJobs jobs ? cancelling(jobs) : action(store, source);
+      EditRun run = new EditRun(store, action, planned, writer);
       writing = planning ? null : run;
-      select(selection, parts, progress, run);
-      return run.finish(source.name()).keepingDelayed(kept);
+      Search search = select(selection, parts, progress, run);
+      EditReport report = run.finish(source.name()).keepingDelayed(kept);
+      report.left().putAll(search.undecided());
+      return report;
     }
+  }
+
+  private Action cancelling(DestinationJobs jobs) throws IOException {
+    if (!verb.equals(Verb.DELETE)) {
+      throw new IOException(
+          "The broker's scheduled jobs cannot be moved or run early. Use 'levee export --delayed'"
+              + " and 'levee delete --delayed', and import the edited file.");
+    }
+    Action.Leave shared =
+        new Action.Leave(
+            "the job also sends to another destination; to cancel it for all, delete it from "
+                + jobs.scheduler().name());
+    return job -> jobs.isShared(job) ? shared : Action.DELETE.plan(job);
   }
 
   /** Empty if the edit must name each message. */
@@ -339,18 +363,20 @@ abstract class EditCommand implements Callable<Integer> {
     return purge.changed();
   }
 
-  private void select(
+  private Search select(
       Selection selection, List<MessageSource> parts, ProgressListener progress, EditRun run)
       throws IOException {
-    Set<String> missing =
-        selection.forEach(
-            parts,
-            Bookmark.START,
-            progress,
-            message -> {
-              run.add(message);
-              return run.changed() < limit();
-            });
+    long limit = selection.limit().map(Integer::longValue).orElse(Long.MAX_VALUE);
+    Search search = selection.search();
+    search.forEach(
+        parts,
+        Bookmark.START,
+        progress,
+        message -> {
+          run.add(message);
+          return run.changed() < limit;
+        });
+    Set<String> missing = search.missing();
     if (!missing.isEmpty()) {
       String searched =
           parts.stream()
@@ -362,6 +388,7 @@ abstract class EditCommand implements Callable<Integer> {
               "No message %s in %s. Run 'levee browse' to list its messages."
                   .formatted(String.join(", ", missing), searched)));
     }
+    return search;
   }
 
   private void print(EditReport report, boolean isFinal, PrintWriter out) {

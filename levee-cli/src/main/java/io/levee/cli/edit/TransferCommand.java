@@ -3,7 +3,6 @@ package io.levee.cli.edit;
 import io.levee.cli.message.DestinationSource;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Selection;
-import io.levee.cli.option.Counts;
 import io.levee.engine.Engine;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
@@ -21,13 +20,6 @@ abstract class TransferCommand extends EditCommand {
 
   @Option(names = "--all", description = "Select every message.")
   private boolean all;
-
-  @Option(
-      names = "--limit",
-      paramLabel = "N",
-      converter = Counts.class,
-      description = "Stop after this many messages.")
-  private Integer limit;
 
   @Option(
       names = "--prioritized",
@@ -52,11 +44,6 @@ abstract class TransferCommand extends EditCommand {
   @Override
   final void inspect(Engine engine) {
     lanes = LanePolicy.read(engine, Optional.ofNullable(prioritized));
-  }
-
-  @Override
-  final long limit() {
-    return limit == null ? Long.MAX_VALUE : limit;
   }
 
   final Mover mover(MessageStore store, MessageSource source) throws IOException {

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  */
 public record Bookmark(long group, long number) implements Comparable<Bookmark> {
 
-  static final long NO_GROUP = -1;
+  public static final long NO_GROUP = -1;
 
   /** Before all messages. */
   public static final Bookmark START = new Bookmark(NO_GROUP, 0);

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The delayed jobs of a queue, in the order in which they are due. */
-final class DelayedJobSource implements MessageSource {
+public final class DelayedJobSource implements MessageSource {
 
   private static final int PAGE = 500;
 
@@ -19,7 +19,7 @@ final class DelayedJobSource implements MessageSource {
   private final DestinationInfo queue;
   private final JmsDecoder decoder = JmsDecoder.strict();
 
-  DelayedJobSource(Delays delays, DestinationInfo queue) {
+  public DelayedJobSource(Delays delays, DestinationInfo queue) {
     this.delays = delays;
     this.queue = queue;
   }
@@ -55,7 +55,7 @@ final class DelayedJobSource implements MessageSource {
         .filter(job -> job.id().equals(Optional.of(id)));
   }
 
-  private FoundMessage found(DelayedJob job) {
+  public FoundMessage found(DelayedJob job) {
     Bookmark position = new Bookmark(job.key().dueAtMillis(), job.key().number());
     RawBody body = RawBody.of(delays, queue.destination(), job);
     Optional<JmsMessage> jms = decoder.decode(job.header(), body);

@@ -40,6 +40,11 @@ public final class DestinationSource implements MessageSource {
   private final long retryCount;
   private final JmsDecoder decoder = JmsDecoder.strict();
 
+  /** The whole destination. */
+  public DestinationSource(MessageStore store, DestinationInfo info) {
+    this(store, info, Optional.empty());
+  }
+
   DestinationSource(
       MessageStore store, DestinationInfo info, Optional<SubscriptionInfo> subscription) {
     this.store = store;
@@ -137,6 +142,13 @@ public final class DestinationSource implements MessageSource {
   }
 
   @Override
+  public Optional<DestinationJobs> jobs() {
+    return isChannel() || subscription.isPresent()
+        ? Optional.empty()
+        : DestinationJobs.of(store, info.destination().toString());
+  }
+
+  @Override
   public Optional<MessageSource> retries() {
     return isQueue() ? Optional.of(new RetrySource(this, retryCount)) : Optional.empty();
   }
@@ -152,7 +164,7 @@ public final class DestinationSource implements MessageSource {
         : Optional.empty();
   }
 
-  private FoundMessage found(DeadLetter letter) {
+  public FoundMessage found(DeadLetter letter) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put(FoundMessage.ORIGIN, letter.origin());
     fields.put("reason", letter.reason());
@@ -160,7 +172,7 @@ public final class DestinationSource implements MessageSource {
     return found(letter.message(), fields);
   }
 
-  private FoundMessage found(StoredMessage message) {
+  public FoundMessage found(StoredMessage message) {
     return found(message, new LinkedHashMap<>());
   }
 

@@ -4,6 +4,7 @@ import io.levee.leveldb.edit.Subject;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.StoredMessage;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -34,6 +35,24 @@ public record FoundMessage(
   public static final String ORIGIN = "origin";
 
   static final String JOB_ID = "jobId";
+
+  /** The fields that can hold the time of arrival in the source. The first one counts. */
+  static final List<String> ARRIVAL = List.of("deadLetteredAt", "storedAt", "scheduledAt");
+
+  /** A message that is in no source, such as one in a file. No edit can name it. */
+  public static FoundMessage detached(
+      Bookmark position, Map<String, Object> fields, RawBody body, Optional<JmsMessage> jms) {
+    return new FoundMessage(
+        position,
+        idOf(jms),
+        fields,
+        body,
+        jms,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
+  }
 
   /** A message that is outside its queue or log topic until it is due. */
   static FoundMessage delayed(

@@ -41,7 +41,7 @@ public final class JmsDecoder {
   }
 
   /** Accepts only the exact form that the adapter writes. */
-  static JmsDecoder strict() {
+  public static JmsDecoder strict() {
     return new JmsDecoder(true);
   }
 

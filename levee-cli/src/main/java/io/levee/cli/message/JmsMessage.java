@@ -3,6 +3,8 @@ package io.levee.cli.message;
 import io.levee.store.Bytes;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.util.ByteSequence;
 
@@ -19,6 +21,12 @@ public record JmsMessage(ActiveMQMessage headers, Optional<RawBody> content) {
                         Bytes.copyOf(bytes.getData(), bytes.getOffset(), bytes.getLength())));
     message.setContent(null);
     return new JmsMessage(message, content);
+  }
+
+  /** Where it was sent: each part of a composite destination. */
+  public Stream<ActiveMQDestination> destinations() {
+    return Stream.ofNullable(headers.getDestination())
+        .flatMap(to -> to.isComposite() ? Stream.of(to.getCompositeDestinations()) : Stream.of(to));
   }
 
   /** Reads the content into the message. */

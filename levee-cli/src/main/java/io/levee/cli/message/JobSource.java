@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The jobs of a broker's scheduler, in the order in which they are due. */
-final class JobSource implements MessageSource {
+public final class JobSource implements MessageSource {
 
-  static final String SCHEME = "scheduler://";
+  public static final String SCHEME = "scheduler://";
 
   private static final int PAGE = 500;
 
@@ -47,14 +47,15 @@ final class JobSource implements MessageSource {
   public List<FoundMessage> after(Bookmark position) {
     long due = Math.max(0, position.group());
     return JobEntry.after(store, scheduler, due, position.number(), PAGE).stream()
-        .map(this::found)
+        .map(job -> found(job, decoder))
         .toList();
   }
 
-  private FoundMessage found(JobEntry job) {
+  public static FoundMessage found(JobEntry job, JmsDecoder decoder) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put(FoundMessage.JOB_ID, job.id());
     fields.put("dueAt", Instant.ofEpochMilli(job.dueAtMillis()));
+    fields.put("scheduledAt", Instant.ofEpochMilli(job.startMillis()));
     if (!job.cron().isEmpty()) {
       fields.put("cron", job.cron());
     }

@@ -2,6 +2,7 @@ package io.levee.cli.message;
 
 import io.levee.leveldb.edit.Subject;
 import io.levee.store.Bytes;
+import io.levee.store.MessageStore;
 import io.levee.store.topic.DelayedAppend;
 import io.levee.store.topic.DelayedMessage;
 import io.levee.store.topic.Seek;
@@ -16,17 +17,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The retained messages of a log topic. */
-final class LogSource implements MessageSource {
+public final class LogSource implements MessageSource {
 
   static final String SCHEME = "log://";
 
   private static final int PAGE = 500;
 
+  private final MessageStore store;
   private final Topic topic;
   private final JmsDecoder decoder = JmsDecoder.strict();
 
-  LogSource(Topic topic) {
-    this.topic = topic;
+  public LogSource(MessageStore store, String topic) {
+    this.store = store;
+    this.topic = store.topics().get(topic);
   }
 
   @Override
@@ -64,7 +67,13 @@ final class LogSource implements MessageSource {
     return Optional.of(new Schedule());
   }
 
-  private FoundMessage found(StoredTopicMessage stored) {
+  /** The broker names the log of a topic after that topic. */
+  @Override
+  public Optional<DestinationJobs> jobs() {
+    return DestinationJobs.of(store, topic.name());
+  }
+
+  public FoundMessage found(StoredTopicMessage stored) {
     TopicMessage message = stored.message();
     Optional<JmsMessage> jms = decode(message);
     return new FoundMessage(
@@ -77,6 +86,19 @@ final class LogSource implements MessageSource {
         Optional.empty(),
         Optional.empty(),
         Optional.empty());
+  }
+
+  public FoundMessage found(DelayedMessage delayed) {
+    DelayedAppend append = delayed.append();
+    TopicMessage message = delayed.message();
+    Optional<JmsMessage> jms = decode(message);
+    return FoundMessage.delayed(
+        new Bookmark(append.dueAtMillis(), append.number()),
+        FoundMessage.idOf(jms).or(message::identity),
+        fields("dueAt", append.dueAtMillis(), message, jms.isPresent()),
+        RawBody.of(message.value()),
+        jms,
+        new Subject.Append(append));
   }
 
   private Optional<JmsMessage> decode(TopicMessage message) {
@@ -120,20 +142,7 @@ final class LogSource implements MessageSource {
     public List<FoundMessage> after(Bookmark position) {
       DelayedAppend last =
           new DelayedAppend(topic.name(), Math.max(0, position.group()), position.number());
-      return topic.delayedAfter(last, PAGE).items().stream().map(this::foundDelayed).toList();
-    }
-
-    private FoundMessage foundDelayed(DelayedMessage delayed) {
-      DelayedAppend append = delayed.append();
-      TopicMessage message = delayed.message();
-      Optional<JmsMessage> jms = decode(message);
-      return FoundMessage.delayed(
-          new Bookmark(append.dueAtMillis(), append.number()),
-          FoundMessage.idOf(jms).or(message::identity),
-          fields("dueAt", append.dueAtMillis(), message, jms.isPresent()),
-          RawBody.of(message.value()),
-          jms,
-          new Subject.Append(append));
+      return topic.delayedAfter(last, PAGE).items().stream().map(LogSource.this::found).toList();
     }
   }
 }

@@ -3,6 +3,7 @@ package io.levee.cli.message;
 import io.levee.leveldb.edit.Subject;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** An ordered set of messages: a destination, a subscription, a log topic or a scheduler. */
 public interface MessageSource {
@@ -19,6 +20,19 @@ public interface MessageSource {
   /** A bounded number of the messages after {@code position}; none at the end. */
   List<FoundMessage> after(Bookmark position);
 
+  /** As {@link #after(Bookmark)}, among the messages that are {@code wanted}. */
+  default List<FoundMessage> after(Bookmark position, Predicate<FoundMessage> wanted) {
+    for (List<FoundMessage> page = after(position);
+        !page.isEmpty();
+        page = after(page.get(page.size() - 1).position())) {
+      List<FoundMessage> found = page.stream().filter(wanted).toList();
+      if (!found.isEmpty()) {
+        return found;
+      }
+    }
+    return List.of();
+  }
+
   /** The message with this ID, if an index leads to it. Otherwise only a scan can tell. */
   default Optional<FoundMessage> lookUp(String id) {
     return Optional.empty();
@@ -28,6 +42,11 @@ public interface MessageSource {
    * Its delayed jobs or messages, which it neither counts nor lists; empty if it cannot have any.
    */
   default Optional<MessageSource> delayed() {
+    return Optional.empty();
+  }
+
+  /** The broker's scheduled jobs that send to it; empty if it cannot have any. */
+  default Optional<DestinationJobs> jobs() {
     return Optional.empty();
   }
 

@@ -21,11 +21,9 @@ record RetrySource(MessageSource queue, long count) implements MessageSource {
 
   @Override
   public List<FoundMessage> after(Bookmark position) {
-    List<FoundMessage> page = count == 0 ? List.of() : queue.after(position);
-    while (!page.isEmpty() && waiting(page.stream()).findAny().isEmpty()) {
-      page = queue.after(page.get(page.size() - 1).position());
-    }
-    return waiting(page.stream()).toList();
+    return count == 0
+        ? List.of()
+        : waiting(queue.after(position, message -> message.delay().isPresent()).stream()).toList();
   }
 
   @Override

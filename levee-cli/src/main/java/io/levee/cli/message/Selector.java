@@ -7,6 +7,7 @@ import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.Message;
@@ -67,8 +68,8 @@ public final class Selector {
     } catch (JMSException | RuntimeException e) {
       throw new IOException(
           PlainText.of(
-              "Cannot evaluate the selector on message %s: %s"
-                  .formatted(message.getMessageId(), e.getMessage())),
+              "the selector cannot be evaluated on %s: %s"
+                  .formatted(Objects.toString(message.getMessageId(), "it"), e.getMessage())),
           e);
     }
   }

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -40,10 +41,18 @@ public final class Sources {
       return subscription(store, name, subscription.get());
     }
     Map<String, Supplier<MessageSource>> all = all(store);
-    List<String> found =
-        all.containsKey(name)
-            ? List.of(name)
-            : all.keySet().stream().filter(each -> withoutScheme(each).equals(name)).toList();
+    List<String> found = named(all.keySet(), name);
+    if (found.isEmpty()) {
+      // The broker creates a destination only when its first job is due.
+      for (String address : List.of(name, "queue://" + name, BROKER_TOPIC + name)) {
+        if (address.matches("(?s)(queue|topic)://.+")) {
+          DestinationJobs.of(store, address)
+              .filter(jobs -> jobs.count() > 0)
+              .ifPresent(jobs -> all.put(address, jobs::awaited));
+        }
+      }
+      found = named(all.keySet(), name);
+    }
     if (found.isEmpty()) {
       throw problem("The store has no %s. Run 'levee stats' to list its contents.", name);
     }
@@ -53,15 +62,19 @@ public final class Sources {
     return all.get(found.get(0)).get();
   }
 
+  private static List<String> named(Set<String> all, String name) {
+    return all.contains(name)
+        ? List.of(name)
+        : all.stream().filter(each -> withoutScheme(each).equals(name)).toList();
+  }
+
   private static Map<String, Supplier<MessageSource>> all(MessageStore store) {
     Map<String, Supplier<MessageSource>> all = new TreeMap<>();
     for (DestinationInfo info : store.destinations()) {
-      all.put(
-          info.destination().toString(),
-          () -> new DestinationSource(store, info, Optional.empty()));
+      all.put(info.destination().toString(), () -> new DestinationSource(store, info));
     }
     for (TopicInfo topic : store.topics().list()) {
-      Supplier<MessageSource> source = () -> new LogSource(store.topics().get(topic.name()));
+      Supplier<MessageSource> source = () -> new LogSource(store, topic.name());
       all.put(LogSource.SCHEME + topic.name(), source);
       if (topic.name().startsWith(BROKER_TOPIC)) {
         all.putIfAbsent(LogSource.SCHEME + withoutScheme(topic.name()), source);

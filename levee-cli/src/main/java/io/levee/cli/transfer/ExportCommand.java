@@ -8,8 +8,12 @@ import io.levee.cli.admin.WriteBack;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.ProgressBar;
+import io.levee.cli.message.DelayFilter;
+import io.levee.cli.message.Search;
+import io.levee.cli.message.Selection;
 import io.levee.cli.option.DestinationNames;
 import io.levee.cli.option.StoreConverter;
+import io.levee.cli.transfer.dump.ExportFilter;
 import io.levee.cli.transfer.dump.JsonExport;
 import io.levee.cli.transfer.format.Layout;
 import io.levee.cli.transfer.format.RecordWriter;
@@ -58,11 +62,13 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  levee export data/levee all.jsonl",
       "  levee export data/levee orders.jsonl --destination queue://orders",
+      "  levee export data/levee found.jsonl --contains C-1042",
       "  levee export data/levee --kahadb data/kahadb-new",
       "  levee export /archive lost.jsonl --destination orders --removed --since 4711",
       "",
       "Exit status:",
       "  0  the export is complete",
+      "  1  it was written, but no message has one of the IDs, or one could not be searched",
       "  2  invalid command line",
       "  3  the export failed or was refused, left no file or directory, and retired nothing"
     })
@@ -135,11 +141,17 @@ public final class ExportCommand implements Callable<Integer> {
           "Accept a cluster's node that is stopped or has no leader, although it may lack confirmed commits.")
   private boolean rescue;
 
+  @Mixin private Selection selection;
+
+  @Mixin private DelayFilter delays;
+
   @Mixin private ArchiveSelection archive;
 
   @Mixin private Output output;
 
   @Spec private CommandSpec spec;
+
+  private ExportFilter filter;
 
   @Override
   public Integer call() throws Exception {
@@ -154,6 +166,19 @@ public final class ExportCommand implements Callable<Integer> {
     }
     Totals totals = new Totals();
     StorePlace place = StorePlace.in(directory, output::warn);
+    delays.validate(spec);
+    boolean archived =
+        archive.appliesTo(
+            place, selection.times(), spec, "--kahadb", "--in-doubt", "--delayed", "--retries");
+    filter = new ExportFilter(selection, delays);
+    if (filter.isPartial()) {
+      if (kahaDb != null) {
+        throw new ParameterException(
+            spec.commandLine(),
+            "--kahadb takes no filter and no --limit, because a broker would miss the other messages. Export to a FILE instead");
+      }
+      totals.markPartial();
+    }
     boolean piped = kahaDb == null && (file == null || StandardOutput.isNamedBy(file));
     if (!piped
         && file != null
@@ -167,7 +192,10 @@ public final class ExportCommand implements Callable<Integer> {
     Path target;
     Optional<Retirement> retirement;
     Optional<Rescue> rescued = Rescue.unlessCurrent(place.path(), rescue);
-    Inspection inspection = open(place, piped);
+    Inspection inspection =
+        archived
+            ? archive.open(place, destinations, selection.times(), output::progressBar)
+            : open(place, piped);
     try (inspection;
         ExportSource source = ExportSource.open(inspection, destinations, inDoubt, totals);
         ProgressBar progress = output.progressBar()) {
@@ -175,6 +203,9 @@ public final class ExportCommand implements Callable<Integer> {
       target = export(source, inspection, retirement, piped, totals, progress);
     }
     inspection.warnings().forEach(totals::warn);
+    Search search = filter.search();
+    search.warnings().forEach(totals::warn);
+    search.missing().forEach(id -> totals.warn("No message " + id + " was found."));
     rescued.ifPresent(each -> totals.warn(each.warning(Instant.now())));
     if (!archive.isOfEdit()) {
       inspection.snapshot().ifPresent(taken -> totals.warn(taken.staleness()));
@@ -186,13 +217,13 @@ public final class ExportCommand implements Callable<Integer> {
         TransferReport.of(place.path(), inspection.snapshot(), target, retirement, false, totals);
     report.warnings().forEach(output::warn);
     output.print(report, out -> print(report, piped, out));
-    return Exit.DONE;
+    return search.missing().isEmpty() && search.undecided().isEmpty() ? Exit.DONE : Exit.BAD;
   }
 
   /** A broker that is switched to a KahaDB copy of a running store would lose messages. */
   private Inspection open(StorePlace place, boolean piped) throws IOException {
-    if (archive.appliesTo(place, spec, "--kahadb", "--in-doubt")) {
-      return archive.open(place, destinations, output::progressBar);
+    if (filter.isPartial() && !piped && !isDevice()) { // it cannot block, and needs no copy
+      return Inspection.openBriefly(place, output::progressBar);
     }
     if (kahaDb == null || snapshot) {
       return Inspection.open(place, piped || mayShareDisk(place.path()), output::progressBar);
@@ -319,7 +350,7 @@ public final class ExportCommand implements Callable<Integer> {
     return staged.path();
   }
 
-  private static void writeJson(
+  private void writeJson(
       ExportSource source,
       Inspection inspection,
       OutputStream out,
@@ -328,13 +359,20 @@ public final class ExportCommand implements Callable<Integer> {
       throws IOException {
     Layout layout = inspection.isBrokers() ? Layout.BROKER : Layout.EMBEDDED;
     new JsonExport(
-            source, new RecordWriter(new BufferedOutputStream(out, BUFFER_BYTES)), totals, progress)
+            source,
+            filter,
+            new RecordWriter(new BufferedOutputStream(out, BUFFER_BYTES)),
+            totals,
+            progress)
         .run(layout);
   }
 
   private void print(TransferReport report, boolean piped, PrintWriter out) {
     String target = PlainText.of(report.target());
     out.println("Exported " + report.summary() + (piped ? "." : " to " + target));
+    if (report.partial()) {
+      out.println("The export is partial: it has only the messages that the filters chose.");
+    }
     if (report.retired() != null) {
       out.println("In activemq.xml, replace Levee's bean in <persistenceAdapter> with:");
       out.println("  <kahaDB directory=\"" + attribute(target) + "\"/>");

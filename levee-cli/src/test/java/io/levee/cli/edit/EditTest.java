@@ -101,7 +101,7 @@ final class EditTest {
     assertThat(run("delete DIR orders --selector redeliveries>0 --yes").out())
         .containsExactly("Deleted 0 messages from queue://orders.");
     assertRefused("purge DIR orders", Exit.USAGE, "Pass --yes");
-    assertRefused("delete DIR orders --yes", Exit.USAGE, "Specify --id or --selector");
+    assertRefused("delete DIR orders --yes", Exit.USAGE, "Specify --id, --selector, --contains");
     assertRefused("move DIR orders --to x --yes", Exit.USAGE, "Specify one of");
     assertRefused("delete DIR orders --selector a= --yes", Exit.USAGE, "not a JMS selector");
     assertRefused("delete DIR orders --id 1 --id 9 --yes", Exit.FAILED, "No message 9 in");

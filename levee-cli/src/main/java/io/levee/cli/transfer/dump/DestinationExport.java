@@ -2,6 +2,10 @@ package io.levee.cli.transfer.dump;
 
 import io.levee.activemq.offline.MessageScan;
 import io.levee.activemq.schema.PriorityBand;
+import io.levee.cli.message.Bookmark;
+import io.levee.cli.message.DelayedJobSource;
+import io.levee.cli.message.DestinationSource;
+import io.levee.cli.message.FoundMessage;
 import io.levee.cli.message.JmsMessage;
 import io.levee.cli.message.RawBody;
 import io.levee.cli.transfer.format.Address;
@@ -30,7 +34,9 @@ import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Exports queues, JMS topics and dead-letter channels. */
 final class DestinationExport {
@@ -38,14 +44,17 @@ final class DestinationExport {
   private static final int PAGE = 200;
 
   private final ExportSource source;
+  private final ExportFilter filter;
   private final MessageStore store;
   private final JmsCodec codec;
   private final RecordWriter out;
   private final Totals totals;
   private final Runnable step;
 
-  DestinationExport(ExportSource source, RecordWriter out, Totals totals, Runnable step) {
+  DestinationExport(
+      ExportSource source, ExportFilter filter, RecordWriter out, Totals totals, Runnable step) {
     this.source = source;
+    this.filter = filter;
     this.store = source.store();
     this.codec = source.newCodec();
     this.out = out;
@@ -73,10 +82,26 @@ final class DestinationExport {
         delayedJobs(info);
       }
       Optional<Message> retained = store.retained(info.destination());
-      if (retained.isPresent()) {
+      if (retained.isPresent()
+          && takes(info.destination().toString(), () -> found(retained.get()))) {
         retained(info, retained.get());
       }
     }
+  }
+
+  private boolean takes(String from, Supplier<FoundMessage> message) {
+    step.run();
+    return filter.takes(from, message);
+  }
+
+  /** A retained message has no position, and no time of arrival. */
+  private static FoundMessage found(Message retained) {
+    return FoundMessage.detached(
+        Bookmark.START, Map.of("header", retained.header()), body(retained), Optional.empty());
+  }
+
+  private static RawBody body(Message retained) {
+    return RawBody.of(((Message.Inline) retained.body()).bytes());
   }
 
   private static boolean isChannel(DestinationInfo info) {
@@ -96,7 +121,11 @@ final class DestinationExport {
     boolean jms =
         JmsCodec.isBrokers(info) && (queue || !subscriptions.isEmpty() || source.isSelection());
     long left = info.messageCount();
-    for (MessageScan scan = new MessageScan(store, info); scan.hasNext(); left--) {
+    DestinationSource view = new DestinationSource(store, info);
+    String name = view.name();
+    for (MessageScan scan = new MessageScan(store, info);
+        filter.hasRoom() && scan.hasNext();
+        left--) {
       StoredMessage message = scan.next();
       long sequence = message.position().sequence();
       boolean needed = subscriptions.isEmpty();
@@ -108,7 +137,8 @@ final class DestinationExport {
           acknowledgedBy.add(i + 1);
         }
       }
-      if (needed) { // otherwise it is consumed, and only waits to be erased
+      // One that is not needed is consumed, and only waits to be erased.
+      if (needed && takes(name, () -> view.found(message))) {
         message(info, message, jms, acknowledgedBy);
       }
     }
@@ -165,8 +195,13 @@ final class DestinationExport {
   }
 
   private void delayedJobs(DestinationInfo queue) throws IOException {
-    for (DelayedJobScan scan = new DelayedJobScan(store.delays(), queue); scan.hasNext(); ) {
+    DelayedJobSource view = new DelayedJobSource(store.delays(), queue);
+    for (DelayedJobScan scan = new DelayedJobScan(store.delays(), queue);
+        filter.hasRoom() && scan.hasNext(); ) {
       DelayedJob job = scan.next();
+      if (!takes(view.name(), () -> view.found(job))) {
+        continue;
+      }
       JsonObject record =
           record(RecordType.DELAYED_ENTRY, queue)
               .put("dueAt", job.key().dueAtMillis())
@@ -182,6 +217,7 @@ final class DestinationExport {
   }
 
   private void deadLetters(DestinationInfo channel) throws IOException {
+    DestinationSource view = new DestinationSource(store, channel);
     long after = 0;
     Page<DeadLetter> page;
     do {
@@ -192,10 +228,12 @@ final class DestinationExport {
                 .put("origin", letter.origin().toString())
                 .put("reason", letter.reason())
                 .put("deadLetteredAt", letter.deadLetteredAtMillis());
-        write(entry(record, letter.message()));
+        if (takes(view.name(), () -> view.found(letter))) {
+          write(entry(record, letter.message()));
+        }
         after = letter.message().position().sequence();
       }
-    } while (page.more());
+    } while (page.more() && filter.hasRoom());
   }
 
   private JsonObject entry(JsonObject record, StoredMessage stored) throws IOException {
@@ -213,7 +251,7 @@ final class DestinationExport {
             .number("lane", message.lane())
             .number("expiration", message.expiresAtMillis())
             .put("header", message.header().isEmpty() ? null : message.header())
-            .body(RawBody.of(((Message.Inline) message.body()).bytes())));
+            .body(body(message)));
   }
 
   private static JsonObject identity(JsonObject record, Optional<MessageIdentity> identity) {
@@ -225,6 +263,5 @@ final class DestinationExport {
   private void write(JsonObject message) throws IOException {
     out.write(message);
     totals.add(Unit.MESSAGES);
-    step.run();
   }
 }

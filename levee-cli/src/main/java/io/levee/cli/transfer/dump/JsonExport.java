@@ -3,6 +3,7 @@ package io.levee.cli.transfer.dump;
 import io.levee.activemq.offline.OfflineJobs;
 import io.levee.cli.message.JmsDecoder;
 import io.levee.cli.message.JmsMessage;
+import io.levee.cli.message.JobSource;
 import io.levee.cli.message.RawBody;
 import io.levee.cli.transfer.format.Address;
 import io.levee.cli.transfer.format.JmsCodec;
@@ -22,6 +23,7 @@ import io.levee.store.Page;
 import io.levee.store.ProgressListener;
 import io.levee.store.topic.TopicInfo;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /** Writes the records of an export, in an order that an import can apply as it reads. */
@@ -30,13 +32,20 @@ public final class JsonExport {
   private static final int PAGE = 1_000;
 
   private final ExportSource source;
+  private final ExportFilter filter;
   private final RecordWriter out;
   private final Totals totals;
   private final ProgressListener progress;
+  private long read;
 
   public JsonExport(
-      ExportSource source, RecordWriter out, Totals totals, ProgressListener progress) {
+      ExportSource source,
+      ExportFilter filter,
+      RecordWriter out,
+      Totals totals,
+      ProgressListener progress) {
     this.source = source;
+    this.filter = filter;
     this.out = out;
     this.totals = totals;
     this.progress = progress;
@@ -51,21 +60,25 @@ public final class JsonExport {
             .put("format", RecordType.FORMAT)
             .put("version", delays ? RecordType.VERSION : RecordType.FIRST_VERSION)
             .put("exportedAt", source.exportedAt().toString())
-            .put("layout", layout));
+            .put("layout", layout)
+            .flag("partial", filter.isPartial()));
+    // Items are no messages, so no filter chooses them.
+    List<CollectionInfo> collections = filter.isPartial() ? List.of() : source.collections();
     long expected =
         source.destinations().stream()
                 .mapToLong(info -> info.messageCount() + info.delayedCount())
                 .sum()
             + source.logTopics().stream().mapToLong(TopicInfo::count).sum()
-            + source.collections().stream().mapToLong(CollectionInfo::count).sum();
-    Runnable step =
-        () ->
-            progress.progress(
-                "Exporting", totals.of(Unit.MESSAGES) + totals.of(Unit.ITEMS), expected);
-    new DestinationExport(source, out, totals, step).run();
-    source.forEachJob(this::job);
-    new LogTopicExport(source, out, totals, step).run();
-    for (CollectionInfo collection : source.collections()) {
+            + collections.stream().mapToLong(CollectionInfo::count).sum();
+    Runnable step = () -> progress.progress("Exporting", ++read, expected);
+    new DestinationExport(source, filter, out, totals, step).run();
+    JmsDecoder decoder = JmsDecoder.strict();
+    source.forEachJob(
+        job ->
+            filter.takes(JobSource.SCHEME + job.scheduler(), () -> JobSource.found(job, decoder)),
+        this::job);
+    new LogTopicExport(source, filter, out, totals, step).run();
+    for (CollectionInfo collection : collections) {
       collection(collection.name(), step);
     }
     out.write(JsonObject.of(RecordType.END).put("records", out.records() - 1));

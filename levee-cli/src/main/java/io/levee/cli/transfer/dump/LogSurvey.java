@@ -18,15 +18,13 @@ final class LogSurvey {
   private record Run(long position, long last) {}
 
   private final Topic topic;
-  private final long lapsed;
   private final Map<String, Run> lastRuns = new HashMap<>();
   private long lastGap;
 
   LogSurvey(Topic topic) {
     this.topic = topic;
     TopicPage page = topic.read(Seek.after(0), PAGE);
-    lapsed = page.lapsed();
-    long previous = lapsed;
+    long previous = page.lapsed();
     for (; !page.messages().isEmpty(); page = topic.read(page.next(), PAGE)) {
       for (StoredTopicMessage stored : page.messages()) {
         noteGap(previous, stored.position() - 1);
@@ -58,11 +56,6 @@ final class LogSurvey {
       lastRuns.put(
           sequence.producer(), new Run(follows ? run.position() : position, sequence.sequence()));
     }
-  }
-
-  /** How many positions retention has removed. */
-  long lapsed() {
-    return lapsed;
   }
 
   /** The last position that compaction has removed, or 0. */

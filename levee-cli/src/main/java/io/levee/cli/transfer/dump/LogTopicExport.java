@@ -3,6 +3,7 @@ package io.levee.cli.transfer.dump;
 import io.levee.cli.console.Plural;
 import io.levee.cli.message.JmsDecoder;
 import io.levee.cli.message.JmsMessage;
+import io.levee.cli.message.LogSource;
 import io.levee.cli.message.RawBody;
 import io.levee.cli.transfer.format.Address;
 import io.levee.cli.transfer.format.JmsCodec;
@@ -40,13 +41,16 @@ final class LogTopicExport {
   private static final int PAGE = 1_000;
 
   private final ExportSource source;
+  private final ExportFilter filter;
   private final JmsCodec codec;
   private final RecordWriter out;
   private final Totals totals;
   private final Runnable step;
 
-  LogTopicExport(ExportSource source, RecordWriter out, Totals totals, Runnable step) {
+  LogTopicExport(
+      ExportSource source, ExportFilter filter, RecordWriter out, Totals totals, Runnable step) {
     this.source = source;
+    this.filter = filter;
     this.codec = source.newCodec();
     this.out = out;
     this.totals = totals;
@@ -86,22 +90,29 @@ final class LogTopicExport {
 
   private void topic(TopicInfo info) throws IOException {
     Topic topic = source.store().topics().get(info.name());
-    LogSurvey survey = new LogSurvey(topic);
+    LogSource view = new LogSource(source.store(), info.name());
+    // A filter leaves gaps as compaction does, so the positions stay, but no producer's sequence.
+    Optional<LogSurvey> survey =
+        filter.isPartial() ? Optional.empty() : Optional.of(new LogSurvey(topic));
     out.write(
         record(RecordType.LOG_TOPIC, info.name())
             .put("options", OptionFields.of(info.options()))
-            .number("lapsed", survey.lapsed())
-            .number("compactedThrough", survey.lastGap()));
+            .number("lapsed", topic.read(Seek.after(0), 1).lapsed())
+            .number("compactedThrough", survey.map(LogSurvey::lastGap).orElse(info.last())));
     totals.add(Unit.DESTINATIONS);
     TopicPage page = topic.read(Seek.beginning(), PAGE);
-    for (; !page.messages().isEmpty(); page = topic.read(page.next(), PAGE)) {
+    for (; !page.messages().isEmpty() && filter.hasRoom(); page = topic.read(page.next(), PAGE)) {
       for (StoredTopicMessage stored : page.messages()) {
+        step.run();
+        if (!filter.takes(view.name(), () -> view.found(stored))) {
+          continue;
+        }
         JsonObject record =
             record(RecordType.LOG_MESSAGE, info.name())
                 .put("position", stored.position())
                 .put("appendedAt", stored.appendedAtMillis());
         survey
-            .sequenceToKeep(stored)
+            .flatMap(whole -> whole.sequenceToKeep(stored))
             .ifPresent(
                 sequence ->
                     record
@@ -110,7 +121,7 @@ final class LogTopicExport {
         message(record, info.name(), stored.message());
       }
     }
-    delayed(topic);
+    delayed(topic, view);
     for (TopicInfo.ReaderInfo reader : info.readers()) {
       out.write(
           record(RecordType.READER, info.name())
@@ -120,10 +131,14 @@ final class LogTopicExport {
     }
   }
 
-  private void delayed(Topic topic) throws IOException {
+  private void delayed(Topic topic, LogSource view) throws IOException {
     Page<DelayedMessage> page = topic.delayed(PAGE);
-    while (!page.items().isEmpty()) {
+    while (!page.items().isEmpty() && filter.hasRoom()) {
       for (DelayedMessage delayed : page.items()) {
+        step.run();
+        if (!filter.takes(view.name(), () -> view.found(delayed))) {
+          continue;
+        }
         message(
             record(RecordType.DELAYED_MESSAGE, topic.name())
                 .put("dueAt", delayed.append().dueAtMillis()),
@@ -150,7 +165,6 @@ final class LogTopicExport {
         .put("headers", headers.isEmpty() ? null : headers);
     out.write(jms.isPresent() ? JmsFields.write(record, jms.get(), topic) : record.body(value));
     totals.add(Unit.MESSAGES);
-    step.run();
   }
 
   private void group(TopicInfo topic, GroupInfo group) throws IOException {

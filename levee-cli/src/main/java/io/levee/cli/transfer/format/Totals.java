@@ -22,6 +22,7 @@ public final class Totals {
 
   private final Map<Unit, Long> counts = new EnumMap<>(Unit.class);
   private final List<String> warnings = new ArrayList<>();
+  private boolean partial;
 
   public void add(Unit unit) {
     counts.merge(unit, 1L, Long::sum);
@@ -29,6 +30,15 @@ public final class Totals {
 
   public long of(Unit unit) {
     return counts.getOrDefault(unit, 0L);
+  }
+
+  /** Notes that filters chose the messages. */
+  public void markPartial() {
+    partial = true;
+  }
+
+  public boolean isPartial() {
+    return partial;
   }
 
   public void warn(String warning) {

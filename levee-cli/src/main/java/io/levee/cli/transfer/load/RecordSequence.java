@@ -112,6 +112,10 @@ public final class RecordSequence implements Closeable {
     exported = fields.time("exportedAt") != 0;
     layout =
         fields.optional("layout").map(value -> value.constant(Layout.class)).orElse(Layout.BROKER);
+    if (fields.flag("partial")) {
+      totals.warn(
+          "The input is a partial export: it has only the messages that its filters chose.");
+    }
     fields.requireAllRead();
     headerLine = reader.line();
     records = 0;

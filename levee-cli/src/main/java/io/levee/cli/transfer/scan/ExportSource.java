@@ -3,6 +3,7 @@ package io.levee.cli.transfer.scan;
 import io.levee.activemq.offline.OfflineJobs;
 import io.levee.activemq.offline.OfflineStore;
 import io.levee.activemq.schema.BrokerCollections;
+import io.levee.activemq.schema.JobEntry;
 import io.levee.activemq.schema.MigrationNotes;
 import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.StorePlace;
@@ -34,8 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
-import org.apache.activemq.command.ActiveMQDestination;
+import java.util.function.Predicate;
 
 /** An inspected store, and the part of it that is exported. */
 public final class ExportSource implements AutoCloseable {
@@ -120,6 +120,7 @@ public final class ExportSource implements AutoCloseable {
     missing.removeIf(name -> known.stream().anyMatch(address -> matches(name, address)));
     if (!missing.isEmpty()) { // a job's destination need not exist yet
       forEachJob(
+          any -> true,
           (scheduler, job, message) ->
               message.ifPresent(jms -> missing.removeIf(name -> matches(name, jms))),
           false);
@@ -140,9 +141,8 @@ public final class ExportSource implements AutoCloseable {
   }
 
   private static boolean matches(String name, JmsMessage message) {
-    ActiveMQDestination to = message.headers().getDestination();
-    return Stream.of(
-            to.isComposite() ? to.getCompositeDestinations() : new ActiveMQDestination[] {to})
+    return message
+        .destinations()
         .anyMatch(each -> name.equals(JmsNames.of(each)) || name.equals(each.getPhysicalName()));
   }
 
@@ -214,10 +214,16 @@ public final class ExportSource implements AutoCloseable {
 
   /** Visits the jobs that send to an exported destination. */
   public void forEachJob(JobVisitor visitor) throws IOException {
-    forEachJob(visitor, true);
+    forEachJob(any -> true, visitor);
   }
 
-  private void forEachJob(JobVisitor visitor, boolean warn) throws IOException {
+  /** The same for those that are {@code wanted}. */
+  public void forEachJob(Predicate<JobEntry> wanted, JobVisitor visitor) throws IOException {
+    forEachJob(wanted, visitor, true);
+  }
+
+  private void forEachJob(Predicate<JobEntry> wanted, JobVisitor visitor, boolean warn)
+      throws IOException {
     JmsCodec codec = newCodec();
     for (CollectionInfo collection : store.collections().list()) {
       Optional<String> scheduler = BrokerCollections.schedulerOf(collection.name());
@@ -227,22 +233,25 @@ public final class ExportSource implements AutoCloseable {
       offline
           .openJobs(scheduler.get())
           .forEach(
+              job -> includes(job, codec) && wanted.test(job),
               (job, sent) -> {
-                Optional<JmsMessage> message = codec.decodeJob(job.payload());
-                if (names.isEmpty()
-                    || message
-                        .filter(jms -> names.stream().anyMatch(name -> matches(name, jms)))
-                        .isPresent()) {
-                  if (sent && warn) {
-                    totals.warn(
-                        "The broker stopped while job "
-                            + job.id()
-                            + " was firing, so its message may be delivered twice.");
-                  }
-                  visitor.visit(scheduler.get(), job, message);
+                if (sent && warn) {
+                  totals.warn(
+                      "The broker stopped while job "
+                          + job.id()
+                          + " was firing, so its message may be delivered twice.");
                 }
+                visitor.visit(scheduler.get(), job, codec.decodeJob(job.payload()));
               });
     }
+  }
+
+  private boolean includes(JobEntry job, JmsCodec codec) {
+    return names.isEmpty()
+        || codec
+            .decodeJob(job.payload())
+            .filter(jms -> names.stream().anyMatch(name -> matches(name, jms)))
+            .isPresent();
   }
 
   @Override

@@ -1,8 +1,5 @@
-package io.levee.cli.browse;
+package io.levee.cli.message;
 
-import io.levee.cli.message.FoundMessage;
-import io.levee.cli.message.JmsMessage;
-import io.levee.cli.message.RawBody;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -13,10 +10,10 @@ import java.util.zip.InflaterInputStream;
 import org.apache.activemq.command.CommandTypes;
 
 /** Opens the body of a message as a stream, decompressed and without OpenWire's framing. */
-final class BodyStream {
+public final class BodyStream {
 
   /** The kinds of body. A raw one was not stored by the broker. */
-  enum Type {
+  public enum Type {
     TEXT,
     BYTES,
     MAP,
@@ -26,14 +23,14 @@ final class BodyStream {
     MESSAGE,
     RAW;
 
-    String label() {
+    public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
 
   private BodyStream() {}
 
-  static Type type(FoundMessage message) {
+  public static Type type(FoundMessage message) {
     if (message.jms().isEmpty()) {
       return Type.RAW;
     }
@@ -49,26 +46,31 @@ final class BodyStream {
   }
 
   /** The body as it is stored; empty if a JMS message has none. */
-  static Optional<RawBody> stored(FoundMessage message) {
+  public static Optional<RawBody> stored(FoundMessage message) {
     return message.jms().map(JmsMessage::content).orElse(Optional.of(message.body()));
   }
 
   /** The caller closes the stream. A message without a body has an empty one. */
-  static InputStream open(FoundMessage message) throws IOException {
+  public static InputStream open(FoundMessage message) throws IOException {
     Optional<RawBody> stored = stored(message).filter(body -> body.size() > 0);
     if (stored.isEmpty()) {
       return InputStream.nullInputStream();
     }
     InputStream in = stored.get().open();
-    if (message.jms().filter(jms -> jms.headers().isCompressed()).isPresent()) {
-      if (type(message) == Type.BYTES) {
-        // The client also compresses the unused end of its buffer.
-        int length = readLength(in);
-        return new Prefix(new InflaterInputStream(in), length);
+    try {
+      if (message.jms().filter(jms -> jms.headers().isCompressed()).isPresent()) {
+        if (type(message) == Type.BYTES) {
+          // The client also compresses the unused end of its buffer.
+          int length = readLength(in);
+          return new Prefix(new InflaterInputStream(in), length);
+        }
+        in = new InflaterInputStream(in);
       }
-      in = new InflaterInputStream(in);
+      return type(message) == Type.TEXT ? new Prefix(in, readLength(in)) : in;
+    } catch (IOException e) {
+      in.close(); // an inflater holds native memory
+      throw e;
     }
-    return type(message) == Type.TEXT ? new Prefix(in, readLength(in)) : in;
   }
 
   private static int readLength(InputStream in) throws IOException {

@@ -1,0 +1,117 @@
+package io.levee.cli.message;
+
+import io.levee.activemq.schema.BrokerCollections;
+import io.levee.store.CollectionInfo;
+import io.levee.store.MessageStore;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The broker's scheduled jobs that send to one queue or topic, alone or in a composite name. No
+ * index leads to them, so counting them reads all jobs.
+ */
+public final class DestinationJobs implements MessageSource {
+
+  private static final long CHEAP_BYTES = 4 << 20;
+
+  private final JobSource all;
+  private final String destination;
+  private final boolean cheap;
+  private long count = -1;
+
+  private DestinationJobs(MessageStore store, CollectionInfo jobs, String destination) {
+    this.all = new JobSource(store, jobs);
+    this.destination = destination;
+    this.cheap = jobs.bytes() <= CHEAP_BYTES;
+  }
+
+  /** Empty if the store has no broker's scheduler. {@code destination} has its scheme. */
+  static Optional<DestinationJobs> of(MessageStore store, String destination) {
+    String name = BrokerCollections.jobsOf(BrokerCollections.BROKER_SCHEDULER);
+    return store.collections().list().stream()
+        .filter(collection -> collection.name().equals(name))
+        .findAny()
+        .map(jobs -> new DestinationJobs(store, jobs, destination));
+  }
+
+  /** The jobs of all destinations. */
+  public MessageSource scheduler() {
+    return all;
+  }
+
+  /** Whether a command may count them just to mention them. */
+  public boolean isCheap() {
+    return cheap;
+  }
+
+  /** Whether one of these jobs also sends to another destination. */
+  public boolean isShared(FoundMessage job) {
+    return targets(job).stream().anyMatch(target -> !target.equals(destination));
+  }
+
+  private static List<String> targets(FoundMessage job) {
+    return job.jms().stream()
+        .flatMap(JmsMessage::destinations)
+        .map(target -> target.getQualifiedName())
+        .toList();
+  }
+
+  @Override
+  public String name() {
+    return "schedule of " + destination;
+  }
+
+  @Override
+  public long count() {
+    if (count < 0) {
+      long found = 0;
+      for (List<FoundMessage> page = after(Bookmark.START);
+          !page.isEmpty();
+          page = after(page.get(page.size() - 1).position())) {
+        found += page.size();
+      }
+      count = found;
+    }
+    return count;
+  }
+
+  @Override
+  public boolean hasGroups() {
+    return true;
+  }
+
+  @Override
+  public List<FoundMessage> after(Bookmark position) {
+    return count == 0 ? List.of() : all.after(position, job -> targets(job).contains(destination));
+  }
+
+  /** The destination itself, if the broker has not created it yet. */
+  MessageSource awaited() {
+    return new MessageSource() {
+      @Override
+      public String name() {
+        return destination;
+      }
+
+      @Override
+      public long count() {
+        return 0;
+      }
+
+      @Override
+      public boolean hasGroups() {
+        return destination.startsWith("queue://");
+      }
+
+      @Override
+      public List<FoundMessage> after(Bookmark position) {
+        return List.of();
+      }
+
+      @Override
+      public Optional<DestinationJobs> jobs() {
+        return Optional.of(DestinationJobs.this);
+      }
+    };
+  }
+}

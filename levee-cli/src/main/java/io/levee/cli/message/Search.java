@@ -1,0 +1,209 @@
+package io.levee.cli.message;
+
+import io.levee.cli.console.Plural;
+import io.levee.cli.option.TimeRange;
+import io.levee.store.ProgressListener;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Applies a {@link Selection}'s filters in one pass. A message that they cannot judge is not chosen
+ * and stops nothing; the caller must report it. Not thread-safe.
+ */
+public final class Search {
+
+  /** Receives the chosen messages in the order of their source. */
+  public interface Visitor {
+    /** Returns whether to continue. */
+    boolean visit(FoundMessage message) throws IOException;
+  }
+
+  private static final int MAX_NAMED = 20;
+
+  private final TimeRange times;
+  private final Optional<Selector> selector;
+  private final Optional<BodySearch> body;
+  private final Set<String> missing;
+  private final Map<String, Long> undecided = new LinkedHashMap<>();
+
+  /** Empty if any ID will do. */
+  private Set<String> wanted;
+
+  Search(List<String> ids, TimeRange times, Optional<Selector> selector, List<String> texts) {
+    this.times = times;
+    this.selector = selector;
+    this.body = texts.isEmpty() ? Optional.empty() : Optional.of(new BodySearch(texts));
+    this.missing = new LinkedHashSet<>(ids);
+    this.wanted = Set.copyOf(ids);
+  }
+
+  /** Whether {@code message}, which is in {@code source}, passes the filters. */
+  public boolean accepts(String source, FoundMessage message) {
+    return isNamed(message) && matches(source, message);
+  }
+
+  /** The IDs that no message had; none after {@link #stop}. */
+  public Set<String> missing() {
+    return Collections.unmodifiableSet(missing);
+  }
+
+  /** Ends the pass before the last message, so that no ID can be called missing. */
+  public void stop() {
+    missing.clear();
+  }
+
+  /** How many messages the filters could not judge, by reason. */
+  public Map<String, Long> undecided() {
+    return Collections.unmodifiableMap(undecided);
+  }
+
+  /** A line for each entry of {@link #undecided}. */
+  public List<String> warnings() {
+    return undecided.entrySet().stream()
+        .map(it -> "Skipped %s: %s.".formatted(Plural.of(it.getValue(), "message"), it.getKey()))
+        .toList();
+  }
+
+  /**
+   * Visits the chosen messages after {@code start}, part by part. An ID belongs to the first part
+   * that has it.
+   */
+  public void forEach(
+      List<MessageSource> parts, Bookmark start, ProgressListener progress, Visitor visitor)
+      throws IOException {
+    Optional<List<FoundMessage>> indexed = lookUpAll(parts);
+    if (indexed.isPresent()) {
+      stop();
+      for (FoundMessage message : indexed.get()) {
+        if (!offer(parts.get(0).name(), message, start, visitor)) {
+          return;
+        }
+      }
+      return;
+    }
+    for (MessageSource part : parts) {
+      if (!wanted.isEmpty() && missing.isEmpty()) {
+        return;
+      }
+      wanted = Set.copyOf(missing);
+      if (!scan(part, start, progress, visitor)) {
+        stop();
+        return;
+      }
+    }
+  }
+
+  private Optional<List<FoundMessage>> lookUpAll(List<MessageSource> parts) {
+    Set<String> left = new LinkedHashSet<>(missing);
+    List<FoundMessage> all = new ArrayList<>();
+    for (MessageSource part : parts) {
+      SortedMap<Bookmark, FoundMessage> found = new TreeMap<>();
+      for (String id : List.copyOf(left)) {
+        Optional<FoundMessage> message = part.lookUp(id).or(() -> atPosition(part, id));
+        if (message.isPresent()) {
+          found.put(message.get().position(), message.get());
+          left.remove(id);
+        }
+      }
+      all.addAll(found.values());
+    }
+    return wanted.isEmpty() || !left.isEmpty() ? Optional.empty() : Optional.of(all);
+  }
+
+  private static Optional<FoundMessage> atPosition(MessageSource source, String id) {
+    return Bookmark.parse(id)
+        .filter(at -> at.number() > 0)
+        .flatMap(
+            at ->
+                source.after(new Bookmark(at.group(), at.number() - 1)).stream()
+                    .findFirst()
+                    .filter(message -> message.position().equals(at)));
+  }
+
+  /** Returns whether to continue. */
+  private boolean scan(
+      MessageSource source, Bookmark start, ProgressListener progress, Visitor visitor)
+      throws IOException {
+    String name = source.name();
+    long total = source.count();
+    long scanned = 0;
+    // An ID on an earlier page is not missing.
+    List<FoundMessage> page = source.after(wanted.isEmpty() ? start : Bookmark.START);
+    while (!page.isEmpty()) {
+      for (FoundMessage message : page) {
+        if (isNamed(message) && !offer(name, message, start, visitor)) {
+          return false;
+        }
+      }
+      scanned += page.size();
+      progress.progress("Scanning " + name, scanned, total);
+      page = source.after(page.get(page.size() - 1).position());
+    }
+    return true;
+  }
+
+  /** Returns whether to continue. */
+  private boolean offer(String source, FoundMessage message, Bookmark start, Visitor visitor)
+      throws IOException {
+    return message.position().compareTo(start) <= 0
+        || !matches(source, message)
+        || visitor.visit(message);
+  }
+
+  private boolean isNamed(FoundMessage message) {
+    if (wanted.isEmpty()) {
+      return true;
+    }
+    List<String> names = new ArrayList<>();
+    if (message.position().number() > 0) {
+      names.add(message.position().toString());
+    }
+    // An application's own ID such as "7" must not select a second message beside position 7.
+    message.id().filter(id -> Bookmark.parse(id).isEmpty()).ifPresent(names::add);
+    if (message.fields().get(FoundMessage.JOB_ID) instanceof String job) {
+      names.add(job);
+    }
+    names.retainAll(wanted);
+    names.forEach(missing::remove);
+    return !names.isEmpty();
+  }
+
+  /** The body comes last, because it may have to be fetched and decompressed. */
+  private boolean matches(String source, FoundMessage message) {
+    try {
+      return (!times.filters() || times.includes(arrival(message)))
+          && (selector.isEmpty() || selector.get().matches(message))
+          && (body.isEmpty() || body.get().matches(message));
+    } catch (IOException e) {
+      String name =
+          message.position().number() > 0 ? message.position().toString() : message.id().orElse("");
+      undecided.merge(
+          undecided.size() < MAX_NAMED
+              ? "cannot tell whether %s in %s matches, because %s"
+                  .formatted(name, source, e.getMessage())
+              : "cannot tell whether they match either",
+          1L,
+          Long::sum);
+      return false;
+    }
+  }
+
+  private static Instant arrival(FoundMessage message) throws IOException {
+    for (String field : FoundMessage.ARRIVAL) {
+      if (message.fields().get(field) instanceof Instant time) {
+        return time;
+      }
+    }
+    throw new IOException("its time of arrival is not recorded");
+  }
+}
