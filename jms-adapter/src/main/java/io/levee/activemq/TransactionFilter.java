@@ -13,6 +13,7 @@ import io.levee.activemq.failover.TransactionPart;
 import io.levee.activemq.limit.Protocols;
 import io.levee.activemq.quota.StoreQuotas;
 import io.levee.activemq.registry.StoreHandle;
+import io.levee.activemq.xa.HeldMessages;
 import io.levee.activemq.xa.OverlappingAcks;
 import io.levee.activemq.xa.XaOutcomes;
 import io.levee.dtx.BranchTurns;
@@ -28,6 +29,7 @@ import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ConsumerBrokerExchange;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.command.ConnectionInfo;
+import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageDispatch;
@@ -50,6 +52,7 @@ final class TransactionFilter extends BrokerFilter {
   private final CompleteTransactions operations;
   private final SendsOutsideBranches outside;
   private final StoreQuotas quotas;
+  private final HeldMessages held;
   private final OverlappingAcks overlaps;
   private final AcknowledgedRanges ranges;
 
@@ -63,7 +66,8 @@ final class TransactionFilter extends BrokerFilter {
     operations = new CompleteTransactions(next);
     outside = new SendsOutsideBranches(clients, strictXaSends);
     quotas = handle.quotas();
-    overlaps = new OverlappingAcks(next);
+    held = new HeldMessages(next);
+    overlaps = new OverlappingAcks(next, held);
     ranges = new AcknowledgedRanges(next, clients, overlaps);
   }
 
@@ -176,7 +180,6 @@ final class TransactionFilter extends BrokerFilter {
                 replays.isReplayOfPrepared(context, id)
                     ? repeatVote(context, id)
                     : prepare(context, id);
-            outcomes.prepared(context, id);
             return vote;
           } catch (Exception e) {
             outcomes.forgetPrepare(context, id);
@@ -341,6 +344,11 @@ final class TransactionFilter extends BrokerFilter {
       next.removeConnection(context, info, e); // the broker would keep the client id reserved
       throw FailedReconnects.delayAndTranslate(getBrokerService(), handle, context, e);
     }
+  }
+
+  @Override
+  public void removeConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
+    held.removeConsumer(context, info);
   }
 
   @Override

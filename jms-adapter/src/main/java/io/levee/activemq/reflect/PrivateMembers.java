@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Timer;
 import java.util.TimerTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.apache.activemq.broker.TransportConnector;
 import org.apache.activemq.broker.region.DestinationFactory;
 import org.apache.activemq.broker.region.MessageReference;
@@ -20,6 +21,7 @@ import org.apache.activemq.broker.region.TopicRegion;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.broker.region.cursors.PendingList;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
+import org.apache.activemq.broker.region.cursors.QueueDispatchPendingList;
 import org.apache.activemq.broker.region.cursors.StoreDurableSubscriberCursor;
 import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
 import org.apache.activemq.command.Message;
@@ -46,6 +48,8 @@ public final class PrivateMembers {
       LOOKUP.field(PrefetchSubscription.class, "dispatched", List.class);
   private static final VarHandle DISPATCH_LOCK =
       LOOKUP.field(PrefetchSubscription.class, "dispatchLock", Object.class);
+  private static final VarHandle REDELIVERIES =
+      LOOKUP.field(QueueDispatchPendingList.class, "redeliveredWaitingDispatch", PendingList.class);
   private static final VarHandle BUFFERED =
       LOOKUP.field(AbstractStoreCursor.class, "batchList", PendingList.class);
   private static final VarHandle TOPICS =
@@ -66,6 +70,7 @@ public final class PrivateMembers {
   /** Throws unless the ActiveMQ on the class path has every member. */
   public static void requireAll() throws IOException {
     LOOKUP.requireAll();
+    CursorMembers.requireAll();
     BranchOwners.requireAll();
   }
 
@@ -103,11 +108,22 @@ public final class PrivateMembers {
 
   /** Returns a copy of the unacknowledged messages. Mirroring them would slow every dispatch. */
   public static List<MessageReference> dispatched(PrefetchSubscription subscription) {
+    return withDispatched(subscription, List::copyOf);
+  }
+
+  /** Applies {@code step} to the subscription's own list of them, under its lock. */
+  @SuppressWarnings("unchecked")
+  public static <T> T withDispatched(
+      PrefetchSubscription subscription, Function<List<MessageReference>, T> step) {
     Object lock = DISPATCH_LOCK.get(subscription);
     synchronized (lock) {
-      return ((List<?>) DISPATCHED.get(subscription))
-          .stream().map(MessageReference.class::cast).toList();
+      return step.apply((List<MessageReference>) DISPATCHED.get(subscription));
     }
+  }
+
+  /** Those of a queue's undispatched messages that it dispatches first. */
+  public static PendingList redeliveries(QueueDispatchPendingList undispatched) {
+    return (PendingList) REDELIVERIES.get(undispatched);
   }
 
   /** The part of a queue's cursor that has the persistent messages. */

@@ -26,14 +26,16 @@ public final class OverlappingAcks {
   private final Map<ConsumerId, MessageAck> claims = new ConcurrentHashMap<>();
 
   private final Broker next;
+  private final HeldMessages held;
 
-  public OverlappingAcks(Broker next) {
+  public OverlappingAcks(Broker next, HeldMessages held) {
     this.next = next;
+    this.held = held;
   }
 
   public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
     if (!isXaRange(ack)) {
-      next.acknowledge(consumer, ack);
+      held.acknowledge(consumer, ack);
       return;
     }
     Transaction branch =
@@ -44,9 +46,9 @@ public final class OverlappingAcks {
     if (earlier != null
         && earlier.getFirstMessageId().equals(ack.getFirstMessageId())
         && consumer.getSubscription() instanceof PrefetchSubscription subscription) {
-      next.acknowledge(consumer, trimmed(ack, earlier, dispatched(subscription)));
+      held.acknowledge(consumer, trimmed(ack, earlier, dispatched(subscription)));
     } else {
-      next.acknowledge(consumer, ack);
+      held.acknowledge(consumer, ack);
     }
     if (branch.size() > before) { // else the broker ignored the range
       claims.put(id, ack);

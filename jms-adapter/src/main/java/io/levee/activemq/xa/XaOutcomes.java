@@ -182,14 +182,6 @@ public final class XaOutcomes {
     }
   }
 
-  /** Arranges that a rollback redelivers what the branch took from durable subscriptions. */
-  public void prepared(ConnectionContext context, TransactionId id) throws Exception {
-    Set<DurableAck> acks = branches.prepared().durableAcks(named(id));
-    if (!acks.isEmpty()) {
-      transaction(context, id).addSynchronization(new DurableRedelivery(broker, acks));
-    }
-  }
-
   /** Returns the broker's transaction, or throws {@code XAER_NOTA} if there is none. */
   private Transaction transaction(ConnectionContext context, TransactionId id) throws Exception {
     return BrokerTransactions.get(broker, context, id);

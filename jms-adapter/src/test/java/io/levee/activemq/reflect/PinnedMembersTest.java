@@ -43,6 +43,7 @@ final class PinnedMembersTest {
       Queue.pagedInPendingDispatchLock
       Queue.pendingSends
       Queue.resetNeeded
+      QueueDispatchPendingList.redeliveredWaitingDispatch
       RegionBroker.destinationFactory
       RegionBroker.sequenceGenerator
       SchedulerBroker.scheduledJob
