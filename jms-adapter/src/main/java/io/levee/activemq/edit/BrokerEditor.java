@@ -41,8 +41,6 @@ import org.apache.activemq.command.ActiveMQTopic;
 /** Passes each edit to the part of the broker that owns its subject, or else to the store. */
 public final class BrokerEditor implements Editor {
 
-  static final String DISPATCHED =
-      "dispatched to a consumer; run the edit again when it has closed";
   static final String HELD = "held by an in-doubt XA branch";
 
   private final BrokerService service;
@@ -205,9 +203,30 @@ public final class BrokerEditor implements Editor {
         throw new IOException(
             "A request for " + store.storeDestination() + " must name each message.");
       }
-      new TopicEditor(topic, own, client).apply(edits);
+      change(topic, own, edits, client);
     } else {
       edits.forEach(edit -> edit.leave(Edit.GONE));
+    }
+  }
+
+  private void change(Topic topic, TopicStoreAdapter store, List<Edit> edits, Client client)
+      throws Exception {
+    TopicEditor editor = new TopicEditor(topic, store, client);
+    Edit first = edits.get(0);
+    if (first.operation().action() == Operation.Action.FIND_CONSUMERS) {
+      Disconnects.list(editor.consumers(edits), first);
+    } else if (client.takesDispatched()) {
+      Disconnects disconnects = Disconnects.of(service.getBroker());
+      disconnects.keepingOut(
+          topic.getDurableTopicSubs().keySet(),
+          () -> {
+            client.requireWaiting();
+            disconnects.disconnect(editor.consumers(edits), first);
+            editor.apply(edits);
+            return null;
+          });
+    } else {
+      editor.apply(edits);
     }
   }
 

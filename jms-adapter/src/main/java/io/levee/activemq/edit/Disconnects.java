@@ -1,5 +1,6 @@
 package io.levee.activemq.edit;
 
+import io.levee.activemq.destination.RedeliveryFilter;
 import io.levee.activemq.reflect.PrivateMembers;
 import io.levee.activemq.replay.WeakIdentitySet;
 import io.levee.leveldb.edit.Edit;
@@ -41,9 +42,6 @@ public final class Disconnects extends BrokerFilter {
 
   private static final int WAIT_SECONDS = 10;
   private static final int MAX_NAME_CHARS = 120;
-
-  /** With it, ActiveMQ's client does not reject a message on arrival for its redelivery count. */
-  private static final String SPARES_MESSAGE = "redeliveryDelay";
 
   private final Set<Connection> closing = ConcurrentHashMap.newKeySet();
   private final Map<SubscriptionKey, Integer> keptOut = new ConcurrentHashMap<>();
@@ -174,19 +172,10 @@ public final class Disconnects extends BrokerFilter {
 
   @Override
   public void preProcessDispatch(MessageDispatch dispatch) {
-    Message message = dispatch.getMessage();
-    boolean mark = dispatch.getRedeliveryCounter() == 0 && returned.contains(message);
+    boolean mark = returned.contains(dispatch.getMessage()); // later filters may replace it
     next.preProcessDispatch(dispatch);
     if (mark) {
-      Message copy = dispatch.getMessage().copy();
-      try {
-        copy.setProperty(SPARES_MESSAGE, 0L);
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-      copy.setRedeliveryCounter(1);
-      dispatch.setRedeliveryCounter(1);
-      dispatch.setMessage(copy);
+      RedeliveryFilter.markRedelivered(dispatch);
     }
   }
 }

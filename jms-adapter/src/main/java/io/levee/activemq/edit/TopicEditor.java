@@ -15,7 +15,9 @@ import io.levee.store.Position;
 import io.levee.store.StoreTransaction;
 import io.levee.store.SubscriptionInfo;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
+import org.apache.activemq.broker.region.Subscription;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,20 +81,49 @@ final class TopicEditor {
             .filter(subscription -> name.equals(nameOf(subscription)))
             .findAny();
     if (known.isEmpty()) { // it counts its messages when it becomes active
-      settle(name, edits, Set.of());
+      settle(name, edits, Map.of());
       return;
     }
     DurableTopicSubscription subscription = known.get();
     synchronized (CursorMembers.pendingLock(subscription)) {
-      Set<MessageIdentity> dispatched =
-          PrivateMembers.dispatched(subscription).stream()
-              .map(TopicEditor::identity)
-              .collect(Collectors.toSet());
-      Set<MessageIdentity> gone = Set.copyOf(settle(name, edits, dispatched));
+      Set<MessageIdentity> gone = Set.copyOf(settle(name, edits, dispatched(subscription)));
       PrivateMembers.persistent(subscription, topic).ifPresent(cursor -> drop(cursor, gone));
       subscription.getSubscriptionStatistics().getDequeues().add(gone.size());
       topic.getDestinationStatistics().getDequeues().add(gone.size());
     }
+  }
+
+  /** The subscriptions that have dispatched a message which {@code edits} would take from them. */
+  List<Subscription> consumers(List<Edit> edits) throws IOException {
+    List<Subscription> consumers = new ArrayList<>();
+    for (DurableTopicSubscription subscription : topic.getDurableTopicSubs().values()) {
+      Bytes name = nameOf(subscription);
+      Set<MessageIdentity> dispatched = dispatched(subscription).keySet();
+      for (Edit edit : edits) {
+        if (!dispatched.isEmpty()
+            && stored(edit).subscription().map(name::equals).orElse(true)
+            && pending(name, edit).filter(dispatched::contains).isPresent()) {
+          consumers.add(subscription);
+          break;
+        }
+      }
+    }
+    return consumers;
+  }
+
+  private static Map<MessageIdentity, Subscription> dispatched(DurableTopicSubscription consumer) {
+    Map<MessageIdentity, Subscription> dispatched = new HashMap<>();
+    PrivateMembers.dispatched(consumer).forEach(each -> dispatched.put(identity(each), consumer));
+    return dispatched;
+  }
+
+  /** The edit's message, if the subscription waits for it. */
+  private Optional<MessageIdentity> pending(Bytes name, Edit edit) throws IOException {
+    Position at = stored(edit).position();
+    LaneScan pending = store.pending(name, at.sequence() - 1);
+    return pending.advance(1) && pending.current().position().equals(at)
+        ? pending.current().identity()
+        : Optional.empty();
   }
 
   private static Bytes nameOf(DurableTopicSubscription subscription) {
@@ -107,20 +138,16 @@ final class TopicEditor {
 
   /** Acknowledges what the subscription waits for and has not dispatched, and returns that. */
   private Collection<MessageIdentity> settle(
-      Bytes name, List<Edit> edits, Set<MessageIdentity> dispatched) throws IOException {
+      Bytes name, List<Edit> edits, Map<MessageIdentity, Subscription> dispatched) throws IOException {
     Map<Edit, MessageIdentity> settled = new HashMap<>();
     StoreTransaction transaction = store.gate().call(open -> client.labelled(open.begin()));
     for (Edit edit : edits) {
-      Position at = stored(edit).position();
-      LaneScan pending = store.pending(name, at.sequence() - 1);
-      if (pending.advance(1) && pending.current().position().equals(at)) {
-        MessageIdentity identity = pending.current().identity().orElseThrow();
-        if (dispatched.contains(identity)) {
-          edit.leave(BrokerEditor.DISPATCHED);
-        } else {
-          transaction.settle(store.storeDestination(), name, at.sequence());
-          settled.put(edit, identity);
-        }
+      Optional<MessageIdentity> identity = pending(name, edit);
+      if (identity.filter(dispatched::containsKey).isPresent()) {
+        edit.leave(Disconnects.refusal(dispatched.get(identity.get())));
+      } else if (identity.isPresent()) {
+        transaction.settle(store.storeDestination(), name, stored(edit).position().sequence());
+        settled.put(edit, identity.get());
       }
     }
     if (!settled.isEmpty()) {

@@ -16,15 +16,21 @@ public final class OnlineEditor {
 
   private final RemoteSession session;
   private final long label;
+  private final boolean dispatched;
 
   /** {@code running} comes from {@link OnlineOption}. */
   public OnlineEditor(Inspection running) {
-    this(running, EditMark.NO_LABEL);
+    this(running, EditMark.NO_LABEL, false);
   }
 
-  /** Gives every request a label. */
-  public OnlineEditor(Inspection running, long label) {
+  /**
+   * Gives every request a label.
+   *
+   * @param dispatched whether a broker may disconnect the consumers that have the messages
+   */
+  public OnlineEditor(Inspection running, long label, boolean dispatched) {
     this.label = label;
+    this.dispatched = dispatched;
     session = running.engine().service(RemoteSession.class).orElseThrow();
   }
 
@@ -42,13 +48,21 @@ public final class OnlineEditor {
   public void apply(List<Edit> edits) throws IOException {
     byte[] result;
     try {
-      result = session.edit(EditCodec.request(edits, label));
+      result = session.edit(EditCodec.request(edits, label, dispatched));
     } catch (EngineException e) {
       switch (e.code()) {
         case READ_ONLY, MISUSE, LOCKED -> throw e;
         default -> throw new UnknownOutcomeException(ErrorLine.of(e));
       }
     }
-    EditCodec.readResult(result, edits);
+    try {
+      EditCodec.readResult(result, edits);
+    } catch (IOException e) {
+      throw EditCodec.refusesDispatched(e)
+          ? new IOException(
+              "The broker runs a release before 2.0, which has no --dispatched. Upgrade it, or close"
+                  + " the consumer and run the command without that option.")
+          : e;
+    }
   }
 }

@@ -20,6 +20,10 @@ public final class OnlineOption {
       description = "If the store is running, make the change through its broker or application.")
   private boolean online;
 
+  public boolean isGiven() {
+    return online;
+  }
+
   /** Empty without the option, and for a store that is not running. */
   public Optional<Inspection> openIfRunning(StorePlace place) throws IOException {
     if (!online) {

@@ -38,6 +38,9 @@ public final class DeleteCommand extends EditCommand {
 
   @Mixin private Selection selection;
 
+  @Option(names = "--dispatched", description = DISPATCHED_HELP)
+  private boolean dispatched;
+
   DeleteCommand() {
     super(Verb.DELETE);
   }
@@ -51,6 +54,11 @@ public final class DeleteCommand extends EditCommand {
           "Specify " + Selection.FILTERS + ", or use 'levee purge' to delete all");
     }
     return selection;
+  }
+
+  @Override
+  boolean takesDispatched() {
+    return dispatched;
   }
 
   @Override

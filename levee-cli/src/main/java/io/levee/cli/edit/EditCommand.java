@@ -67,6 +67,9 @@ abstract class EditCommand implements Callable<Integer> {
   static final String SUBSCRIPTION_HELP =
       "Remove messages only for this durable subscription (CLIENT_ID:NAME).";
 
+  static final String DISPATCHED_HELP =
+      "With --online, also take messages that consumers have, by disconnecting their clients.";
+
   @Parameters(
       paramLabel = "DIR",
       converter = StoreConverter.class,
@@ -88,6 +91,7 @@ abstract class EditCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   private final Verb verb;
+  private Optional<OnlineEditor> consumerSearch = Optional.empty();
   private EditRun writing;
   private Edit purge;
   private final EditRun.Plan planned = new EditRun.Plan();
@@ -110,6 +114,11 @@ abstract class EditCommand implements Callable<Integer> {
   /** Reads what the action needs from below the store's API, before the edit is planned. */
   void inspect(Engine engine) {}
 
+  /** Whether a broker may disconnect the consumers that have the messages. */
+  boolean takesDispatched() {
+    return false;
+  }
+
   /** What to delete to do the whole edit in one step, if that is possible. */
   Optional<Subject> shortcut(MessageSource source) {
     return Optional.empty();
@@ -124,6 +133,9 @@ abstract class EditCommand implements Callable<Integer> {
   public final Integer call() throws IOException {
     Selection selection = selection(spec);
     filter.validate(spec);
+    if (takesDispatched() && !online.isGiven()) {
+      throw new ParameterException(spec.commandLine(), "--dispatched needs --online");
+    }
     if (!dryRun) {
       yes.requireAnswerable("Pass --yes, or --dry-run");
     }
@@ -136,6 +148,9 @@ abstract class EditCommand implements Callable<Integer> {
       boolean labels =
           !dryRun && (!running || new OnlineEditor(inspection).requireAccepting().isPresent());
       inspect(inspection.engine());
+      if (takesDispatched() && running && inspection.isBrokers()) {
+        consumerSearch = Optional.of(new OnlineEditor(inspection, EditMark.NO_LABEL, true));
+      }
       plannedCommit = store.status().commitNumber();
       MessageSource source = source(store);
       shortcut = planShortcut(source, inspection);
@@ -245,7 +260,7 @@ abstract class EditCommand implements Callable<Integer> {
   private EditReport writeOnline(StorePlace place, Selection selection) throws IOException {
     try (Inspection inspection = OnlineOption.openRunning(place);
         MessageStore store = inspection.openStore()) {
-      OnlineEditor editor = new OnlineEditor(inspection, beginAfter(store));
+      OnlineEditor editor = new OnlineEditor(inspection, beginAfter(store), consumerSearch.isPresent());
       EditReport done = run(store, selection, Optional.of(new EditWriter.Online(editor)));
       try {
         if (undo.isPresent()) {
@@ -305,6 +320,9 @@ abstract class EditCommand implements Callable<Integer> {
           parts.get(0) instanceof DestinationJobs jobs ? cancelling(jobs) : action(store, source);
       EditRun run = new EditRun(store, action, planned, writer);
       writing = planning ? null : run;
+      if (planning && consumerSearch.isPresent()) {
+        run.findConsumers(consumerSearch.get());
+      }
       Search search = select(selection, parts, progress, run);
       EditReport report = run.finish(source.name()).keepingDelayed(kept);
       report.left().putAll(search.undecided());

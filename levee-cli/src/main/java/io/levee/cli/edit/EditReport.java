@@ -17,6 +17,7 @@ import java.util.Map;
  * @param duplicates how many of them their target already had
  * @param created the targets that did not exist before
  * @param left how many selected messages stayed in the source, by reason
+ * @param disconnected the consumers that had selected messages, with {@code --dispatched}
  * @param delayedKept how many delayed jobs or messages match, but were not selected without {@code
  *     --delayed}
  * @param undo null unless an archive can undo the edit
@@ -31,19 +32,22 @@ record EditReport(
     long duplicates,
     List<String> created,
     Map<String, Long> left,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> disconnected,
     long delayedKept,
     @JsonInclude(JsonInclude.Include.NON_NULL) Undo.Steps undo) {
+
+  private static final int MAX_CONSUMERS = 20;
 
   /** The plan of a purge in one step. */
   static EditReport ofPurge(String source, long count, long delayed, long retries) {
     return new EditReport(
-        source, true, count, delayed, retries, Map.of(), 0, List.of(), Map.of(), 0, null);
+        source, true, count, delayed, retries, Map.of(), 0, List.of(), Map.of(), List.of(), 0, null);
   }
 
   /** The same report, with the delayed messages that were not selected. */
   EditReport keepingDelayed(long kept) {
     return new EditReport(
-        source, dryRun, changed, delayed, retries, targets, duplicates, created, left, kept, undo);
+        source, dryRun, changed, delayed, retries, targets, duplicates, created, left, disconnected, kept, undo);
   }
 
   /** The same as the result of a real run that has changed {@code count} messages. */
@@ -57,7 +61,7 @@ record EditReport(
         targets,
         duplicates,
         created,
-        left,
+        left, disconnected,
         delayedKept,
         undo);
   }
@@ -72,7 +76,7 @@ record EditReport(
         targets,
         duplicates,
         created,
-        left,
+        left, disconnected,
         delayedKept,
         steps);
   }
@@ -99,6 +103,11 @@ record EditReport(
         });
     if (duplicates > 0) {
       line(out, "  " + Plural.of(duplicates, "message") + " already in the target, kept once");
+    }
+    String disconnect = dryRun ? "Would disconnect " : "Disconnected ";
+    disconnected.stream().limit(MAX_CONSUMERS).forEach(each -> line(out, disconnect + each + "."));
+    if (disconnected.size() > MAX_CONSUMERS) {
+      line(out, disconnect + Plural.of(disconnected.size() - MAX_CONSUMERS, "more consumer") + ".");
     }
     left.forEach(
         (reason, count) ->

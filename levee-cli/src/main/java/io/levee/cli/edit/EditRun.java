@@ -9,6 +9,9 @@ import io.levee.leveldb.edit.EditCodec;
 import io.levee.leveldb.edit.Subject;
 import io.levee.store.MessageStore;
 import java.io.IOException;
+import io.levee.cli.admin.OnlineEditor;
+import io.levee.leveldb.edit.Operation;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,6 +48,9 @@ final class EditRun {
   private final Map<String, Long> left = new TreeMap<>();
   private final Map<Edit, Change> pending = new LinkedHashMap<>();
   private final Map<Edit, Subject> waits = new HashMap<>();
+  private final Set<String> disconnected = new TreeSet<>();
+  private final List<Edit> questions = new ArrayList<>();
+  private Optional<EditWriter.Online> broker = Optional.empty();
   private long batchBytes;
   private long changed;
   private long delayed;
@@ -57,6 +63,12 @@ final class EditRun {
     this.store = store;
     this.action = action;
     this.writer = writer;
+  }
+
+  /** Makes a dry run ask {@code running} which consumers it would disconnect. */
+  void findConsumers(OnlineEditor running) throws IOException {
+    running.apply(List.of()); // an older broker refuses even if no message matches
+    broker = Optional.of(new EditWriter.Online(running));
   }
 
   /** How many messages were changed, including those of the open batch. */
@@ -104,6 +116,13 @@ final class EditRun {
     if (writer.isEmpty()) {
       plan.changed().add(message);
       count(change, message.delay().orElse(null));
+      if (broker.isPresent() && change.operation().subject() instanceof Subject.Stored stored) {
+        questions.add(new Edit(Operation.of(Operation.Action.FIND_CONSUMERS, stored)));
+        batchBytes += broker.get().bytes(change, message);
+        if (questions.size() >= EditCodec.MAX_OPERATIONS || batchBytes >= BATCH_BYTES) {
+          ask();
+        }
+      }
       return;
     }
     Edit edit = new Edit(change.operation());
@@ -127,6 +146,15 @@ final class EditRun {
     }
   }
 
+  private void ask() throws IOException {
+    if (!questions.isEmpty()) {
+      broker.orElseThrow().owner().apply(questions);
+      questions.forEach(question -> disconnected.addAll(question.disconnected()));
+      questions.clear();
+      batchBytes = 0;
+    }
+  }
+
   private void commit() throws IOException {
     if (pending.isEmpty()) {
       return;
@@ -136,6 +164,7 @@ final class EditRun {
     } finally { // a running store can fail after a part of the batch
       pending.forEach(
           (edit, change) -> {
+            disconnected.addAll(edit.disconnected());
             edit.reasonLeft().ifPresent(this::leave);
             if (edit.changed() > 0) {
               count(change, waits.get(edit));
@@ -149,6 +178,7 @@ final class EditRun {
 
   /** Commits the last batch. */
   EditReport finish(String source) throws IOException {
+    ask();
     commit();
     return new EditReport(
         source,
@@ -160,6 +190,7 @@ final class EditRun {
         duplicates,
         List.copyOf(created),
         left,
+        List.copyOf(disconnected),
         0,
         null);
   }

@@ -21,6 +21,7 @@ import picocli.CommandLine.TypeConversionException;
       "",
       "Examples:",
       "  levee move data/levee orders --to orders.parked --id 1/42 --yes",
+      "  levee move data/levee orders --to orders.parked --id 1/42 --online --dispatched",
       "  levee move data/levee orders.parked --to orders --all --dry-run",
       "",
       EditCommand.EXIT_STATUS
@@ -40,6 +41,9 @@ public final class MoveCommand extends TransferCommand {
       converter = TargetConverter.class,
       description = "A queue's NAME, topic://NAME or dlc://NAME. A missing queue is created.")
   private Destination target;
+
+  @Option(names = "--dispatched", description = DISPATCHED_HELP)
+  private boolean dispatched;
 
   MoveCommand() {
     super(new Verb("move", "Moved"));
@@ -61,6 +65,11 @@ public final class MoveCommand extends TransferCommand {
                 PlainText.of(text) + " is not a queue, JMS topic or dead-letter channel");
       };
     }
+  }
+
+  @Override
+  boolean takesDispatched() {
+    return dispatched;
   }
 
   @Override

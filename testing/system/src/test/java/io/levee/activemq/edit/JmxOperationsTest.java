@@ -36,6 +36,12 @@ import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.broker.region.policy.VMPendingQueueMessageStoragePolicy;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.MessageId;
+import io.levee.activemq.destination.DestinationStore;
+import org.apache.activemq.broker.region.DestinationInterceptor;
+import org.apache.activemq.broker.region.virtual.CompositeQueue;
+import org.apache.activemq.broker.region.virtual.VirtualDestination;
+import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
+import org.apache.activemq.store.MessageStore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -76,6 +82,7 @@ final class JmxOperationsTest extends FaultCase {
   private final List<String> ids = new ArrayList<>();
   private Backlog backlog;
   private volatile int refused = -1;
+  private volatile int discarded = -1;
 
   /** Runs before the broker takes the message with that number. */
   private final Map<Integer, Callable<?>> beforeSend = new ConcurrentHashMap<>();
@@ -237,6 +244,104 @@ final class JmxOperationsTest extends FaultCase {
     assertThat(receive(TARGET, COUNT + 1)).startsWith(0, 0, 1).endsWith(COUNT - 1);
   }
 
+  @Test
+  void manyMessagesShareACommitWhichAlsoRemovesThem() throws Exception {
+    QueueViewMBean queue = fill(Backlog.CACHED);
+    DestinationStore source = (DestinationStore) broker.getDestination(QUEUE).getMessageStore();
+    MessageStore target = broker.getDestination(TARGET).getMessageStore();
+    List<Integer> storedMeanwhile = new ArrayList<>();
+    beforeSend.put(
+        COUNT - 1,
+        () -> storedMeanwhile.addAll(List.of(source.getMessageCount(), target.getMessageCount())));
+    long before = source.read(store -> store.status().commitNumber());
+
+    assertThat(queue.moveMatchingMessagesTo("", "target")).isEqualTo(COUNT);
+
+    assertThat(storedMeanwhile).containsExactly(COUNT, 0);
+    assertThat(source.read(store -> store.status().commitNumber()) - before).isLessThan(5);
+    assertThat(List.of(source.getMessageCount(), target.getMessageCount()))
+        .containsExactly(0, COUNT);
+  }
+
+  @Test
+  void aDroppedCopyLeavesItsOriginal() throws Exception {
+    QueueViewMBean queue = fill(Backlog.MIXED);
+    discarded = 5;
+
+    assertThat(queue.moveMatchingMessagesTo("n < 20", "topic://unheard")).isZero();
+    assertThat(queue.moveMatchingMessagesTo("n < 20", "topic://VirtualTopic.unread")).isZero();
+    assertThat(queue.moveMatchingMessagesTo("n < 10", "target")).isEqualTo(9);
+    inSession(
+        session -> {
+          MessageConsumer waiting = session.createConsumer(session.createTopic("heard"), "n > 10");
+          assertThat(queue.moveMatchingMessagesTo("n < 12", "topic://heard")).isOne();
+          assertThat(waiting.receive(30_000).getIntProperty("n")).isEqualTo(11);
+        });
+
+    assertDelivers(TARGET, n -> n < 10 && n != 5);
+    assertDelivers(QUEUE, n -> n == 5 || n == 10 || n > 11);
+  }
+
+  @Test
+  void aMoveLeavesWhatAConsumerCanStillProcess() throws Exception {
+    QueueViewMBean queue = fill(Backlog.CACHED);
+    inSession(
+        session -> {
+          session.createConsumer(new ActiveMQQueue("orders?consumer.prefetchSize=10"));
+          await().until(() -> queue.getInFlightCount() == 10);
+
+          assertThat(queue.moveMessageTo(ids.get(0), "target")).isFalse();
+          assertThat(queue.moveMatchingMessagesTo("", "target")).isEqualTo(COUNT - 10);
+        });
+    assertDelivers(TARGET, n -> n >= 10);
+    assertDelivers(QUEUE, n -> n < 10);
+    assertNothingIsLeft();
+  }
+
+  @Test
+  void aMoveIsForwardedAndARetryIsNot() throws Exception {
+    CompositeQueue audited = new CompositeQueue();
+    audited.setName("target");
+    audited.setForwardOnly(false);
+    audited.setForwardTo(List.of(QUEUE));
+    VirtualDestinationInterceptor virtual = new VirtualDestinationInterceptor();
+    virtual.setVirtualDestinations(new VirtualDestination[] {audited});
+    broker.setDestinationInterceptors(new DestinationInterceptor[] {virtual});
+    QueueViewMBean queue = fill(Backlog.CACHED);
+
+    assertThat(queue.moveMatchingMessagesTo("n < 3", "target")).isEqualTo(3);
+    assertThat(view(TARGET).moveMatchingMessagesTo("", "ActiveMQ.DLQ")).isEqualTo(3);
+    QueueViewMBean dead = view(DEAD_LETTERS);
+    dead.setDLQ(true);
+    assertThat(dead.retryMessage((String) dead.browse()[0].get("JMSMessageID"))).isTrue();
+    assertThat(dead.retryMessages()).isEqualTo(2);
+
+    assertDelivers(TARGET, n -> n < 3);
+    assertThat(receive(QUEUE, COUNT)).doesNotHaveDuplicates().endsWith(0, 1, 2);
+    assertNothingIsLeft();
+  }
+
+  @Test
+  void copiesWithOneIdAreParkedTogetherAndReturnToTheirQueues() throws Exception {
+    backlog = Backlog.CACHED;
+    startBroker();
+    inSession(
+        session -> {
+          Message message = session.createMessage();
+          message.setIntProperty("n", 0);
+          session.createProducer(session.createQueue("orders,target")).send(message);
+        });
+
+    assertThat(view(QUEUE).moveMatchingMessagesTo("", "ActiveMQ.DLQ")).isOne();
+    assertThat(view(TARGET).moveMatchingMessagesTo("", "ActiveMQ.DLQ")).isOne();
+    view(DEAD_LETTERS).setDLQ(true);
+    assertThat(view(DEAD_LETTERS).retryMessages()).isEqualTo(2);
+
+    assertDelivers(QUEUE, n -> n == 0);
+    assertDelivers(TARGET, n -> n == 0);
+    assertNothingIsLeft();
+  }
+
   /** Millions of ids would exhaust the heap. */
   @ParameterizedTest
   @EnumSource(names = {"PARTLY_CACHED", "FILE_CURSOR"})
@@ -328,7 +433,9 @@ final class JmxOperationsTest extends FaultCase {
                 if (step != null) {
                   step.call();
                 }
-                super.send(producer, message);
+                if (!message.getProperty("n").equals(discarded)) {
+                  super.send(producer, message);
+                }
               }
             };
     broker.setPlugins(new BrokerPlugin[] {refusing});
