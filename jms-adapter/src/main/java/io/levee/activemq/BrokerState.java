@@ -137,6 +137,11 @@ final class BrokerState implements MonitoredBroker {
   }
 
   @Override
+  public Optional<Set<String>> pausedDestinations() {
+    return handle.pausedDestinations();
+  }
+
+  @Override
   public Optional<Set<FlowControlReason>> flowControlReasons() {
     return flowControl.get();
   }

@@ -8,6 +8,7 @@ import io.levee.activemq.registry.StoreHandle;
 import io.levee.store.ArchiveStatus;
 import io.levee.store.FlowControlReason;
 import io.levee.store.MessageStore;
+import io.levee.store.PlainText;
 import io.levee.store.ScrubStatus;
 import io.levee.store.Scrubber;
 import java.io.IOException;
@@ -39,6 +40,13 @@ final class LeveePersistenceAdapterView extends StoreFigures
     return adapter.flowControlReasons().orElse(Set.of()).stream()
         .map(FlowControlReason::label)
         .collect(Collectors.joining(","));
+  }
+
+  @Override
+  public String[] getPausedDestinations() {
+    return handle.pausedDestinations().orElse(Set.of()).stream()
+        .map(PlainText::of)
+        .toArray(String[]::new);
   }
 
   @Override

@@ -24,6 +24,12 @@ public interface LeveePersistenceAdapterViewMBean
     return "";
   }
 
+  /** Returns the addresses of the destinations that a damaged message has paused. */
+  @MBeanInfo("The destinations that a damaged message has paused")
+  default String[] getPausedDestinations() {
+    return new String[0];
+  }
+
   /**
    * Returns the used bytes and the limit of each shared store quota, and of each destination that
    * has its own.

@@ -19,6 +19,7 @@ import io.levee.cli.edit.DlqCommand;
 import io.levee.cli.edit.MoveCommand;
 import io.levee.cli.edit.PurgeCommand;
 import io.levee.cli.edit.RunNowCommand;
+import io.levee.cli.edit.SkipCommand;
 import io.levee.cli.option.DecodedArguments;
 import io.levee.cli.repair.RepairCommand;
 import io.levee.cli.transfer.ExportCommand;
@@ -54,6 +55,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       DeleteCommand.class,
       MoveCommand.class,
       PurgeCommand.class,
+      SkipCommand.class,
       RunNowCommand.class,
       DlqCommand.class,
       XaCommand.class,

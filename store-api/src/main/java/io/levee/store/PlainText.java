@@ -1,5 +1,8 @@
 package io.levee.store;
 
+import java.io.File;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.Locale;
 
 /** Keeps users' text, such as names and ids, from acting on a terminal or a log. */
@@ -28,6 +31,29 @@ public final class PlainText {
               }
             });
     return plain.toString();
+  }
+
+  /** Returns {@code word} as one argument for this system's shell. */
+  public static String quote(String word) {
+    return quote(word, File.separatorChar == '\\');
+  }
+
+  /** Any client can name a queue, so no name may become a command or reach the terminal raw. */
+  public static String quote(String word, boolean windows) {
+    if (word.matches("[\\w./:-]+")) {
+      return word;
+    }
+    boolean printable = of(word).equals(word);
+    if (windows) { // cmd and PowerShell share no escape, and PowerShell may drop the quotes
+      return printable && word.matches("[^\"%!$`&|<>^\\u201c-\\u201e]+") && !word.endsWith("\\")
+          ? '"' + word + '"'
+          : "TYPE_THE_NAME_HERE";
+    }
+    return printable
+        ? "'" + word.replace("'", "'\\''") + "'"
+        : "$'"
+            + HexFormat.of().withPrefix("\\x").formatHex(word.getBytes(StandardCharsets.UTF_8))
+            + "'";
   }
 
   /** Returns {@code failure}, or a stand-in for a log whose stack trace prints escaped messages. */

@@ -3,6 +3,7 @@ package io.levee.leveldb;
 import io.levee.engine.Engine;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.commit.StoreGateway;
+import io.levee.leveldb.damage.DamagedRecords;
 import io.levee.leveldb.edit.Editor;
 import io.levee.leveldb.edit.StoreEditor;
 import io.levee.leveldb.engine.StartState;
@@ -59,6 +60,7 @@ public final class LevelDbMessageStore implements MessageStore {
   private final StoreComponents parts;
   private final StoreGateway gateway;
   private final Optional<Path> home;
+  private final DamagedRecords damagedRecords;
 
   private LevelDbMessageStore(StoreComponents parts) {
     this(parts, null);
@@ -68,6 +70,10 @@ public final class LevelDbMessageStore implements MessageStore {
     this.home = Optional.ofNullable(directory);
     this.parts = parts;
     this.gateway = parts.gateway;
+    Intent channel = new Intent.Declare(DamagedRecords.CHANNEL, DestinationOptions.DEFAULT, true);
+    this.damagedRecords =
+        new DamagedRecords(
+            this, parts.engine, parts.visible, parts.damaged, () -> parts.gateway.execute(channel));
     parts.edits.acceptUnlessBrokers(new StoreEditor(this));
   }
 
@@ -382,6 +388,12 @@ public final class LevelDbMessageStore implements MessageStore {
   @Internal
   public DelayedJobs delayedJobs() {
     return parts.delayedJobs;
+  }
+
+  /** Returns what names damaged messages and sets them aside, for Levee's adapter and tools. */
+  @Internal
+  public DamagedRecords damagedRecords() {
+    return damagedRecords;
   }
 
   /** Lets {@code editor} apply the edits of the {@code levee} command. For Levee's adapter. */

@@ -77,6 +77,7 @@ final class StoreComponents {
   final StoreGateway gateway;
   final Housekeeper housekeeper;
   final DestinationCatalog destinations;
+  final DamagedMessages damaged;
   final MessageReader messages;
   final BodyReader bodies;
   final Delays delays;
@@ -133,7 +134,7 @@ final class StoreComponents {
     gateway = new StoreGateway(committer, this::replicationFormat);
     destinations = new DestinationCatalog(gateway, engine, visible);
     producers = new ProducerReader(gateway, engine);
-    DamagedMessages damaged = new DamagedMessages(options.skipDamagedMessages());
+    damaged = new DamagedMessages(options.skipDamagedMessages(), engine, visible.collections());
     messages = new MessageReader(engine, visible, options.inlineBytes(), damaged, image.outlines());
     bodies = new BodyReader(engine, messages);
     delays = new DelayReader(gateway, engine, visible, messages);
@@ -159,7 +160,7 @@ final class StoreComponents {
             new DiskUseReader(engine, visible, image.unfinished(), compactions),
             options.diskReserveBytes());
     collections = new CollectionReader(gateway, engine, visible.collections(), damaged);
-    TopicPages pages = new TopicPages(engine, visible.topics(), options.clock());
+    TopicPages pages = new TopicPages(engine, visible.topics(), options.clock(), damaged);
     LeaseTiming timing = LeaseTiming.of(options.clock());
     topics = new StoredTopics(gateway, visible.topics(), pages, image::takeContentId, timing);
     workQueues = new WorkQueues(gateway, visible, messages, options.clock(), timing, readOnly);

@@ -7,6 +7,7 @@ import io.levee.activemq.monitor.MonitoredBroker.Disk;
 import io.levee.activemq.monitor.MonitoredBroker.Phase;
 import io.levee.micrometer.ArchiveMeters;
 import io.levee.micrometer.FlowControlMeters;
+import io.levee.micrometer.PauseMeters;
 import io.levee.micrometer.QuotaMeters;
 import io.levee.micrometer.ReplicaMeters;
 import io.levee.micrometer.StoreMeters;
@@ -36,6 +37,8 @@ final class MetricsPage {
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final Function<NodeSample, Optional<MonitoredBroker>> brokerOf;
   private Optional<MonitoredBroker> broker = Optional.empty();
+  private final PauseMeters pauses =
+      new PauseMeters(() -> broker.flatMap(MonitoredBroker::pausedDestinations), Tags.empty());
   private Health health;
   private Backlogs backlogs;
   private boolean replicated;
@@ -50,6 +53,7 @@ final class MetricsPage {
     new StoreMeters(() -> health.store().metrics(), Tags.empty()).bindTo(registry);
     new FlowControlMeters(() -> broker.flatMap(MonitoredBroker::flowControlReasons), Tags.empty())
         .bindTo(registry);
+    pauses.bindTo(registry);
     bindProbe("live", Health::notLive);
     bindProbe("ready", Health::notReady);
     bindProbe("active", Health::notActive);
@@ -115,6 +119,7 @@ final class MetricsPage {
     broker = brokerOf.apply(health.node());
     backlogs = currentBacklogs;
     sampleQuotas();
+    pauses.refresh();
     if (!replicated && health.node().status().isPresent()) {
       new ReplicaMeters(() -> health.node().status(), Tags.empty()).bindTo(registry);
       replicated = true;

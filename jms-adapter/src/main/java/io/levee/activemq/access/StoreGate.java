@@ -1,12 +1,18 @@
 package io.levee.activemq.access;
 
+import io.levee.engine.EngineException;
+import io.levee.leveldb.commit.EngineErrors;
+import io.levee.leveldb.damage.DamagedRecords;
+import io.levee.leveldb.damage.DamagedRecords.Damaged;
 import io.levee.store.MessageStore;
+import io.levee.store.Position;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Category;
 import io.levee.store.StoreException.Code;
 import io.levee.store.StoreMetrics;
 import io.levee.store.StoreStatus;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -29,6 +35,7 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
 
   private final Consumer<IOException> whenFailed;
   private final boolean skipDamaged;
+  private final PausedDestinations pauses;
   private final RemovalLocks removalLocks = new RemovalLocks();
   private volatile MessageStore store;
   private volatile Optional<StoreMetrics> beforeResuming = Optional.empty();
@@ -36,17 +43,24 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
   private volatile boolean reopens;
   private volatile boolean closed;
 
+  /** A gate for a tool, to which a damaged message is a failure like any other. */
   public StoreGate(MessageStore store, Consumer<IOException> whenFailed) {
-    this(store, whenFailed, false);
+    this(store, whenFailed, false, null);
   }
 
   /**
    * A gate before {@code store}.
    *
    * @param whenFailed hears of what does not go away by itself
-   * @param skipDamaged whether a message that cannot be read is no such thing
+   * @param skipDamaged whether a message that cannot be read is skipped
+   * @param layout null if a damaged message is not to pause its destination
    */
-  public StoreGate(MessageStore store, Consumer<IOException> whenFailed, boolean skipDamaged) {
+  public StoreGate(
+      MessageStore store,
+      Consumer<IOException> whenFailed,
+      boolean skipDamaged,
+      PausedDestinations.Layout layout) {
+    this.pauses = layout == null ? null : new PausedDestinations(layout, this::unguarded);
     this.store = store;
     this.whenFailed = whenFailed;
     this.skipDamaged = skipDamaged;
@@ -63,6 +77,24 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
 
   public RemovalLocks removalLocks() {
     return removalLocks;
+  }
+
+  /** Null for a tool. */
+  public PausedDestinations pauses() {
+    return pauses;
+  }
+
+  /** The messages that the store still counts for a destination although they are set aside. */
+  public List<Position> setAsideIn(int destinationId) throws IOException {
+    try {
+      return records().map(records -> records.setAsideIn(destinationId)).orElse(List.of());
+    } catch (EngineException e) {
+      throw translated(EngineErrors.of(e));
+    }
+  }
+
+  private Optional<DamagedRecords> records() {
+    return pauses == null ? Optional.empty() : pauses.records();
   }
 
   /** The store itself, for a reader whose failures must not stop the broker. */
@@ -114,27 +146,43 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
   }
 
   /**
-   * Takes note that the broker cannot read the message that {@code message} describes, which stays
-   * where it is. Returns when it is to be passed over.
+   * Reports that the message at {@code position}, which {@code message} describes, cannot be
+   * converted. It stays where it is. Returns if it is to be skipped.
    *
-   * @throws IOException that tells of the damage, which the broker has heard of then; or {@code
-   *     cause} if that says nothing of the message
+   * @throws DamagedMessageException if only this message is affected
    */
-  public void unreadable(String message, Exception cause) throws Exception {
-    if (cause instanceof SuppressReplyException
-        || (cause.getCause() instanceof StoreException e && e.code() != Code.CORRUPT)) {
-      throw cause;
+  public void unreadable(Position position, String message, Exception cause) throws IOException {
+    if (cause instanceof SuppressReplyException suppressed) {
+      throw suppressed;
+    }
+    if (cause instanceof IOException failure
+        && cause.getCause() instanceof StoreException e
+        && e.code() != Code.CORRUPT) {
+      throw failure;
     }
     if (skipDamaged) {
       LOG.error("Skipping the unreadable message at {}. It remains in the store.", message, cause);
       return;
     }
-    throw translated(
-        new StoreException(
-            Code.CORRUPT,
-            "Cannot read the message at %s. Run 'levee repair', restore a backup or set skipDamagedMessages."
-                .formatted(message),
-            cause));
+    if (cause.getCause() instanceof StoreException damage) {
+      throw translated(damage);
+    }
+    throw pause(records -> Optional.of(Damaged.undecodable(position)), cause)
+        .map(IOException.class::cast)
+        .orElseGet(() -> new IOException("Cannot decode the message at " + message, cause));
+  }
+
+  private Optional<DamagedMessageException> pause(
+      Function<DamagedRecords, Optional<Damaged>> damaged, Exception cause) {
+    try {
+      store
+          .begin()
+          .rollback(); // a node that can heal has ended its leadership, and its broker steps down
+      return records().flatMap(damaged).flatMap(found -> pauses.report(found, cause));
+    } catch (StoreException | EngineException e) {
+      cause.addSuppressed(e);
+      return Optional.empty();
+    }
   }
 
   /**
@@ -187,15 +235,22 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
+    if (pauses != null) {
+      pauses.close();
+    }
     beforeResuming = Optional.empty();
     store.close();
   }
 
   /** What the broker is told of {@code e}; a failure that lasts is reported to it, too. */
   public IOException translated(StoreException e) {
+    Optional<DamagedMessageException> paused =
+        e.code() == Code.CORRUPT ? pause(records -> records.causeOf(e), e) : Optional.empty();
+    if (paused.isPresent()) {
+      return paused.get();
+    }
     // After a stop everything is refused; the broker that stopped us need not hear of it again.
-    // Damage does not go away by itself, and a queue that stands still without a word is worse than
-    // a stop.
+    // Damage beyond one message does not go away by itself, and no command sets it aside.
     boolean lasts = e.category() == Category.FATAL || (e.code() == Code.CORRUPT && !skipDamaged);
     if (!lasts || e.code() == Code.STORE_CLOSED) {
       return new IOException(e.getMessage(), e);

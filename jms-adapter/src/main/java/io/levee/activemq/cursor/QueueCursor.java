@@ -166,6 +166,10 @@ public final class QueueCursor {
     }
   }
 
+  public boolean hasReturned() {
+    return !returned.isEmpty();
+  }
+
   /** Undoes {@link #nextReturned} for a message that could not be read. */
   public void returnAgain(Position position) {
     returned.add(position);

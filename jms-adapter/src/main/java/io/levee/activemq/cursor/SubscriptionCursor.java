@@ -1,9 +1,15 @@
 package io.levee.activemq.cursor;
 
+import io.levee.activemq.access.DamagedMessageException;
+import io.levee.activemq.access.ReadPause;
 import io.levee.activemq.schema.PriorityBand;
 import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.store.StoredMessage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
+import org.apache.activemq.broker.region.DurableTopicSubscription;
+import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.store.MessageRecoveryListener;
 
 /**
@@ -28,6 +34,9 @@ public final class SubscriptionCursor {
   private final boolean byPriority;
   private final LaneCursor pagedIn = new LaneCursor(PriorityBand.SERVED.length);
 
+  private final ReadPause pause = new ReadPause();
+  private long damagedSequence; // while paused
+
   public SubscriptionCursor(boolean byPriority) {
     this.byPriority = byPriority;
   }
@@ -38,20 +47,50 @@ public final class SubscriptionCursor {
       throws Exception {
     synchronized (pagedIn) {
       int left = wanted;
+      long end = Long.MAX_VALUE; // the lower bands get what was stored before a damaged message
       for (PriorityBand band : bands()) {
+        if (pause.isActive() && pause.isAt(place(band))) {
+          end = damagedSequence;
+          continue;
+        }
         LaneScan scan = pending.after(pagedIn.after(band.lane()));
-        // Without space a page ends at its first message, so read only as far as that may be.
-        for (int read = 1; left > 0 && scan.advance(listener.hasSpace() ? left : read); read++) {
-          StoredMessage stored = scan.current();
-          boolean taken = isInBand(band, stored) && delivery.handOut(stored, listener);
-          left = taken ? left - 1 : left;
-          pagedIn.advance(band.lane(), stored.position().sequence());
-          // Checked after the delivery: the broker might not ask again after an empty page.
-          if (taken && !listener.hasSpace()) {
-            return;
+        try {
+          // Without space a page ends at its first message, so read only as far as that may be.
+          for (int read = 1; left > 0 && scan.advance(listener.hasSpace() ? left : read); read++) {
+            StoredMessage stored = scan.current();
+            if (stored.position().sequence() >= end) {
+              break;
+            }
+            boolean taken = isInBand(band, stored) && delivery.handOut(stored, listener);
+            left = taken ? left - 1 : left;
+            pagedIn.advance(band.lane(), stored.position().sequence());
+            // Checked after the delivery: the broker might not ask again after an empty page.
+            if (taken && !listener.hasSpace()) {
+              return;
+            }
           }
+        } catch (DamagedMessageException e) {
+          if (!(listener instanceof AbstractStoreCursor broker
+              && broker.getSubscription() instanceof DurableTopicSubscription subscription)) {
+            throw e;
+          }
+          damagedSequence = e.position().orElseThrow().sequence();
+          end = damagedSequence;
+          pause.begin(place(band), e, () -> wake(subscription));
         }
       }
+    }
+  }
+
+  private Object place(PriorityBand band) {
+    return List.of(band, pagedIn.after(band.lane()));
+  }
+
+  private static void wake(DurableTopicSubscription subscription) {
+    try {
+      subscription.dispatchPending();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -64,6 +103,7 @@ public final class SubscriptionCursor {
 
   public void reset() {
     pagedIn.reset();
+    pause.forget();
   }
 
   private List<PriorityBand> bands() {

@@ -1,6 +1,7 @@
 package io.levee.activemq.destination;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.DamagedMessageException;
 import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.access.RemovalLocks;
 import io.levee.activemq.access.StoreGate;
@@ -215,7 +216,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   @Override
   public final Message getMessage(MessageId id) throws IOException {
     Optional<StoredMessage> stored = find(id);
-    return stored.isEmpty() ? null : session.messages().toJms(stored.get()).orElse(null);
+    return stored.isEmpty() ? null : toJms(stored.get()).orElse(null);
   }
 
   @Override
@@ -272,11 +273,18 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
 
   @Override
   public final void recover(MessageRecoveryListener listener) throws Exception {
-    for (int lane = 0; lane < declared.options().lanes(); lane++) {
-      LaneScan scan = new LaneScan(this::page, lane, 0);
-      while (listener.hasSpace() && scan.advance(Integer.MAX_VALUE)) {
-        handOut(scan.current(), listener);
+    try {
+      for (int lane = 0; lane < declared.options().lanes(); lane++) {
+        LaneScan scan = new LaneScan(this::page, lane, 0);
+        while (listener.hasSpace() && scan.advance(Integer.MAX_VALUE)) {
+          handOut(scan.current(), listener);
+        }
       }
+    } catch (DamagedMessageException e) {
+      if (getDestination().isQueue()) {
+        throw e;
+      }
+      LOG.debug("A browse or expiry scan of {} ends early", storeDestination(), e);
     }
   }
 
@@ -331,11 +339,11 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   }
 
   /** Returns empty if the message was removed meanwhile, or is unreadable and may be skipped. */
-  public final Optional<Message> toJms(StoredMessage stored) throws Exception {
+  public final Optional<Message> toJms(StoredMessage stored) throws IOException {
     try {
       return session.messages().toJms(stored);
     } catch (IOException | RuntimeException e) {
-      gate().unreadable(describe(stored), e);
+      gate().unreadable(stored.position(), describe(stored), e);
       return Optional.empty();
     }
   }
@@ -376,11 +384,26 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     return position.isEmpty() ? Optional.empty() : read(store -> store.read(position.get()));
   }
 
-  /** Excludes the messages that prepared branches hold, which no consumer can receive. */
+  /** Excludes the messages that prepared branches hold or that are set aside. */
   @Override
   public final int getMessageCount() throws IOException {
     DestinationInfo figures = figures();
-    return asInt(figures.messageCount() - figures.heldCount());
+    return asInt(figures.messageCount() - figures.heldCount() - gate().setAsideIn(id()).size());
+  }
+
+  /** How many of the messages that a subscription waits for are set aside. */
+  protected final long setAsideFor(Bytes subscription) throws IOException {
+    List<Position> aside = gate().setAsideIn(id());
+    return gate()
+        .call(
+            store ->
+                aside.stream()
+                    .filter(
+                        at ->
+                            store
+                                .subscriptions()
+                                .isPending(storeDestination(), subscription, at.sequence()))
+                    .count());
   }
 
   /**

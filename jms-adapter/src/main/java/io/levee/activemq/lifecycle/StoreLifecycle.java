@@ -1,6 +1,7 @@
 package io.levee.activemq.lifecycle;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.PausedDestinations;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.limit.ReportedSize;
 import io.levee.activemq.migration.FirstCommitFilter;
@@ -9,6 +10,7 @@ import io.levee.activemq.migration.UnreadJournals;
 import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
+import io.levee.activemq.schema.BrokerCollections;
 import io.levee.activemq.xa.PreparedBranches;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
@@ -144,8 +146,17 @@ public final class StoreLifecycle {
   public void openReplicated(
       StartSettings settings, MessageStore store, Consumer<IOException> failures) {
     reportedSize = new ReportedSize(settings.storeDirectory(), settings.usage());
-    StoreGate gate = new StoreGate(store, failures, settings.options().skipDamagedMessages());
+    StoreGate gate = gate(store, failures, settings);
     handle.attach(BrokerStores.replicated(gate, settings.limits()));
+  }
+
+  private static StoreGate gate(
+      MessageStore store, Consumer<IOException> failures, StartSettings settings) {
+    return new StoreGate(
+        store,
+        failures,
+        settings.options().skipDamagedMessages(),
+        new PausedDestinations.Layout(settings.storeDirectory(), BrokerCollections::schedulerOf));
   }
 
   private BrokerStores openStores(StartSettings settings, FailureReporter failures)
@@ -154,7 +165,7 @@ public final class StoreLifecycle {
         StoreCopy.openWhole(
             settings.storeDirectory(), () -> openStore(settings), settings.copyFrom().isPresent());
     return new BrokerStores(
-        new StoreGate(store, failures::report, settings.options().skipDamagedMessages()),
+        gate(store, failures::report, settings),
         settings.inDoubt(),
         settings.limits(),
         settings.earlyBodyBytes());

@@ -72,6 +72,11 @@ public interface MonitoredBroker {
     return Map.of();
   }
 
+  /** What damaged messages have paused; no set while the store is closed. Never blocks. */
+  default Optional<Set<String>> pausedDestinations() {
+    return Optional.empty();
+  }
+
   /** Why producers are blocked; no set while the store is closed. Never blocks. */
   default Optional<Set<FlowControlReason>> flowControlReasons() {
     return Optional.empty();

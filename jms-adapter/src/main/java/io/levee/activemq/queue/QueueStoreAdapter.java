@@ -1,6 +1,8 @@
 package io.levee.activemq.queue;
 
+import io.levee.activemq.access.DamagedMessageException;
 import io.levee.activemq.access.PlainLogger;
+import io.levee.activemq.access.ReadPause;
 import io.levee.activemq.cursor.DeliveredWatermark;
 import io.levee.activemq.cursor.LaneScan;
 import io.levee.activemq.cursor.QueueCursor;
@@ -16,12 +18,15 @@ import io.levee.store.PageRequest;
 import io.levee.store.Position;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.SuppressReplyException;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
+import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
@@ -43,6 +48,7 @@ public final class QueueStoreAdapter extends DestinationStore {
   private final QueueCursor cursor;
   private final DeliveredWatermark delivered = feed().delivered();
   private final ExpiredAhead expiredAhead;
+  private final ReadPause pause = new ReadPause();
   private final long sequenceAtStart;
   private boolean otherBandsUsed = true;
 
@@ -57,7 +63,27 @@ public final class QueueStoreAdapter extends DestinationStore {
   @Override
   public void setMemoryUsage(MemoryUsage usage) {
     if (indexListener instanceof Queue queue) {
+      if (queue.getMessages() != null && queue.getMessages().isRecoveryRequired() && hasDamage()) {
+        // A VM or file cursor is loaded only once, so new messages would overtake the rest.
+        queue.setMessages(new StoreQueueCursor(queue.createConnectionContext().getBroker(), queue));
+      }
       BudgetedCursor.install(queue, session().memory());
+    }
+  }
+
+  private boolean hasDamage() {
+    try {
+      for (PriorityBand band : PriorityBand.SERVED) {
+        LaneScan scan = new LaneScan(this::page, band.lane(), 0);
+        while (scan.advance(Integer.MAX_VALUE)) {
+          toJms(scan.current());
+        }
+      }
+      return false;
+    } catch (DamagedMessageException e) {
+      return true;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -75,7 +101,11 @@ public final class QueueStoreAdapter extends DestinationStore {
   }
 
   private boolean holdsAny(PriorityBand band) throws IOException {
-    return !page(PageRequest.first(1).inLane(band.lane())).items().isEmpty();
+    try {
+      return !page(PageRequest.first(1).inLane(band.lane())).items().isEmpty();
+    } catch (DamagedMessageException e) {
+      return true;
+    }
   }
 
   /** A queue without priorities uses one band, so that the setting may change between starts. */
@@ -131,6 +161,13 @@ public final class QueueStoreAdapter extends DestinationStore {
       throws Exception {
     try {
       nextPage(maxReturned, listener);
+    } catch (DamagedMessageException e) {
+      if (!(listener instanceof AbstractStoreCursor)) {
+        throw e;
+      }
+      synchronized (cursor) {
+        pause.begin(place(e.position().orElseThrow().lane()), e, this::wake);
+      }
     } catch (IOException | SuppressReplyException e) {
       if (!(listener instanceof AbstractStoreCursor) || !gate().endsWithReopening(e)) {
         throw e;
@@ -140,10 +177,23 @@ public final class QueueStoreAdapter extends DestinationStore {
     }
   }
 
+  private Object place(int lane) {
+    return List.of(lane, cursor.after(lane));
+  }
+
+  private void wake() {
+    if (indexListener instanceof Queue queue) {
+      queue.wakeup();
+    }
+  }
+
   private void nextPage(int maxReturned, MessageRecoveryListener listener) throws Exception {
     synchronized (cursor) {
       if (cursor.deferPage(this::retryPage)) {
         return;
+      }
+      if (pause.isActive() && cursor.hasReturned()) { // perhaps one before the damaged message
+        pause.forget();
       }
       boolean cached = listener instanceof AbstractStoreCursor queue && queue.isCacheEnabled();
       // Only memory limits the page while the cache is on. Otherwise the next send would overtake
@@ -156,7 +206,7 @@ public final class QueueStoreAdapter extends DestinationStore {
       boolean onlyExpired = wantsOnlyExpired();
       if (onlyExpired && wanted > 0 && indexListener instanceof Queue queue) {
         long dequeues = queue.getDestinationStatistics().getDequeues().getCount();
-        wanted = expiredAhead.count(wanted, dequeues);
+        wanted = pause.isActive() ? wanted : expiredCount(wanted, dequeues);
       }
       for (PriorityBand band : PriorityBand.SERVED) {
         if (wanted > 0 && (otherBandsUsed || band == PriorityBand.DEFAULT)) {
@@ -164,6 +214,14 @@ public final class QueueStoreAdapter extends DestinationStore {
           wanted = pageIn(band.lane(), wanted, onlyExpired, listener);
         }
       }
+    }
+  }
+
+  private int expiredCount(int wanted, long dequeues) throws IOException {
+    try {
+      return expiredAhead.count(wanted, dequeues);
+    } catch (DamagedMessageException e) {
+      return wanted; // the page ends there too
     }
   }
 
@@ -238,6 +296,9 @@ public final class QueueStoreAdapter extends DestinationStore {
    */
   private int pageIn(int lane, int wanted, boolean onlyExpired, MessageRecoveryListener listener)
       throws Exception {
+    if (pause.isActive() && pause.isAt(place(lane))) {
+      return 0;
+    }
     LaneScan scan = new LaneScan(this::page, lane, cursor.after(lane));
     int left = wanted;
     while (left > 0 && scan.advance(listener.canRecoveryNextMessage() ? left : 1)) {
@@ -281,6 +342,7 @@ public final class QueueStoreAdapter extends DestinationStore {
   public void resetBatching() {
     delivered.raiseToLastAnnounced();
     cursor.reset();
+    pause.forget();
   }
 
   /**

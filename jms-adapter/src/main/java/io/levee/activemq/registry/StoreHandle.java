@@ -16,6 +16,7 @@ import io.levee.store.StoreStatus;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.activemq.command.TransactionId;
@@ -108,6 +109,11 @@ public final class StoreHandle implements StoreAccess, BranchAccess, ScheduledSe
   /** The store's status; empty while it is closed. */
   public Optional<StoreStatus> status() {
     return current().flatMap(open -> open.gate().status());
+  }
+
+  /** The destinations that a damaged message has paused; no set while the adapter is stopped. */
+  public Optional<Set<String>> pausedDestinations() {
+    return current().map(open -> open.gate().pauses().addresses());
   }
 
   public StoreQuotas quotas() {

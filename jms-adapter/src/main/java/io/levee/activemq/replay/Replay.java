@@ -1,6 +1,8 @@
 package io.levee.activemq.replay;
 
+import io.levee.activemq.access.DamagedMessageException;
 import io.levee.activemq.access.PlainLogger;
+import io.levee.activemq.access.ReadPause;
 import io.levee.store.topic.Seek;
 import io.levee.store.topic.StoredTopicMessage;
 import io.levee.store.topic.TopicPage;
@@ -42,6 +44,7 @@ final class Replay {
   private final ThreadPoolExecutor threads;
   private final MemoryUsage onTheWay;
   private final AtomicInteger wakeups = new AtomicInteger();
+  private final ReadPause pause = new ReadPause();
   private volatile boolean stopped;
   private volatile boolean waitsForNetwork;
 
@@ -104,6 +107,8 @@ final class Replay {
     working.lock();
     try {
       give();
+    } catch (DamagedMessageException e) {
+      pause.begin(next, e, this::wake);
     } catch (Exception | Error e) {
       fail(e);
     } finally {
@@ -153,7 +158,7 @@ final class Replay {
   }
 
   private boolean hasNext() throws IOException {
-    if (!page.hasNext()) {
+    if (!page.hasNext() && !pause.isActive()) {
       TopicPage read = log.read(topic.getActiveMQDestination(), next, PAGE);
       if (read.lapsed() > 0) {
         LOG.warn(

@@ -6,6 +6,7 @@ import io.levee.store.Bytes;
 import io.levee.store.PlainText;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -29,7 +30,13 @@ public final class DamageErrors {
 
   /** For a failure while reading the record under {@code key}, or a part of it. */
   public RuntimeException of(RuntimeException failure, byte[] key) {
-    return isUnnamed(failure) ? named(describe(key), failure) : failure;
+    if (!isUnnamed(failure)) {
+      return failure;
+    }
+    boolean ofPart = keyOf(failure).filter(part -> !Arrays.equals(part, key)).isPresent();
+    return named(
+        describe(key),
+        ofPart ? EngineException.unreadableValue(key, reason(failure), failure) : failure);
   }
 
   /** For a failure that may carry a key. If it does not, {@code owner} says what was being read. */

@@ -85,6 +85,12 @@ final class EntryPage {
       try {
         engine.scan(Keys.entries(destinationId, request.lane(), first, tail), page::take);
       } catch (StoreException | EngineException e) {
+        long passed = page.passable(destinationId, e);
+        if (passed != 0) {
+          page.more = false;
+          page.hopTo = passed < tail ? nextWanted.applyAsLong(passed + 1) : 0;
+          continue;
+        }
         if (damaged.skips(e)) {
           page.hopTo = page.skipBlock(engine, destinationId, e);
           continue;
@@ -96,6 +102,17 @@ final class EntryPage {
       }
     }
     return new Page<>(page.found, page.more);
+  }
+
+  /** The sequence of the unreadable message if it is unwanted or set aside, and otherwise 0. */
+  private long passable(int destinationId, RuntimeException failure) {
+    KeyRange unread =
+        Keys.entries(destinationId, request.lane(), Math.min(reached + 1, tail), tail);
+    return DamagedMessages.keyOf(failure)
+        .map(Keys::sequenceOf)
+        .filter(sequence -> nextWanted.applyAsLong(sequence) > sequence)
+        .or(() -> damaged.setAside(failure, unread).map(Keys::sequenceOf))
+        .orElse(0L);
   }
 
   /**

@@ -15,6 +15,7 @@ import io.levee.store.StoreException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Collects one page of a collection. A full page does not look ahead for another item, because any
@@ -44,7 +45,10 @@ final class ItemPage {
         boolean exhausted = engine.scan(rest, this::take);
         return new Page<>(items, !exhausted);
       } catch (StoreException | EngineException e) {
-        if (damaged.skips(e)) {
+        Optional<byte[]> aside = damaged.setAside(e, KeyRange.closedOpen(from, range.end()));
+        if (aside.isPresent()) {
+          from = Arrays.copyOf(aside.get(), aside.get().length + 1);
+        } else if (damaged.skips(e)) {
           damaged.logSkipped(from, e, errors);
           from = DamagedRangeSearch.firstFrom(engine, KeyRange.closedOpen(from, range.end()));
         } else if (items.isEmpty() || !DamagedMessages.isDamage(e)) {

@@ -69,7 +69,21 @@ public final class MessageReader {
   Page<StoredMessage> page(
       DestinationView view, PageRequest request, LongUnaryOperator nextWanted) {
     Page<EntryPage.Found> page = entries(view, request, nextWanted);
-    return new Page<>(messages(page.items(), view), page.more());
+    List<StoredMessage> messages = new ArrayList<>(page.items().size());
+    for (EntryPage.Found found : page.items()) {
+      try {
+        messages.add(message(found.position(), found.entry(), 0));
+      } catch (StoreException e) { // its one chunk is unreadable
+        if (damaged.skips(e)) {
+          messages.add(found.entry().toMessage(found.position(), 0)); // opening the body fails
+        } else if (messages.isEmpty() || !DamagedMessages.isDamage(e)) {
+          throw e;
+        } else {
+          return new Page<>(withRedeliveries(messages, view), true);
+        }
+      }
+    }
+    return new Page<>(withRedeliveries(messages, view), page.more());
   }
 
   /** Converts entries to messages with their redelivery counts, in the same order. */

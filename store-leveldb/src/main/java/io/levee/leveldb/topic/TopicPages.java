@@ -2,6 +2,7 @@ package io.levee.leveldb.topic;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
+import io.levee.engine.KeyRange;
 import io.levee.leveldb.damage.DamageErrors;
 import io.levee.leveldb.damage.DamagedMessages;
 import io.levee.leveldb.key.Beginning;
@@ -48,9 +49,12 @@ public final class TopicPages {
   private final Engine engine;
   private final VisibleTopics topics;
   private final InstantSource clock;
+  private final DamagedMessages damaged;
   private final DamageErrors errors;
 
-  public TopicPages(Engine engine, VisibleTopics topics, InstantSource clock) {
+  public TopicPages(
+      Engine engine, VisibleTopics topics, InstantSource clock, DamagedMessages damaged) {
+    this.damaged = damaged;
     this.engine = engine;
     this.topics = topics;
     this.clock = clock;
@@ -194,10 +198,17 @@ public final class TopicPages {
     Gathered page = new Gathered(limit);
     long last = view.record().last();
     long begin = Math.max(after, firstHeld(view) - 1);
-    boolean ended = begin >= last || gather(view, begin + 1, page);
     long lapsed = begin == after ? 0 : Math.min(begin - after, lapsedBefore(view, begin + 1));
-    long next = ended ? Math.max(begin, last) : page.lastOr(begin);
-    return new TopicPage(page.messages, lapsed, Seek.after(next));
+    while (true) {
+      try {
+        boolean ended = begin >= last || gather(view, begin + 1, page);
+        long next = ended ? Math.max(begin, last) : page.lastOr(begin);
+        return new TopicPage(page.messages, lapsed, Seek.after(next));
+      } catch (StoreException e) { // the page is still empty
+        KeyRange unread = Keys.packs(view.id(), begin + 1, last);
+        begin = Keys.lastOfPack(damaged.setAside(e, unread).orElseThrow(() -> e));
+      }
+    }
   }
 
   /**

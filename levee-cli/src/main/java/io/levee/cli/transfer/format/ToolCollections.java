@@ -1,6 +1,7 @@
 package io.levee.cli.transfer.format;
 
 import io.levee.activemq.schema.BrokerCollections;
+import io.levee.leveldb.damage.DamagedMessages;
 
 /** The collections in which Levee's tools keep their own state. They are never exported. */
 public final class ToolCollections {
@@ -15,6 +16,9 @@ public final class ToolCollections {
 
   /** Whether the collection belongs to a tool or to the broker, and not to an application. */
   public static boolean contains(String name) {
-    return name.equals(IMPORTS) || name.equals(UNDO) || BrokerCollections.contains(name);
+    return name.equals(IMPORTS)
+        || name.equals(UNDO)
+        || name.equals(DamagedMessages.SET_ASIDE)
+        || BrokerCollections.contains(name);
   }
 }
