@@ -29,6 +29,10 @@ final class LoggedCustomTopic extends DestinationFilter {
   @Override
   public void send(ProducerBrokerExchange producer, Message message) throws Exception {
     ConnectionContext context = producer.getConnectionContext();
+    if (!MessageLog.takes(message)) {
+      super.send(producer, message);
+      return;
+    }
     requireMemory(context);
     StoreSpace.await(context, getName());
     if (message.isInTransaction()) {

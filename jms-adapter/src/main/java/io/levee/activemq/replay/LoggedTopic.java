@@ -79,7 +79,10 @@ final class LoggedTopic extends Topic {
     super.send(producer, message);
     ConnectionContext context = producer.getConnectionContext();
     // Also if flow control has postponed the send: the transaction does not commit without it.
-    if (message.isInTransaction() && context.isInTransaction() && !message.isExpired()) {
+    if (message.isInTransaction()
+        && context.isInTransaction()
+        && !message.isExpired()
+        && MessageLog.takes(message)) {
       appendAtCommit(context.getTransaction(), message);
     }
   }
@@ -99,7 +102,7 @@ final class LoggedTopic extends Topic {
   protected void dispatch(ConnectionContext context, Message message) throws Exception {
     if (appended.remove(message)) {
       replays.wake();
-    } else {
+    } else if (MessageLog.takes(message)) {
       appender.append(context, message);
     }
     super.dispatch(context, message);

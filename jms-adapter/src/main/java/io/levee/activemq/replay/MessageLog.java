@@ -1,5 +1,6 @@
 package io.levee.activemq.replay;
 
+import io.levee.activemq.schema.MessageCopies;
 import io.levee.store.topic.Seek;
 import io.levee.store.topic.StoredTopicMessage;
 import io.levee.store.topic.TopicPage;
@@ -93,4 +94,9 @@ public interface MessageLog {
 
   /** The message as it was sent, a new object each time. */
   Message restore(StoredTopicMessage stored) throws IOException;
+
+  /** A retry for one subscription is not logged again, because every reader would see it. */
+  static boolean takes(Message message) throws IOException {
+    return MessageCopies.recipient(message).isEmpty();
+  }
 }

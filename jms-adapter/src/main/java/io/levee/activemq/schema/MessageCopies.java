@@ -4,18 +4,23 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.schema.codec.JmsMessages;
+import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.activemq.schema.codec.MessageKey;
+import io.levee.activemq.schema.codec.RawProperties;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.MessageIdentity;
 import io.levee.store.StoredMessage;
+import io.levee.store.SubscriptionInfo;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import org.apache.activemq.broker.region.policy.RetainedMessageSubscriptionRecoveryPolicy;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.Message;
@@ -48,6 +53,7 @@ public final class MessageCopies {
   /** The {@link Kind} of the last transfer, where the headers do not show it. */
   public static final String TRANSFER = "levee_transfer";
 
+  private static final String CAUSE = ActiveMQMessage.DLQ_DELIVERY_FAILURE_CAUSE_PROPERTY;
   private static final String TAG_START = "~copy-";
   private static final int TAG_DIGITS = 12;
   private static final Pattern TAG = Pattern.compile(TAG_START + "[0-9a-f]{" + TAG_DIGITS + "}$");
@@ -61,7 +67,13 @@ public final class MessageCopies {
     /** Moved, copied or retried, under an id that no other copy has. */
     MOVED,
     /** Failed in its origin, and may have been moved on since. */
-    DEAD
+    DEAD,
+    /** An unmarked dead letter, or a fan-out of a message that once was one. */
+    UNKNOWN;
+
+    boolean mayShareId() {
+      return this == FANNED_OUT || this == UNKNOWN;
+    }
   }
 
   private final StoreAccess store;
@@ -91,17 +103,70 @@ public final class MessageCopies {
    */
   public void move(Message message, Origin source, ActiveMQDestination target) throws IOException {
     Kind kind = kind(message, source.destination());
-    Optional<Origin> origin = kind == Kind.FANNED_OUT ? Optional.empty() : origin(message);
-    if (origin.isPresent() && origin.get().destination().equals(target)) {
-      retry(message, source, origin.get());
-    } else if (kind == Kind.DEAD && target.isQueue()) {
-      claim(message, source, target, false);
+    Optional<Origin> origin = origin(message);
+    Optional<Origin> reached = origin.filter(it -> it.destination().equals(target));
+    Optional<Bytes> recipient =
+        reached.flatMap(Origin::subscription).filter(name -> !name.equals(Origin.NON_DURABLE));
+    boolean retry = recipient.isPresent() || (reached.isPresent() && kind != Kind.FANNED_OUT);
+    if (!retry) {
+      leave(message, source, kind);
+    } else if ((kind == Kind.DEAD && isRememberedByClient(message))
+        || (recipient.isPresent() && !isTagged(message.getMessageId()))) {
+      rename(message, tag("retry", message.getMessageId()));
+    }
+    boolean restored = restoreId(message, target);
+    claim(message, source, target, false);
+    if (kind == Kind.DEAD && !retry && !restored && target.isQueue()) {
       address(message, origin.orElseThrow(), target, Kind.DEAD);
     } else {
-      leave(message, source, kind);
-      claim(message, source, target, false);
-      address(message, source, target, Kind.MOVED);
+      address(message, source, target, restored ? Kind.FANNED_OUT : Kind.MOVED);
     }
+    if (recipient.isPresent()) {
+      setSubscription(message, recipient);
+      RawProperties.set(message, RetainedMessageSubscriptionRecoveryPolicy.RETAIN_PROPERTY, null);
+    }
+  }
+
+  /** Why {@link #move} cannot take {@code message} to {@code target}, with the way out. */
+  public Optional<String> whyNotMove(Message message, ActiveMQDestination target)
+      throws IOException {
+    Bytes name =
+        origin(message)
+            .filter(origin -> origin.destination().equals(target))
+            .flatMap(Origin::subscription)
+            .orElse(Origin.NON_DURABLE);
+    return name.equals(Origin.NON_DURABLE) || subscriptions(target).contains(name)
+        ? Optional.empty()
+        : Optional.of(
+            "the subscription %s no longer exists; use 'levee move' to a queue"
+                .formatted(JmsSubscriptions.readable(name)));
+  }
+
+  /**
+   * Why a move of {@code message} to its {@link #origin} would not reach what failed, or would
+   * reach others too.
+   */
+  public Optional<String> whyNotRetry(Message message) throws IOException {
+    Origin origin = origin(message).orElse(null);
+    if (origin == null) {
+      return Optional.of("no original destination is recorded; use 'levee move'");
+    }
+    ActiveMQDestination target = origin.destination();
+    if (target.isTemporary()) {
+      return Optional.of("the original destination was temporary");
+    }
+    String publish = "; to publish it to all, use 'levee move --to " + target + "'";
+    if (origin.subscription().equals(Optional.of(Origin.NON_DURABLE))) {
+      return Optional.of("it failed in a subscriber that is not durable" + publish);
+    }
+    // With a tag and no subscription, the topic itself gave it up, and no subscriber has had it.
+    if (target.isTopic()
+        && origin.subscription().isEmpty()
+        && !isTagged(message.getMessageId())
+        && subscriptions(target).size() > 1) {
+      return Optional.of("it does not record which subscription failed" + publish);
+    }
+    return whyNotMove(message, target);
   }
 
   /** Makes {@code message} a further copy, while the original stays in {@code source}. */
@@ -137,50 +202,83 @@ public final class MessageCopies {
                 destination, destination.isTopic() ? subscription(message) : Optional.empty()));
   }
 
+  /** Whether {@code message} has failed in its {@link #origin}, and has not been retried since. */
+  public static boolean isDeadLetter(Message message) throws IOException {
+    return kind(message, message.getDestination()) == Kind.DEAD;
+  }
+
+  /** Whether a fan-out may have put the id of {@code message} into other destinations too. */
+  public static boolean isFannedOut(Message message) throws IOException {
+    return kind(message, message.getDestination()).mayShareId();
+  }
+
   /** The only subscription that may receive {@code message}, if it is a retry in a topic. */
   public static Optional<Bytes> recipient(Message message) throws IOException {
-    return message.getOriginalDestination() != null && message.getDestination().isTopic()
+    return message.getOriginalDestination() != null
+            && message.getDestination().isTopic()
+            && isTagged(message.getMessageId())
+            && kind(message, message.getDestination()) == Kind.MOVED
         ? subscription(message)
         : Optional.empty();
   }
 
-  /** The id that the producer gave to {@code message}, if it has another one. */
-  public static Optional<MessageId> originalId(Message message) throws IOException {
+  /** Gives the id of {@code message} the text of the id that its producer gave it. */
+  public static void showOriginalId(Message message) throws IOException {
     MessageId id = message.getMessageId();
-    if (!isTagged(id) || !(message.getProperty(COPY_OF) instanceof String text)) {
-      return Optional.empty();
+    String text = isTagged(id) ? RawProperties.get(message, COPY_OF) : null;
+    if (text != null) {
+      MessageId shown = withoutLocation(id); // an id caches its text
+      shown.setTextView(text);
+      message.setMessageId(shown);
+    }
+  }
+
+  /** Removes the tag that {@code message} got when it left {@code target}. */
+  private boolean restoreId(Message message, ActiveMQDestination target) throws IOException {
+    MessageId id = message.getMessageId();
+    String text = target.isQueue() && isTagged(id) ? RawProperties.get(message, COPY_OF) : null;
+    if (text == null) {
+      return false;
     }
     MessageId original = withTag(id, "");
+    if (!withTag(id, tag(Origin.of(target), original)).equals(id)
+        || holder(original, target).isPresent()) {
+      return false;
+    }
     if (!text.equals(original.copy().toString())) {
       original.setTextView(text); // chosen by an AMQP application
     }
-    return Optional.of(original);
+    message.setMessageId(original);
+    RawProperties.set(message, COPY_OF, null);
+    return true;
   }
 
-  private void retry(Message message, Origin source, Origin origin) throws IOException {
-    ActiveMQDestination target = origin.destination();
-    Kind kind = Kind.MOVED;
-    if (target.isQueue()) {
-      Optional<MessageId> original = originalId(message);
-      if (original.isPresent()
-          && withTag(original.get(), tag(origin, original.get())).equals(message.getMessageId())
-          && holder(original.get(), target).isEmpty()) {
-        message.setMessageId(original.get());
-        message.removeProperty(COPY_OF);
-        kind = Kind.FANNED_OUT;
-      }
-    }
-    claim(message, source, target, false);
-    address(message, Origin.of(source.destination()), target, kind);
-    setSubscription(message, origin.subscription());
+  /**
+   * A {@code failover:} client forgets the id of a message that it rolls back. It keeps that of one
+   * that it gives up unseen, because it has expired or was dispatched too often, and would suppress
+   * the retry as a duplicate.
+   */
+  private static boolean isRememberedByClient(Message message) throws IOException {
+    String cause = String.valueOf(RawProperties.get(message, CAUSE));
+    return cause.contains("ispatch[")
+        || (cause.contains("Message Expired") && message.getBrokerOutTime() > 0);
+  }
+
+  private List<Bytes> subscriptions(ActiveMQDestination topic) throws IOException {
+    return store.call(open -> open.subscriptions().list(stored(topic))).stream()
+        .map(SubscriptionInfo::name)
+        .toList();
+  }
+
+  private static Destination stored(ActiveMQDestination destination) {
+    String name = destination.getPhysicalName();
+    return destination.isTopic() ? Destination.topic(name) : Destination.queue(name);
   }
 
   private static void leave(Message message, Origin source, Kind kind) throws IOException {
-    if (kind == Kind.FANNED_OUT || source.destination().isTopic()) {
-      // A retry in a topic already has its subscription's id.
-      if (kind != Kind.MOVED || recipient(message).isEmpty()) {
-        rename(message, tag(source, message.getMessageId()));
-      }
+    // A retry in a topic already has an id for its subscription.
+    if (source.destination().isTopic() ? recipient(message).isEmpty() : kind.mayShareId()) {
+      rename(message, tag(source, message.getMessageId()));
     }
   }
 
@@ -209,8 +307,7 @@ public final class MessageCopies {
     if (pending != null) {
       return Optional.of(pending);
     }
-    String name = target.getPhysicalName();
-    Destination destination = target.isTopic() ? Destination.topic(name) : Destination.queue(name);
+    Destination destination = stored(target);
     MessageIdentity identity = JmsMessages.identity(id);
     Optional<StoredMessage> stored =
         store.call(
@@ -248,7 +345,8 @@ public final class MessageCopies {
     if (message.getOriginalDestination() == null) {
       return Kind.SENT;
     }
-    if (message.getProperty(TRANSFER) instanceof String marked) {
+    String marked = RawProperties.get(message, TRANSFER);
+    if (marked != null) {
       for (Kind kind : Kind.values()) {
         if (marked.equals(marker(message, kind))) {
           return kind;
@@ -263,14 +361,15 @@ public final class MessageCopies {
     if (message.getOriginalDestination() == null) {
       return Kind.SENT;
     }
-    return message.getDestination().getPhysicalName().contains("DLQ")
-            && message.getProperty(ActiveMQMessage.DLQ_DELIVERY_FAILURE_CAUSE_PROPERTY) != null
-        ? Kind.DEAD
-        : Kind.FANNED_OUT;
+    if (RawProperties.get(message, CAUSE) == null) {
+      return Kind.FANNED_OUT;
+    }
+    return message.getDestination().getPhysicalName().contains("DLQ") ? Kind.DEAD : Kind.UNKNOWN;
   }
 
   private static void mark(Message message, Kind kind) throws IOException {
-    set(message, TRANSFER, kind == apparentKind(message) ? null : marker(message, kind));
+    RawProperties.set(
+        message, TRANSFER, kind == apparentKind(message) ? null : marker(message, kind));
   }
 
   /** Holds only for this id in this destination. */
@@ -280,24 +379,12 @@ public final class MessageCopies {
         + hash(message.getDestination() + " " + message.getMessageId().toProducerKey());
   }
 
-  /** A message that was taken from a subscription always has a tagged id. */
   private static Optional<Bytes> subscription(Message message) throws IOException {
-    return isTagged(message.getMessageId())
-            && message.getProperty(SUBSCRIPTION) instanceof String name
-        ? Optional.of(Bytes.utf8(name))
-        : Optional.empty();
+    return Optional.ofNullable(RawProperties.get(message, SUBSCRIPTION)).map(Bytes::utf8);
   }
 
   private static void setSubscription(Message message, Optional<Bytes> name) throws IOException {
-    set(message, SUBSCRIPTION, name.map(Bytes::toUtf8).orElse(null));
-  }
-
-  private static void set(Message message, String property, String value) throws IOException {
-    if (value != null) {
-      message.setProperty(property, value);
-    } else if (message.getProperty(property) != null) {
-      message.removeProperty(property);
-    }
+    RawProperties.set(message, SUBSCRIPTION, name.map(Bytes::toUtf8).orElse(null));
   }
 
   // Ids.
@@ -305,12 +392,14 @@ public final class MessageCopies {
   private static void rename(Message message, String tag) throws IOException {
     MessageId id = message.getMessageId();
     if (!isTagged(id)) {
-      message.setProperty(COPY_OF, id.getTextView() != null ? id.getTextView() : id.toString());
+      RawProperties.set(
+          message, COPY_OF, id.getTextView() != null ? id.getTextView() : id.toString());
     }
     message.setMessageId(withTag(id, tag));
   }
 
-  private static boolean isTagged(MessageId id) {
+  /** Whether {@code id} is one that this class has made. */
+  public static boolean isTagged(MessageId id) {
     String connection = id.getProducerId().getConnectionId();
     return connection.contains(TAG_START) && TAG.matcher(connection).find();
   }

@@ -15,6 +15,9 @@ import org.apache.activemq.util.SubscriptionKey;
  */
 public record Origin(ActiveMQDestination destination, Optional<Bytes> subscription) {
 
+  /** Stands for a subscriber of a topic that has no durable subscription. */
+  public static final Bytes NON_DURABLE = Bytes.EMPTY;
+
   public static Origin of(ActiveMQDestination destination) {
     return new Origin(destination, Optional.empty());
   }
@@ -32,6 +35,8 @@ public record Origin(ActiveMQDestination destination, Optional<Bytes> subscripti
           destination,
           Optional.of(JmsSubscriptions.name(key.getClientId(), key.getSubscriptionName())));
     }
-    return of(destination);
+    return consumer != null && destination.isTopic()
+        ? new Origin(destination, Optional.of(NON_DURABLE))
+        : of(destination);
   }
 }

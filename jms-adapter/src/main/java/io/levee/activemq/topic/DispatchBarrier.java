@@ -19,7 +19,8 @@ import org.apache.activemq.store.ListenableFuture;
 /**
  * Holds back a topic's dispatch until the {@link DispatchOrder} allows it, so that subscribers get
  * only stored messages. The first step of a dispatch, outside the topic's send lock, is a call to
- * the subscription recovery policy, which this class decorates.
+ * the subscription recovery policy, which this class decorates. {@link SubscriptionRetries} takes
+ * over the dispatch at the same point.
  */
 final class DispatchBarrier implements SubscriptionRecoveryPolicy {
 
@@ -43,9 +44,16 @@ final class DispatchBarrier implements SubscriptionRecoveryPolicy {
         && message.getRegionDestination() instanceof Topic topic
         && !context.isInTransaction()
         && allowsIt(topic)
-        && topic.getSubscriptionRecoveryPolicy()
-            instanceof RetainedMessageSubscriptionRecoveryPolicy outer
         && passesThrough(message)) {
+      return install(topic);
+    }
+    return false;
+  }
+
+  /** Returns false if the topic has no policy that can be decorated. */
+  static boolean install(Topic topic) {
+    if (topic.getSubscriptionRecoveryPolicy()
+        instanceof RetainedMessageSubscriptionRecoveryPolicy outer) {
       SubscriptionRecoveryPolicy policy = outer.getWrapped();
       if (!(policy instanceof DispatchBarrier)) {
         outer.setWrapped(
@@ -112,7 +120,7 @@ final class DispatchBarrier implements SubscriptionRecoveryPolicy {
       ((Topic) message.getRegionDestination()).getDestinationStatistics().getEnqueues().decrement();
       throw e;
     }
-    return next.add(context, message);
+    return !SubscriptionRetries.dispatch(message.getMessage()) && next.add(context, message);
   }
 
   @Override

@@ -39,7 +39,6 @@ import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.SubscriptionInfo;
-import org.apache.activemq.filter.BooleanExpression;
 import org.apache.activemq.filter.MessageEvaluationContext;
 import org.apache.activemq.filter.NonCachedMessageEvaluationContext;
 import org.apache.activemq.selector.SelectorParser;
@@ -122,6 +121,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
       successor.get().addMessage(context, message);
       return FUTURE;
     }
+    SubscriptionRetries.prepare(message);
     if (!DispatchBarrier.prepare(context, message)) {
       return addForDispatch(context, message, tx -> {});
     }
@@ -149,6 +149,12 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
 
   @Override
   protected boolean offer(Message message, MessageRecoveryListener listener) throws Exception {
+    if (listener instanceof AbstractStoreCursor cursor
+        && cursor.getSubscription() instanceof DurableTopicSubscription subscription
+        && SubscriptionRetries.isForAnother(message, subscription)) {
+      drop(message, subscription, cursor);
+      return false;
+    }
     boolean taken =
         super.offer(
             listener instanceof AbstractStoreCursor ? shared.share(message) : message, listener);
@@ -166,23 +172,35 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
    */
   private void dropIfUnselected(Message message, AbstractStoreCursor cursor) throws Exception {
     if (cursor.getSubscription() instanceof DurableTopicSubscription subscription
-        && subscription.getSelector() != null
-        && message.getMessageId().getEntryLocator() instanceof Position position
-        && position.sequence() <= sequenceAtStart // the cursor has counted only these
-        && !selects(subscription.getSelector(), message)) {
-      SubscriptionKey key = subscription.getSubscriptionKey();
-      MessageAck ack = new MessageAck(message, MessageAck.UNMATCHED_ACK_TYPE, 1);
-      acknowledge(null, key.getClientId(), key.getSubscriptionName(), message.getMessageId(), ack);
+        && isCounted(message)
+        && !selects(subscription, message)) {
+      drop(message, subscription, cursor);
+    }
+  }
+
+  private void drop(
+      Message message, DurableTopicSubscription subscription, AbstractStoreCursor cursor)
+      throws IOException {
+    SubscriptionKey key = subscription.getSubscriptionKey();
+    MessageAck ack = new MessageAck(message, MessageAck.UNMATCHED_ACK_TYPE, 1);
+    acknowledge(null, key.getClientId(), key.getSubscriptionName(), message.getMessageId(), ack);
+    if (isCounted(message)) {
       CursorMembers.shrink(cursor, 1);
     }
   }
 
-  private static boolean selects(String selector, Message message) throws JMSException {
-    BooleanExpression parsed = SelectorParser.parse(selector);
+  /** Of the messages that are not for it, a cursor has counted only those of an earlier run. */
+  private boolean isCounted(Message message) {
+    return message.getMessageId().getEntryLocator() instanceof Position position
+        && position.sequence() <= sequenceAtStart;
+  }
+
+  static boolean selects(DurableTopicSubscription subscription, Message message) {
+    String selector = subscription.getSelector();
     MessageEvaluationContext context = new NonCachedMessageEvaluationContext();
     context.setMessageReference(message);
     try {
-      return parsed.matches(context);
+      return selector == null || SelectorParser.parse(selector).matches(context);
     } catch (JMSException unreadable) {
       return false; // the subscription has just logged this, and takes it for no match
     }

@@ -2,6 +2,8 @@ package io.levee.cli.edit;
 
 import io.levee.activemq.offline.OfflineStore;
 import io.levee.activemq.schema.BrokerDestinations;
+import io.levee.activemq.schema.MessageCopies;
+import io.levee.activemq.schema.Origin;
 import io.levee.activemq.schema.codec.DetachedContent;
 import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.cli.edit.Action.Change;
@@ -17,6 +19,7 @@ import io.levee.store.DestinationInfo;
 import io.levee.store.Message.Body;
 import io.levee.store.Message.Inline;
 import io.levee.store.MessageStore;
+import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.util.HashMap;
@@ -45,24 +48,37 @@ final class JmsMover {
   private final LanePolicy lanes;
   private final JmsMessages codec;
   private final Map<Destination, Target> targets = new HashMap<>();
+  private final OfflineStore offline;
+  private final Origin source;
+  private StoreTransaction batch;
+  private MessageCopies copies; // of that batch
 
-  JmsMover(MessageStore store, LanePolicy lanes) {
+  JmsMover(MessageStore store, Destination queue, LanePolicy lanes) {
+    this.offline = new OfflineStore(store);
+    this.source = Origin.of(new ActiveMQQueue(queue.name()));
     this.store = store;
     this.lanes = lanes;
-    this.codec = new OfflineStore(store).newMessageCodec();
+    this.codec = offline.newMessageCodec();
   }
 
   Step plan(FoundMessage found, Destination destination) throws IOException {
     Target target = target(destination);
+    Message headers = found.jms().orElseThrow().headers();
     Optional<String> obstacle = obstacle(destination, target);
+    if (obstacle.isEmpty()) {
+      obstacle = offline.newMessageCopies().whyNotMove(headers, target.name());
+    }
     if (obstacle.isPresent()) {
       return new Leave(obstacle.get());
     }
-    JmsMessage jms = found.jms().orElseThrow();
-    reroute(jms.headers(), target.name());
     return target.name().isTopic()
         ? toTopic(found, destination, target)
         : toQueue(found, destination, target);
+  }
+
+  /** Why a retry must leave {@code message}, if it must. */
+  Optional<String> whyNotRetry(Message message) throws IOException {
+    return offline.newMessageCopies().whyNotRetry(message);
   }
 
   private Target target(Destination destination) throws IOException {
@@ -90,8 +106,6 @@ final class JmsMover {
         || name.isPattern()
         || !name.getPhysicalName().equals(destination.name())) {
       problem = "is not the name of a single destination";
-    } else if (name.isTopic() && store.topics().find(name.getQualifiedName()).isPresent()) {
-      problem = "is a log topic; use the running broker's JMX operations";
     } else if (name.isQueue()
         && target
             .info()
@@ -102,24 +116,13 @@ final class JmsMover {
     return Optional.ofNullable(problem).map(text -> destination + " " + text);
   }
 
-  private static void reroute(Message message, ActiveMQDestination target) {
-    message.setOriginalDestination(message.getDestination());
-    message.setDestination(target);
-    message.setOriginalTransactionId(message.getTransactionId());
-    message.setTransactionId(null);
-    message.setRedeliveryCounter(0);
-    message.setBrokerInTime(System.currentTimeMillis());
-  }
-
-  /** A queue stores a message ID once, so the broker drops the second copy too. */
   private Step toQueue(FoundMessage found, Destination queue, Target target) {
     StoredMessage stored = found.stored().orElseThrow();
-    boolean duplicate = isIn(target, stored);
     int priority = found.jms().orElseThrow().headers().getPriority();
     int lane = lanes.lane(target.info(), priority, stored.position().lane());
     return new Change(
         Operation.move(found.subject().orElseThrow(), queue),
-        duplicate,
+        false,
         bytes(stored),
         Optional.of(
             tx -> {
@@ -127,22 +130,23 @@ final class JmsMover {
                 store.declare(queue, BrokerDestinations.QUEUE_OPTIONS);
               }
               tx.consume(stored.position());
-              if (!duplicate) {
-                tx.enqueue(queue, copy(found, lane));
-              }
+              tx.enqueue(queue, copy(found, target, lane, tx));
             }));
   }
 
   /** The broker would drop a message that it cannot store here. That loses it, so it is left. */
   private Step toTopic(FoundMessage found, Destination topic, Target target) throws IOException {
     StoredMessage stored = found.stored().orElseThrow();
+    Message preview = found.jms().orElseThrow().headers().copy();
+    offline.newMessageCopies().move(preview, source, target.name());
+    if (MessageCopies.recipient(preview).isEmpty()
+        && store.topics().find(target.name().getQualifiedName()).isPresent()) {
+      return new Leave(topic + " is a log topic; use the running broker's JMX operations");
+    }
     TopicSubscribers subscribers = target.subscribers();
-    List<Bytes> unmatched = subscribers.rejecting(found.jms().orElseThrow().headers());
+    List<Bytes> unmatched = subscribers.rejecting(preview);
     if (unmatched.size() == subscribers.count()) {
       return new Leave(topic + " has no matching durable subscription");
-    }
-    if (isIn(target, stored)) {
-      return new Leave(topic + " still holds the original for a subscription");
     }
     return new Change(
         Operation.move(found.subject().orElseThrow(), topic),
@@ -151,29 +155,28 @@ final class JmsMover {
         Optional.of(
             tx -> {
               tx.consume(stored.position());
-              subscribers.publish(copy(found, 0), unmatched, tx);
+              subscribers.publish(copy(found, target, 0, tx), unmatched, tx);
             }));
-  }
-
-  private boolean isIn(Target target, StoredMessage message) {
-    return target
-        .info()
-        .filter(info -> info.messageCount() > 0)
-        .flatMap(info -> message.identity().flatMap(id -> store.locate(info.destination(), id)))
-        .isPresent();
   }
 
   private static long bytes(StoredMessage message) {
     return message.header().size() + Math.min(message.bodySize(), COPY_BYTES);
   }
 
-  private io.levee.store.Message copy(FoundMessage found, int lane) throws IOException {
+  private io.levee.store.Message copy(
+      FoundMessage found, Target target, int lane, StoreTransaction tx) throws IOException {
     JmsMessage jms = found.jms().orElseThrow();
+    if (!tx.equals(batch)) {
+      batch = tx;
+      copies = offline.newMessageCopies();
+    }
+    copies.move(jms.headers(), source, target.name());
+    jms.headers().setBrokerInTime(System.currentTimeMillis());
     Optional<RawBody> content = jms.content();
     return new io.levee.store.Message(
         header(jms),
         content.isPresent() ? body(content.get()) : new Inline(Bytes.EMPTY),
-        found.stored().orElseThrow().identity(),
+        Optional.of(JmsMessages.identity(jms.headers().getMessageId())),
         Math.max(0, jms.headers().getExpiration()),
         lane);
   }

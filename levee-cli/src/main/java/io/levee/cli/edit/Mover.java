@@ -1,5 +1,6 @@
 package io.levee.cli.edit;
 
+import io.levee.activemq.schema.MessageCopies;
 import io.levee.cli.edit.Action.Change;
 import io.levee.cli.edit.Action.Leave;
 import io.levee.cli.edit.Action.Step;
@@ -12,6 +13,9 @@ import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
+import java.util.Optional;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.Message;
 
 /** Plans moves out of one source. Messages of applications are moved by the store itself. */
 final class Mover {
@@ -23,7 +27,7 @@ final class Mover {
   Mover(MessageStore store, DestinationInfo source, LanePolicy lanes) {
     this.store = store;
     this.source = source;
-    this.jms = new JmsMover(store, lanes);
+    this.jms = new JmsMover(store, source.destination(), lanes);
   }
 
   Step plan(FoundMessage message, Destination target) throws IOException {
@@ -42,6 +46,17 @@ final class Mover {
     StoredMessage stored = message.stored().orElseThrow();
     long bytes = stored.body().isPresent() ? stored.countedBytes() : stored.header().size();
     return new Change(Operation.move(message.subject().orElseThrow(), target), bytes);
+  }
+
+  /** Plans the return of a broker's message to the queue or subscription that it came from. */
+  Step planRetry(FoundMessage message, Message headers) throws IOException {
+    Optional<String> obstacle = jms.whyNotRetry(headers);
+    if (obstacle.isPresent()) {
+      return new Leave(obstacle.get());
+    }
+    ActiveMQDestination origin = MessageCopies.origin(headers).orElseThrow().destination();
+    String name = origin.getPhysicalName();
+    return plan(message, origin.isTopic() ? Destination.topic(name) : Destination.queue(name));
   }
 
   /** A JMS message would need new routing headers, which the store's own move does not write. */

@@ -12,7 +12,6 @@ import io.levee.store.PlainText;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import org.apache.activemq.command.ActiveMQDestination;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -83,16 +82,8 @@ final class RetryCommand extends TransferCommand {
           ? mover.plan(message, origin)
           : new Leave("the origin " + origin + " no longer exists; use 'levee move'");
     }
-    ActiveMQDestination original =
-        message.jms().map(jms -> jms.headers().getOriginalDestination()).orElse(null);
-    if (original == null) {
-      return new Leave("no original destination is recorded; use 'levee move'");
-    }
-    if (original.isTemporary()) {
-      return new Leave("the original destination was temporary");
-    }
-    String name = original.getPhysicalName();
-    return mover.plan(
-        message, original.isTopic() ? Destination.topic(name) : Destination.queue(name));
+    return message.jms().isPresent()
+        ? mover.planRetry(message, message.jms().get().headers())
+        : new Leave("no original destination is recorded; use 'levee move'");
   }
 }

@@ -1,5 +1,6 @@
 package io.levee.cli.edit;
 
+import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.cli.message.Selector;
 import io.levee.store.Bytes;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.activemq.command.Message;
 
 /**
@@ -23,7 +25,7 @@ final class TopicSubscribers {
 
   private final Destination topic;
   private final Map<Bytes, Selector> selectors = new LinkedHashMap<>();
-  private int count;
+  private final List<Bytes> all = new ArrayList<>();
   private long lastSequence;
 
   private TopicSubscribers(Destination topic) {
@@ -41,7 +43,7 @@ final class TopicSubscribers {
   }
 
   private void add(SubscriptionInfo subscription) throws IOException {
-    count++;
+    all.add(subscription.name());
     String selector = new JmsSubscriptions().toJms(subscription.data()).getSelector();
     // The broker applies the selector again at dispatch, so one on the body can be left to it.
     if (selector != null && !selector.isBlank() && !Selector.needsBody(selector)) {
@@ -54,15 +56,18 @@ final class TopicSubscribers {
   }
 
   int count() {
-    return count;
+    return all.size();
   }
 
-  /** The subscriptions whose selectors do not match {@code message}. */
+  /** The subscriptions that {@code message} is not for, or whose selectors do not match it. */
   List<Bytes> rejecting(Message message) throws IOException {
     List<Bytes> names = new ArrayList<>();
-    for (Map.Entry<Bytes, Selector> each : selectors.entrySet()) {
-      if (!each.getValue().matches(message)) {
-        names.add(each.getKey());
+    Optional<Bytes> recipient = MessageCopies.recipient(message);
+    for (Bytes name : all) {
+      Selector selector = selectors.get(name);
+      if (!recipient.orElse(name).equals(name)
+          || (selector != null && !selector.matches(message))) {
+        names.add(name);
       }
     }
     return names;
