@@ -226,6 +226,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
                         store.subscriptions().resubscribe(storeDestination(), name, data, start)));
     subscribed = Optional.of(true);
     cursors.remove(name);
+    session().marks().remove(id(), name);
   }
 
   @Override
@@ -236,6 +237,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
         () -> gate().call(store -> store.subscriptions().unsubscribe(storeDestination(), name)));
     subscribed = Optional.empty();
     cursors.remove(name);
+    session().marks().remove(id(), name);
     // The broker deletes a subscription from all of its topics, or from none.
     gate().run(store -> NoLocalNote.delete(store, name));
   }
