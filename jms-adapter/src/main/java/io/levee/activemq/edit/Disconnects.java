@@ -5,7 +5,6 @@ import io.levee.activemq.reflect.PrivateMembers;
 import io.levee.activemq.replay.WeakIdentitySet;
 import io.levee.leveldb.edit.Edit;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.levee.activemq.edit;
 
 import io.levee.activemq.edit.EditTransaction.Route;
+import io.levee.activemq.limit.ReportedSize;
 import io.levee.activemq.queue.QueueStoreAdapter;
 import io.levee.leveldb.edit.Editor;
 import java.io.IOException;
@@ -86,7 +87,8 @@ final class QueueBatch {
     try {
       for (List<Item> rest = items; !rest.isEmpty(); ) {
         try (EditTransaction transaction = new EditTransaction(queue, store, context, route)) {
-          List<Item> sent = resend(rest, transaction);
+          List<Item> tried = rest;
+          List<Item> sent = ReportedSize.withoutGrowth(() -> resend(tried, transaction));
           client.requireWaiting();
           rest = transaction.isSpoiled() ? sent : claim(sent, claims, part, evenDispatched);
           // Otherwise it has a copy too many, and the next transaction is without that.

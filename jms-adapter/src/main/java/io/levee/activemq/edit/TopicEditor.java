@@ -17,15 +17,14 @@ import io.levee.store.SubscriptionInfo;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
-import org.apache.activemq.broker.region.Subscription;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.activemq.broker.region.DurableTopicSubscription;
 import org.apache.activemq.broker.region.MessageReference;
+import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
@@ -138,7 +137,8 @@ final class TopicEditor {
 
   /** Acknowledges what the subscription waits for and has not dispatched, and returns that. */
   private Collection<MessageIdentity> settle(
-      Bytes name, List<Edit> edits, Map<MessageIdentity, Subscription> dispatched) throws IOException {
+      Bytes name, List<Edit> edits, Map<MessageIdentity, Subscription> dispatched)
+      throws IOException {
     Map<Edit, MessageIdentity> settled = new HashMap<>();
     StoreTransaction transaction = store.gate().call(open -> client.labelled(open.begin()));
     for (Edit edit : edits) {

@@ -260,7 +260,8 @@ abstract class EditCommand implements Callable<Integer> {
   private EditReport writeOnline(StorePlace place, Selection selection) throws IOException {
     try (Inspection inspection = OnlineOption.openRunning(place);
         MessageStore store = inspection.openStore()) {
-      OnlineEditor editor = new OnlineEditor(inspection, beginAfter(store), consumerSearch.isPresent());
+      OnlineEditor editor =
+          new OnlineEditor(inspection, beginAfter(store), consumerSearch.isPresent());
       EditReport done = run(store, selection, Optional.of(new EditWriter.Online(editor)));
       try {
         if (undo.isPresent()) {

@@ -41,13 +41,25 @@ record EditReport(
   /** The plan of a purge in one step. */
   static EditReport ofPurge(String source, long count, long delayed, long retries) {
     return new EditReport(
-        source, true, count, delayed, retries, Map.of(), 0, List.of(), Map.of(), List.of(), 0, null);
+        source, true, count, delayed, retries, Map.of(), 0, List.of(), Map.of(), List.of(), 0,
+        null);
   }
 
   /** The same report, with the delayed messages that were not selected. */
   EditReport keepingDelayed(long kept) {
     return new EditReport(
-        source, dryRun, changed, delayed, retries, targets, duplicates, created, left, disconnected, kept, undo);
+        source,
+        dryRun,
+        changed,
+        delayed,
+        retries,
+        targets,
+        duplicates,
+        created,
+        left,
+        disconnected,
+        kept,
+        undo);
   }
 
   /** The same as the result of a real run that has changed {@code count} messages. */
@@ -61,7 +73,8 @@ record EditReport(
         targets,
         duplicates,
         created,
-        left, disconnected,
+        left,
+        disconnected,
         delayedKept,
         undo);
   }
@@ -76,7 +89,8 @@ record EditReport(
         targets,
         duplicates,
         created,
-        left, disconnected,
+        left,
+        disconnected,
         delayedKept,
         steps);
   }

@@ -1,16 +1,16 @@
 package io.levee.cli.edit;
 
+import io.levee.cli.admin.OnlineEditor;
 import io.levee.cli.edit.Action.Change;
 import io.levee.cli.edit.Action.Leave;
 import io.levee.cli.edit.Action.Step;
 import io.levee.cli.message.FoundMessage;
 import io.levee.leveldb.edit.Edit;
 import io.levee.leveldb.edit.EditCodec;
+import io.levee.leveldb.edit.Operation;
 import io.levee.leveldb.edit.Subject;
 import io.levee.store.MessageStore;
 import java.io.IOException;
-import io.levee.cli.admin.OnlineEditor;
-import io.levee.leveldb.edit.Operation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -367,8 +367,7 @@ final class DispatchedEditTest {
   /** The words of {@code command} are separated by commas, and DIR follows the first. */
   private Object[] arguments(String command) {
     List<String> words = List.of(command.split(","));
-    return Stream.concat(
-            Stream.of(words.get(0), directory, "--online"), words.stream().skip(1))
+    return Stream.concat(Stream.of(words.get(0), directory, "--online"), words.stream().skip(1))
         .toArray();
   }
 
