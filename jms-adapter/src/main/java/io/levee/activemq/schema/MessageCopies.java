@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -78,6 +79,7 @@ public final class MessageCopies {
 
   private final StoreAccess store;
   private final Map<MessageKey, Origin> uncommitted = new HashMap<>();
+  private final Map<ActiveMQDestination, Boolean> occupied = new HashMap<>();
   private String copySeed;
 
   public MessageCopies(StoreAccess store) {
@@ -122,8 +124,7 @@ public final class MessageCopies {
       address(message, source, target, restored ? Kind.FANNED_OUT : Kind.MOVED);
     }
     if (recipient.isPresent()) {
-      setSubscription(message, recipient);
-      RawProperties.set(message, RetainedMessageSubscriptionRecoveryPolicy.RETAIN_PROPERTY, null);
+      restrictTo(message, recipient);
     }
   }
 
@@ -190,6 +191,19 @@ public final class MessageCopies {
     claim(message, Origin.of(message.getDestination()), target, false);
     message.setDestination(target);
     mark(message, kind);
+  }
+
+  /**
+   * Makes {@code message} a retry for the durable subscription {@code source}, which a job sends
+   * later. It keeps its redelivery count.
+   */
+  public static void retryLater(Message message, Origin source) throws IOException {
+    // The topic may still hold the last attempt, so each one needs an id of its own.
+    rename(message, tag(source, message.getMessageId()));
+    message.setDestination(source.destination());
+    message.setOriginalDestination(source.destination());
+    restrictTo(message, source.subscription());
+    mark(message, Kind.MOVED);
   }
 
   /** Where a retry sends {@code message}; empty if that is not recorded. */
@@ -307,20 +321,34 @@ public final class MessageCopies {
     if (pending != null) {
       return Optional.of(pending);
     }
-    Destination destination = stored(target);
+    if (!isOccupied(target)) {
+      return Optional.empty();
+    }
     MessageIdentity identity = JmsMessages.identity(id);
     Optional<StoredMessage> stored =
         store.call(
             open ->
-                open.find(destination)
-                    .filter(info -> info.messageCount() > 0)
-                    .flatMap(info -> open.locate(destination, identity))
+                open.find(stored(target))
+                    .flatMap(info -> open.locate(info.destination(), identity))
                     .flatMap(open::read));
     Optional<Message> held =
         stored.isPresent() ? new JmsMessages(store).toJms(stored.get()) : Optional.empty();
     return held.isPresent()
         ? origin(held.get()).or(() -> Optional.of(Origin.of(target)))
         : Optional.empty();
+  }
+
+  private boolean isOccupied(ActiveMQDestination target) throws IOException {
+    Boolean known = occupied.get(target);
+    if (known == null) {
+      known =
+          store
+              .call(open -> open.find(stored(target)))
+              .filter(info -> info.messageCount() > 0)
+              .isPresent();
+      occupied.put(target, known);
+    }
+    return known;
   }
 
   private static void address(Message message, Origin origin, ActiveMQDestination target, Kind kind)
@@ -374,13 +402,26 @@ public final class MessageCopies {
 
   /** Holds only for this id in this destination. */
   private static String marker(Message message, Kind kind) {
-    return kind
-        + "-"
-        + hash(message.getDestination() + " " + message.getMessageId().toProducerKey());
+    MessageId id = message.getMessageId();
+    ProducerId producer = id.getProducerId();
+    int hash =
+        Objects.hash(
+            message.getDestination().getPhysicalName(),
+            producer.getConnectionId(),
+            producer.getSessionId(),
+            producer.getValue(),
+            id.getProducerSequenceId());
+    return kind.name().concat("-").concat(Integer.toHexString(hash));
   }
 
   private static Optional<Bytes> subscription(Message message) throws IOException {
     return Optional.ofNullable(RawProperties.get(message, SUBSCRIPTION)).map(Bytes::utf8);
+  }
+
+  /** A retry must not become the topic's retained message, which new subscribers get. */
+  private static void restrictTo(Message message, Optional<Bytes> subscription) throws IOException {
+    setSubscription(message, subscription);
+    RawProperties.set(message, RetainedMessageSubscriptionRecoveryPolicy.RETAIN_PROPERTY, null);
   }
 
   private static void setSubscription(Message message, Optional<Bytes> name) throws IOException {

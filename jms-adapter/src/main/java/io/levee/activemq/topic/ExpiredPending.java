@@ -1,7 +1,6 @@
 package io.levee.activemq.topic;
 
 import io.levee.activemq.destination.DestinationStore;
-import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
@@ -22,19 +21,13 @@ final class ExpiredPending {
 
   private final Destination topic;
   private final DestinationStore source;
-  private final JmsMessages messages;
   private final Set<SubscriptionKey> subscriptions;
   private final Map<SubscriptionKey, List<Message>> bySubscription = new HashMap<>();
   private final long nowMillis = System.currentTimeMillis();
 
-  ExpiredPending(
-      Destination topic,
-      DestinationStore source,
-      JmsMessages messages,
-      Set<SubscriptionKey> subscriptions) {
+  ExpiredPending(Destination topic, DestinationStore source, Set<SubscriptionKey> subscriptions) {
     this.topic = topic;
     this.source = source;
-    this.messages = messages;
     this.subscriptions = subscriptions;
   }
 
@@ -50,7 +43,7 @@ final class ExpiredPending {
     if (waiting.isEmpty()) {
       return;
     }
-    Optional<Message> message = messages.toJms(stored);
+    Optional<Message> message = source.toJms(stored);
     if (message.isPresent()) {
       waiting.forEach(key -> expiredOf(key).add(message.get()));
       listener.recoverMessage(message.get());

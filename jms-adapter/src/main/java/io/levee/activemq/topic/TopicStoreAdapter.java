@@ -1,5 +1,6 @@
 package io.levee.activemq.topic;
 
+import io.levee.activemq.access.DamagedMessageException;
 import io.levee.activemq.cursor.LaneScan;
 import io.levee.activemq.cursor.SubscriptionCursor;
 import io.levee.activemq.destination.DestinationStore;
@@ -307,8 +308,10 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
 
   @Override
   public int getMessageCount(String clientId, String subscriptionName) throws IOException {
-    return find(JmsSubscriptions.name(clientId, subscriptionName))
-        .map(found -> asInt(found.pendingCount() - found.heldCount()))
+    Bytes name = JmsSubscriptions.name(clientId, subscriptionName);
+    long aside = setAsideFor(name);
+    return find(name)
+        .map(found -> asInt(found.pendingCount() - found.heldCount() - aside))
         .orElse(0);
   }
 
@@ -386,14 +389,17 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   @Override
   public Map<SubscriptionKey, List<Message>> recoverExpired(
       Set<SubscriptionKey> keys, int maxBrowse, MessageRecoveryListener listener) throws Exception {
-    ExpiredPending expired =
-        new ExpiredPending(storeDestination(), this, session().messages(), keys);
+    ExpiredPending expired = new ExpiredPending(storeDestination(), this, keys);
     LaneScan scan = new LaneScan(this::page, LANE, 0);
-    for (int browsed = 0; browsed < maxBrowse && listener.hasSpace(); browsed++) {
-      if (!scan.advance(maxBrowse - browsed)) {
-        break;
+    try {
+      for (int browsed = 0; browsed < maxBrowse && listener.hasSpace(); browsed++) {
+        if (!scan.advance(maxBrowse - browsed)) {
+          break;
+        }
+        expired.consider(scan.current(), listener);
       }
-      expired.consider(scan.current(), listener);
+    } catch (DamagedMessageException reported) {
+      return expired.bySubscription(); // the scan goes on when that message is set aside
     }
     return expired.bySubscription();
   }
