@@ -1,5 +1,6 @@
 package io.levee.activemq.scheduler;
 
+import io.levee.activemq.access.DamagedMessageException;
 import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.schema.DueJob;
 import io.levee.activemq.schema.JobKey;
@@ -155,6 +156,16 @@ public final class JobTable {
   }
 
   private Page<Item> browse(ItemRequest request) throws IOException {
+    for (ItemRequest rest = request; ; ) {
+      try {
+        return browseUntilDamage(rest);
+      } catch (DamagedMessageException reported) { // one job does not hold up the others
+        rest = rest.after(reported.item().orElseThrow());
+      }
+    }
+  }
+
+  private Page<Item> browseUntilDamage(ItemRequest request) throws IOException {
     return store.call(
         open -> {
           Collections collections = open.collections();
@@ -186,9 +197,13 @@ public final class JobTable {
 
   /** The job of that key, or empty when it is gone. */
   Optional<DueJob> get(JobKey key) throws IOException {
-    return store
-        .call(open -> open.collections().get(collection, key.job()))
-        .map(value -> new DueJob(key, StoredJob.fromBytes(value)));
+    try {
+      return store
+          .call(open -> open.collections().get(collection, key.job()))
+          .map(value -> new DueJob(key, StoredJob.fromBytes(value)));
+    } catch (DamagedMessageException reported) {
+      return Optional.empty();
+    }
   }
 
   private List<JobKey> keys(String id) throws IOException {

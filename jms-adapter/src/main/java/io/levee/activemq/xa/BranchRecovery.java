@@ -1,5 +1,6 @@
 package io.levee.activemq.xa;
 
+import io.levee.activemq.access.DamagedMessageException;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.reflect.BranchOwners;
 import io.levee.activemq.schema.BranchParts;
@@ -17,7 +18,6 @@ import io.levee.store.MessageStore;
 import io.levee.store.Page;
 import io.levee.store.Position;
 import io.levee.store.StoreException;
-import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -189,9 +189,11 @@ public final class BranchRecovery {
     operation.subscription().map(Bytes::toUtf8).ifPresent(consumer::setConnectionId);
     ack.setConsumerId(consumer);
     Position position = operation.position().orElseThrow();
-    Optional<StoredMessage> stored = gate.call(store -> store.read(position));
-    if (stored.isPresent()) {
-      ack.setLastMessageId(JmsMessages.id(stored.get()));
+    try {
+      gate.call(store -> store.read(position))
+          .ifPresent(stored -> ack.setLastMessageId(JmsMessages.id(stored)));
+    } catch (DamagedMessageException e) {
+      LOG.debug("The branch holds a damaged message, and can end without its id", e);
     }
     return ack;
   }
