@@ -1,5 +1,9 @@
 package io.levee.activemq;
 
+import io.levee.activemq.destination.DeadLetterAddresses;
+import io.levee.activemq.destination.DeadLetterFilter;
+import io.levee.activemq.destination.RedeliveryFilter;
+import io.levee.activemq.edit.Disconnects;
 import io.levee.activemq.edit.QueueFactory;
 import io.levee.activemq.failover.Clients;
 import io.levee.activemq.failover.InactivityTimeouts;
@@ -7,7 +11,6 @@ import io.levee.activemq.failover.ReconnectFilter;
 import io.levee.activemq.fanout.FanOutFilter;
 import io.levee.activemq.jmx.RecoveredBranchMBeans;
 import io.levee.activemq.lifecycle.StoreLifecycle;
-import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.migration.UnknownNoLocal;
 import io.levee.activemq.registry.BrokerStores;
@@ -86,12 +89,14 @@ final class AdapterFilters {
   private static Broker belowPlugins(
       Broker next, StoreHandle handle, Clients clients, AdapterSettings settings) {
     Broker chain = new BrokerChain(new FanOutFilter(next, handle::transactions));
+    chain = new DeadLetterAddresses(chain, handle);
     // The broker has just added its scheduler to the chain by the same setting.
     if (next.getBrokerService().isSchedulerSupport()) {
       chain = new JobsAfterStart(chain);
       chain = new ScheduledSends(chain, handle);
     }
     chain = new DurableAuditSize(chain);
+    chain = new RedeliveryFilter(chain);
     chain = new RecoveredBranchMBeans(chain, settings::allowsJmxAdmin);
     chain = new UnknownNoLocal(chain, handle::current);
     chain = new InDoubtRemovalGuard(chain, handle);
@@ -100,7 +105,9 @@ final class AdapterFilters {
 
   /** These filters must see failures and events before plug-ins do, and hide aliases from them. */
   private static Broker abovePlugins(Broker next, StoreHandle handle, Clients clients) {
-    return new RefusalFilter(
-        new ReconnectFilter(new DeadLetterSends(next), clients), handle.quotas()::isInstalled);
+    return new Disconnects(
+        new RefusalFilter(
+            new ReconnectFilter(new DeadLetterFilter(next), clients),
+            handle.quotas()::isInstalled));
   }
 }

@@ -384,6 +384,14 @@ public final class LevelDbMessageStore implements MessageStore {
     return parts.lacksCommitsOf(earlier.parts);
   }
 
+  /**
+   * Declares a dead-letter queue, also at the disk reserve, without a sync. For Levee's adapter.
+   */
+  @Internal
+  public DestinationInfo declareInReserve(Destination destination, DestinationOptions options) {
+    return parts.destinations.declare(destination, options, CommitDurability.BUFFERED, true);
+  }
+
   /** Returns the delayed jobs and waiting retries, for Levee's tools. */
   @Internal
   public DelayedJobs delayedJobs() {

@@ -11,6 +11,8 @@ import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageId;
@@ -27,6 +29,7 @@ public final class AckPath {
   private final TransactionStoreAdapter transactions;
   private final OneWayAcks oneWay;
   private final DroppedMessages dropped;
+  private final Set<StoredOriginal.Pending> beingReplaced = ConcurrentHashMap.newKeySet();
 
   AckPath(DestinationStore store, CommitsInFlight inFlight) {
     this.store = store;
@@ -142,6 +145,16 @@ public final class AckPath {
         ack == null ? null : ack.getTransactionId(),
         DestinationStore.durability(ack != null && ack.isResponseRequired()),
         step);
+  }
+
+  /** Commits {@code sends} with the next batch. Its original is a message of this destination. */
+  void replace(DeadLetterSends sends) {
+    dropped.add(sends);
+  }
+
+  /** The copies in durable subscriptions whose dead letters are not committed yet. */
+  Set<StoredOriginal.Pending> beingReplaced() {
+    return beingReplaced;
   }
 
   /** Submits the batch of messages that the broker has expired or purged. */

@@ -1,6 +1,8 @@
 package io.levee.activemq.destination;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.limit.CommitPart;
+import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.store.Position;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -9,23 +11,27 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.activemq.broker.SuppressReplyException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Batches one destination's removals that the broker makes itself, often thousands in a row at
- * expiry or purge. Waking the committing thread for each would cost more than writing it, so they
- * are collected for a moment and committed together. A read or a send submits the batch first.
+ * expiry or purge, and the dead letters that replace them. Waking the committing thread for each
+ * would cost more than writing it, so they are collected for a moment and committed together. A
+ * read or a send submits the batch first.
  */
 final class DroppedMessages {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
-  private static final int MOST = 64;
+  private static final int MOST = 256;
+  private static final long MOST_BYTES = 1 << 20;
   private static final Executor SOON = CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS);
 
   private final OneWayAcks acknowledgements;
   private final Consumer<Position> whenHeld;
-  private final List<Position> gathered = new ArrayList<>();
+  private final List<CommitPart> gathered = new ArrayList<>();
+  private long bytes;
   private volatile boolean any;
   private boolean expected; // a delayed write is scheduled
 
@@ -41,18 +47,40 @@ final class DroppedMessages {
    * @throws IOException if the store is unavailable; the message is then still stored
    */
   synchronized void add(Position position) throws IOException {
-    gathered.add(position);
-    any = true;
-    if (gathered.size() >= MOST) {
+    if (gather(acknowledgements.removal(position, whenHeld), 0)) {
       writeAll();
-    } else if (!expected) {
-      expected = true;
-      SOON.execute(this::writeSoon);
     }
   }
 
+  /** Adds a message and its dead letters to the next batch, which always ends {@code sends}. */
+  synchronized void add(DeadLetterSends sends) {
+    if (gather(sends, sends.bytes())) {
+      writeIfPossible();
+    }
+  }
+
+  /** Returns whether the batch is full. */
+  private boolean gather(CommitPart removal, long removalBytes) {
+    gathered.add(removal);
+    bytes += removalBytes;
+    any = true;
+    if (!expected) {
+      expected = true;
+      SOON.execute(this::writeSoon);
+    }
+    return gathered.size() >= MOST || bytes >= MOST_BYTES;
+  }
+
+  /** Plain removals wait for an unavailable store. Dead letters end, since a consumer may wait. */
   private void writeAll() throws IOException {
-    acknowledgements.drop(List.copyOf(gathered), whenHeld);
+    bytes = 0;
+    try {
+      acknowledgements.drop(List.copyOf(gathered));
+    } catch (IOException | SuppressReplyException e) {
+      gathered.stream().filter(DeadLetterSends.class::isInstance).forEach(each -> each.ended(e));
+      gathered.removeIf(DeadLetterSends.class::isInstance);
+      throw e;
+    }
     gathered.clear();
     any = false;
   }

@@ -1,7 +1,9 @@
 package io.levee.activemq.destination;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.DamagedMessageException;
 import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.limit.CommitPart;
 import io.levee.leveldb.heap.OomSafeFuture;
 import io.levee.store.CommitDurability;
 import io.levee.store.MessageStore;
@@ -64,59 +66,75 @@ final class OneWayAcks {
 
   /**
    * Submits the removal of messages that the broker has dropped, ahead of all later commits. If the
-   * store rejects one message, the others are still removed. On a full disk the removals are
-   * retried with a later acknowledgement.
+   * store refuses one of them, the others are still committed.
    *
-   * @param whenHeld called on the store's committing thread for each message that a prepared branch
-   *     holds
-   * @throws IOException if the store is unavailable
+   * @throws IOException if the store is unavailable; no removal has ended then
    */
-  void drop(List<Position> positions, Consumer<Position> whenHeld) throws IOException {
-    inFlight.add(commitDrop(positions, whenHeld));
+  void drop(List<CommitPart> removals) throws IOException {
+    inFlight.add(commitDrop(begin(), removals));
+  }
+
+  /**
+   * The removal of a message that nothing replaces. On a full disk it is retried with a later
+   * acknowledgement.
+   *
+   * @param whenHeld called on the store's committing thread if a prepared branch holds the message
+   */
+  CommitPart removal(Position position, Consumer<Position> whenHeld) {
+    return new CommitPart() {
+      @Override
+      public void write(StoreTransaction transaction) {
+        transaction.acknowledge(position);
+      }
+
+      @Override
+      public void ended(Throwable failure) {
+        if (failure instanceof StoreException refusal && refusal.code() == Code.MESSAGE_HELD) {
+          whenHeld.accept(position);
+        }
+        note(this::write, failure);
+      }
+    };
   }
 
   private CompletableFuture<Receipt> commitDrop(
-      List<Position> positions, Consumer<Position> whenHeld) throws IOException {
-    StoreTransaction transaction = begin();
-    Consumer<StoreTransaction> together = tx -> positions.forEach(tx::acknowledge);
-    together.accept(transaction);
-    CompletableFuture<Receipt> commit = transaction.commitAsync(CommitDurability.BUFFERED);
+      StoreTransaction transaction, List<CommitPart> removals) {
+    CompletableFuture<Receipt> commit = submit(transaction, removals);
     return OomSafeFuture.compose(
         commit,
         (receipt, failure) -> {
-          if (positions.size() > 1 && isRefused(failure)) {
-            return dropEach(positions, whenHeld);
+          if (removals.size() > 1
+              && failure instanceof StoreException refusal
+              && refusal.category() != Category.FATAL) {
+            return dropEach(removals);
           }
-          if (isRefused(failure, Code.MESSAGE_HELD)) {
-            whenHeld.accept(positions.get(0));
-          }
-          note(together, failure);
+          noteIfLasting(failure);
+          removals.forEach(each -> each.ended(failure));
           return commit;
         });
   }
 
-  private static boolean isRefused(Throwable failure) {
-    return failure instanceof StoreException refusal
-        && refusal.category() != Category.FATAL
-        && refusal.code() != Code.DISK_FULL;
-  }
-
-  private static boolean isRefused(Throwable failure, Code code) {
-    return failure instanceof StoreException refusal && refusal.code() == code;
-  }
-
-  private CompletableFuture<Receipt> dropEach(
-      List<Position> positions, Consumer<Position> whenHeld) {
-    CompletableFuture<Receipt> all = CompletableFuture.completedFuture(null);
+  private static CompletableFuture<Receipt> submit(
+      StoreTransaction transaction, List<CommitPart> removals) {
     try {
-      for (Position position : positions) {
-        CompletableFuture<Receipt> next = commitDrop(List.of(position), whenHeld);
-        all = OomSafeFuture.compose(all, (receipt, failure) -> next);
-      }
-      return all;
-    } catch (IOException e) { // the broker drops the rest again after its next start
-      return OomSafeFuture.compose(all, (receipt, failure) -> CompletableFuture.failedFuture(e));
+      removals.forEach(each -> each.write(transaction));
+      return transaction.commitAsync(CommitDurability.BUFFERED);
+    } catch (StoreException e) {
+      return CompletableFuture.failedFuture(e);
     }
+  }
+
+  private CompletableFuture<Receipt> dropEach(List<CommitPart> removals) {
+    CompletableFuture<Receipt> all = CompletableFuture.completedFuture(null);
+    for (CommitPart each : removals) {
+      try {
+        CompletableFuture<Receipt> next = commitDrop(gate.unguarded().begin(), List.of(each));
+        all = OomSafeFuture.compose(all, (receipt, failure) -> next);
+      } catch (StoreException e) { // the broker drops it again after its next start
+        each.ended(e);
+      }
+    }
+    return all;
   }
 
   /** Resubmits the acknowledgements that failed on a full disk, without waiting for the commit. */
@@ -168,7 +186,10 @@ final class OneWayAcks {
   private StoreTransaction begin() throws IOException {
     Failure earlier = unreported.getAndSet(null);
     if (earlier != null && earlier.store().equals(gate.unguarded())) {
-      throw gate.translated(earlier.cause());
+      IOException failure = gate.translated(earlier.cause());
+      if (!(failure instanceof DamagedMessageException)) { // that message stays, and is reported
+        throw failure;
+      }
     }
     return gate.call(MessageStore::begin);
   }
@@ -191,13 +212,17 @@ final class OneWayAcks {
    * block.
    */
   private void note(Consumer<StoreTransaction> step, Throwable failure) {
-    if (failure instanceof StoreException refusal) {
-      if (refusal.code() == Code.DISK_FULL) {
-        postponed.add(step);
-      } else if (refusal.category() == Category.FATAL || refusal.code() == Code.CORRUPT) {
-        // Other codes mean that there was nothing to remove.
-        unreported.set(new Failure(gate.unguarded(), refusal));
-      }
+    if (failure instanceof StoreException refusal && refusal.code() == Code.DISK_FULL) {
+      postponed.add(step);
+    }
+    noteIfLasting(failure);
+  }
+
+  /** Other codes mean that there was nothing to remove, or no room. */
+  private void noteIfLasting(Throwable failure) {
+    if (failure instanceof StoreException refusal
+        && (refusal.category() == Category.FATAL || refusal.code() == Code.CORRUPT)) {
+      unreported.set(new Failure(gate.unguarded(), refusal));
     }
   }
 }

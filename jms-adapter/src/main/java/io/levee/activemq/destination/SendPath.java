@@ -4,6 +4,7 @@ import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.atomicity.PostponableSend;
 import io.levee.activemq.cursor.CursorFeed;
+import io.levee.activemq.limit.CommitPart;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.reflect.PrivateMembers;
@@ -11,14 +12,18 @@ import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.activemq.transaction.BrokerTransaction;
 import io.levee.store.CommitDurability;
+import io.levee.store.Content;
 import io.levee.store.Message.Inline;
 import io.levee.store.MessageIdentity;
 import io.levee.store.Position;
 import io.levee.store.Receipt.Outcome;
 import io.levee.store.Receipt.Status;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
 import io.levee.store.StoreTransaction.OnDuplicate;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -30,9 +35,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.SuppressReplyException;
-import org.apache.activemq.broker.region.Destination;
-import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.command.ConsumerId;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
@@ -142,12 +146,13 @@ public final class SendPath {
       throws IOException {
     boolean sharesSync = canWaitLater && !isAlone(message.getProducerId());
     Optional<FiredJob> job = FiredJob.of(context, message);
-    if (job.isPresent()) {
+    if (context instanceof DeadLetterAddresses.Context letter
+        && (job.isEmpty() || letter.sends.isOpen())) {
+      storeDeadLetter(letter, message, also);
+    } else if (job.isPresent()) {
       storeScheduled(job.get(), context, message, also);
     } else if (canDispatchFirst && willBeAccepted(context, message)) {
       return storeConcurrently(context, message);
-    } else if (DeadLetterSends.isUnderWay()) {
-      storeDeadLetter(context, message, also);
     } else if (sharesSync && message.isResponseRequired() && isSmall(message) && store.isNeeded()) {
       return submit(context, message);
     } else if (store.getIndexListener() instanceof Queue queue && mayPipeline(context, message)) {
@@ -250,30 +255,100 @@ public final class SendPath {
         });
   }
 
-  /** A dead letter replaces its original, so it may use the disk reserve. */
-  private void storeDeadLetter(
-      ConnectionContext context, Message copy, Consumer<BrokerTransaction> also)
-      throws IOException {
-    boolean covered = DeadLetterSends.original().filter(this::isStillInThisLog).isPresent();
-    store(
-        null,
-        covered ? CommitDurability.BUFFERED : requested(copy),
-        context,
-        copy,
-        also.andThen(tx -> tx.join(StoreTransaction::useReserve)));
-  }
+  // Dead letters.
 
   /**
-   * Whether {@code original} is still stored in this store. Its removal then follows the copy in
-   * the commit log, so the copy needs no sync of its own: a power cut that loses the copy loses the
-   * removal too, and a sync of the removal covers the copy.
+   * A queue gets its dead letter after a later commit. A topic dispatches when this returns, so it
+   * commits at once, and with the removal of the original.
    */
-  private boolean isStillInThisLog(MessageReference original) {
-    return !original.isDropped()
-        && original.getRegionDestination() instanceof Destination region
-        && region.getMessageStore() instanceof DestinationStore source
-        && source.gate().equals(store.gate())
-        && source.hasPositionHere(original.getMessageId());
+  private void storeDeadLetter(
+      DeadLetterAddresses.Context context, Message letter, Consumer<BrokerTransaction> also)
+      throws IOException {
+    DeadLetterSends sends = context.sends;
+    forgetEarlierVisit(letter);
+    if (!sends.isOpen()) {
+      Consumer<BrokerTransaction> reserve = tx -> tx.join(StoreTransaction::useReserve);
+      store(null, requested(letter), context, letter, also.andThen(reserve));
+    } else if (store.getIndexListener() instanceof Queue queue) {
+      store.beforeStoring();
+      io.levee.store.Message stored = toStoredLetter(letter);
+      sends.add(new QueuedDeadLetter(queue, context, letter, stored), letter.getSize());
+    } else if (store.isNeeded()) {
+      Consumer<BrokerTransaction> removal = tx -> tx.join(sends::write);
+      store(
+          null,
+          CommitDurability.BUFFERED,
+          context,
+          letter,
+          toStoredLetter(letter),
+          also.andThen(removal));
+      sends.ended(null);
+    }
+  }
+
+  /** A streamed body cannot use the disk reserve. */
+  private io.levee.store.Message toStoredLetter(Message letter) throws IOException {
+    store.admit(letter);
+    int streamedBytes = session.room().isThere() ? MAX_CONCURRENT_BYTES : Integer.MAX_VALUE;
+    return session.messages().toStored(letter, store.laneOf(letter), streamedBytes);
+  }
+
+  /** After a retry a message fails again under the same id, which a cursor's audit would drop. */
+  private static void forgetEarlierVisit(Message letter) {
+    MessageId id = letter.getMessageId();
+    if (letter.getRegionDestination() instanceof Queue queue) {
+      queue.getMessages().rollback(id);
+    } else if (letter.getRegionDestination() instanceof Topic topic) {
+      topic.getDurableTopicSubs().values().forEach(each -> each.getPending().rollback(id));
+    }
+  }
+
+  private final class QueuedDeadLetter implements CommitPart {
+    private final Queue queue;
+    private final ConnectionContext context;
+    private final Message letter;
+    private final io.levee.store.Message stored;
+
+    QueuedDeadLetter(
+        Queue queue, ConnectionContext context, Message letter, io.levee.store.Message stored) {
+      this.queue = queue;
+      this.context = context;
+      this.letter = letter;
+      this.stored = stored;
+    }
+
+    /** Refuses a duplicate: that is another copy, which took the id since it was chosen. */
+    @Override
+    public void write(StoreTransaction transaction) {
+      if (store.isRemoved()) { // a later queue of that name would not hear of the message
+        throw new StoreException(
+            Code.UNKNOWN_DESTINATION, store.storeDestination() + " was removed.");
+      }
+      int operation = transaction.size();
+      transaction.enqueue(store.storeDestination(), stored, OnDuplicate.REFUSE);
+      transaction.beforeVisible(
+          receipt -> announce(context, letter, receipt.outcomes().get(operation)));
+    }
+
+    @Override
+    public void ended(Throwable failure) {
+      if (failure == null) {
+        scheduleCursorUpdate(queue);
+        return;
+      }
+      PrivateMembers.abandonSend(queue, letter);
+      if (stored.body() instanceof Content streamed) {
+        UPDATERS.execute(() -> discard(streamed));
+      }
+    }
+
+    private void discard(Content body) {
+      try {
+        store.gate().run(open -> open.discardAll(List.of(body)));
+      } catch (IOException e) {
+        LOG.warn("Cannot delete the body of a refused dead letter; the next start does", e);
+      }
+    }
   }
 
   // Concurrent store and dispatch.

@@ -1,128 +1,179 @@
 package io.levee.activemq.limit;
 
 import io.levee.activemq.schema.codec.MessageKey;
+import io.levee.store.StoreTransaction;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
-import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.BrokerFilter;
-import org.apache.activemq.broker.ConnectionContext;
-import org.apache.activemq.broker.ProducerBrokerExchange;
-import org.apache.activemq.broker.region.Destination;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.command.ActiveMQDestination;
-import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageId;
 
 /**
- * Keeps a message in its destination if the dead-letter queue refuses it. The broker sends a copy
- * to that queue, only logs a failure, and removes the original anyway. On a full disk the store
- * refuses the send but accepts the removal, so the message would be lost.
+ * What the broker sends in place of one message that it gives up: dead letters, or a plug-in's job.
+ * They are collected here, and committed together with the removal of the original.
  *
- * <p>The send and the removal run on the same thread, one message at a time.
+ * <p>The broker only logs a failed send, and then removes the original on the same thread. That
+ * removal is skipped, because it is part of the commit or must not happen.
  */
-public final class DeadLetterSends extends BrokerFilter {
+public final class DeadLetterSends implements CommitPart {
 
-  /** A send to a dead-letter queue that is in progress. */
-  private static final class Copy {
-    private final MessageReference original;
-    private boolean refused;
+  /** The removal of the stored original. */
+  public interface Original extends CommitPart {
+    MessageKey key();
 
-    Copy(MessageReference original) {
-      this.original = original;
-    }
+    /**
+     * Takes the place of the broker's own removal.
+     *
+     * @throws IOException if the original stays, and its consumer is to know
+     */
+    void acknowledged(MessageAck ack) throws IOException;
   }
 
-  private static final ThreadLocal<Copy> CURRENT_COPY = new ThreadLocal<>();
-  private static final ThreadLocal<MessageKey> LAST_REFUSED = new ThreadLocal<>();
+  private static final ThreadLocal<DeadLetterSends> CURRENT = new ThreadLocal<>();
+  private static final ThreadLocal<Original> UNACKNOWLEDGED = new ThreadLocal<>();
 
-  public DeadLetterSends(Broker next) {
-    super(next);
+  private final MessageReference message;
+  private final Subscription subscription;
+  private final Original original;
+  private final List<CommitPart> parts =
+      new ArrayList<>(2); // a concurrentSend adds on other threads
+  private long bytes;
+  private boolean ended;
+
+  /**
+   * @param subscription null if no consumer is involved
+   * @param original null if no stored message is replaced
+   */
+  public DeadLetterSends(MessageReference message, Subscription subscription, Original original) {
+    this.message = message;
+    this.subscription = subscription;
+    this.original = original;
   }
 
   /**
    * Whether this thread is sending to a dead-letter queue. The copy may use the disk reserve,
-   * because it needs extra space only until the original is removed.
+   * because it frees the space of its original.
    */
   public static boolean isUnderWay() {
-    return CURRENT_COPY.get() != null;
+    return CURRENT.get() != null;
   }
 
-  /** The message that this thread is copying to a dead-letter queue, if any. */
+  public static Optional<DeadLetterSends> current() {
+    return Optional.ofNullable(CURRENT.get());
+  }
+
+  /** The message that this thread is giving up, if any. */
   public static Optional<MessageReference> original() {
-    return Optional.ofNullable(CURRENT_COPY.get()).map(copy -> copy.original);
+    return current().map(sends -> sends.message);
   }
 
-  /** Records that this thread's dead-letter send, or a step that it depends on, was refused. */
-  public static void noteRefusal() {
-    Copy copy = CURRENT_COPY.get();
-    if (copy != null) {
-      copy.refused = true;
-    }
+  /** The consumer of that message, if it has one. */
+  public static Optional<Subscription> subscription() {
+    return current().map(sends -> sends.subscription);
   }
 
   /**
-   * Returns true if the removal of this message must be skipped, because its dead-letter copy was
-   * just refused. A message that the broker itself removes, as at expiry, reappears when the broker
-   * restarts.
+   * Adds {@code write} to the commit that removes this thread's original.
    *
-   * @throws IOException if a consumer rejected the message, so that it is redelivered
+   * @param afterCommit runs on the store's committing thread
+   * @return false if there is no such commit
+   */
+  public static boolean replaceWith(
+      Consumer<StoreTransaction> write, long bytes, Runnable afterCommit) {
+    CommitPart part =
+        new CommitPart() {
+          @Override
+          public void write(StoreTransaction transaction) {
+            write.accept(transaction);
+          }
+
+          @Override
+          public void ended(Throwable failure) {
+            if (failure == null) {
+              afterCommit.run();
+            }
+          }
+        };
+    return current().filter(DeadLetterSends::isOpen).map(s -> s.add(part, bytes)).isPresent();
+  }
+
+  /** Runs the broker's {@code send}, which may give up further messages meanwhile. */
+  public boolean during(BooleanSupplier send) {
+    DeadLetterSends outer = CURRENT.get();
+    CURRENT.set(this);
+    try {
+      return send.getAsBoolean();
+    } finally {
+      CURRENT.set(outer);
+    }
+  }
+
+  /** Whether a stored original still waits for what replaces it. */
+  public synchronized boolean isOpen() {
+    return original != null && !ended;
+  }
+
+  public synchronized DeadLetterSends add(CommitPart part, long partBytes) {
+    parts.add(part);
+    bytes += partBytes;
+    return this;
+  }
+
+  public synchronized boolean isEmpty() {
+    return parts.isEmpty();
+  }
+
+  public synchronized long bytes() {
+    return bytes;
+  }
+
+  /** Adds the removal and everything that replaces the original. Call {@link #ended} afterwards. */
+  @Override
+  public synchronized void write(StoreTransaction transaction) {
+    transaction.useReserve();
+    original.write(transaction);
+    parts.forEach(part -> part.write(transaction));
+  }
+
+  /**
+   * Reports the commit, or with a {@code failure} that the original stays. Later calls do nothing.
+   */
+  @Override
+  public void ended(Throwable failure) {
+    synchronized (this) {
+      if (!isOpen()) {
+        return;
+      }
+      ended = true;
+    }
+    parts.forEach(part -> part.ended(failure));
+    original.ended(failure);
+  }
+
+  /** Makes {@link #stays} true for this thread's next removal of {@code original}. */
+  public static void expectRemoval(Original original) {
+    UNACKNOWLEDGED.set(original);
+  }
+
+  /**
+   * Returns true if the caller must skip this removal.
+   *
+   * @throws IOException if a consumer rejected the message and it stays, so that it is redelivered
    */
   public static boolean stays(ActiveMQDestination destination, MessageId id, MessageAck ack)
       throws IOException {
-    MessageKey refused = LAST_REFUSED.get();
-    if (refused == null) {
-      return false; // remove() here would reallocate the thread-local entry on every ack
+    Original original = UNACKNOWLEDGED.get();
+    if (original == null || !original.key().equals(new MessageKey(destination, id))) {
+      return false;
     }
-    LAST_REFUSED.remove();
-    boolean stays = new MessageKey(destination, id).equals(refused);
-    if (stays && ack != null && ack.getConsumerId() != null) {
-      throw new IOException(
-          id + " was not removed because its dead-letter queue refused it. See the broker's log.");
-    }
-    return stays;
-  }
-
-  @Override
-  public boolean sendToDeadLetterQueue(
-      ConnectionContext context,
-      MessageReference message,
-      Subscription subscription,
-      Throwable reason) {
-    Copy copy = new Copy(message);
-    LAST_REFUSED.remove();
-    CURRENT_COPY.set(copy);
-    try {
-      return super.sendToDeadLetterQueue(context, message, subscription, reason);
-    } finally {
-      CURRENT_COPY.remove();
-      if (copy.refused) {
-        LAST_REFUSED.set(new MessageKey(sourceOf(message), message.getMessageId()));
-      }
-    }
-  }
-
-  /** A message that a virtual topic put into a queue may still name the topic. */
-  private static ActiveMQDestination sourceOf(MessageReference message) {
-    return message.getRegionDestination() instanceof Destination region
-        ? region.getActiveMQDestination()
-        : message.getMessage().getDestination();
-  }
-
-  @Override
-  public void send(ProducerBrokerExchange producer, Message message) throws Exception {
-    if (!isUnderWay()) {
-      super.send(producer, message);
-      return;
-    }
-    try (InternalSend send = InternalSend.begin()) {
-      super.send(send.follow(producer), message);
-    } catch (Exception e) {
-      if (message.isPersistent()) { // a failed advisory does not count
-        noteRefusal();
-      }
-      throw e;
-    }
+    UNACKNOWLEDGED.set(null);
+    original.acknowledged(ack);
+    return true;
   }
 }

@@ -9,6 +9,7 @@ import io.levee.activemq.limit.Refusals;
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.replay.MessageLog;
 import io.levee.activemq.scheduler.FiredJob;
+import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.topic.TopicStoreAdapter;
 import io.levee.leveldb.heap.OomSafeFuture;
 import io.levee.store.Bytes;
@@ -154,7 +155,7 @@ public final class StoredTopicLog implements MessageLog {
       @Override
       public ListenableFuture<Object> asyncAddTopicMessage(
           ConnectionContext context, Message message, boolean canOptimize) throws IOException {
-        if (message.isInTransaction()) {
+        if (message.isInTransaction() || MessageCopies.recipient(message).isPresent()) {
           return super.asyncAddTopicMessage(context, message, canOptimize);
         }
         TopicMessage entry;
@@ -206,6 +207,18 @@ public final class StoredTopicLog implements MessageLog {
     boolean confirmed = message.isPersistent() && message.isResponseRequired();
     CommitDurability durability = DestinationStore.durability(confirmed);
     StoreGate gate = handle.gate();
+    Optional<DeadLetterSends> sends = DeadLetterSends.current().filter(DeadLetterSends::isOpen);
+    if (sends.isPresent() && message.isPersistent()) { // an advisory is no dead letter
+      gate.run(
+          store -> {
+            StoreTransaction replacement = store.begin();
+            replacement.append(name(message.getDestination()), logged);
+            sends.get().write(replacement);
+            replacement.commit(CommitDurability.BUFFERED);
+          });
+      sends.get().ended(null);
+      return CompletableFuture.completedFuture(null);
+    }
     CompletableFuture<Appended> append =
         gate.call(
             store ->

@@ -1,13 +1,18 @@
 package io.levee.activemq.memory;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.DestinationStatistics;
 import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.QueueMessageReference;
+import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.util.InsertionCountList;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.store.MessageStore;
 
 /**
@@ -130,6 +135,20 @@ public abstract class BudgetedQueue extends Queue {
       }
       super.pageInMessages(force, pageSize);
     }
+  }
+
+  /** ActiveMQ 6.3 removes a malformed message first, and only then sends its dead letter. */
+  @Override
+  protected void removeMessage(
+      ConnectionContext context,
+      Subscription consumer,
+      QueueMessageReference message,
+      MessageAck ack)
+      throws IOException {
+    if (consumer == null && ack.isPoisonAck() && ack.getConsumerId() == null) {
+      broker.sendToDeadLetterQueue(createConnectionContext(), message, null, ack.getPoisonCause());
+    }
+    super.removeMessage(context, consumer, message, ack);
   }
 
   /** The scan searches its list for each message, which takes quadratic time and finds nothing. */

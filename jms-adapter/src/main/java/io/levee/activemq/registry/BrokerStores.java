@@ -16,6 +16,7 @@ import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.activemq.topic.TopicStoreAdapter;
 import io.levee.activemq.transaction.TransactionStoreAdapter;
 import io.levee.activemq.xa.InDoubt;
+import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
@@ -102,14 +103,13 @@ public final class BrokerStores implements AutoCloseable {
    * cut takes was empty: the broker makes it again when somebody uses it.
    *
    * <p>When that is refused, so is the message that this thread has for the destination. The broker
-   * only logs that of a dead letter or a scheduled message, and goes on as if it had been sent.
+   * only logs that of a scheduled message, and goes on as if it had been sent.
    */
   private DestinationInfo declare(Destination storeDestination, DestinationOptions options)
       throws IOException {
     try {
       return declareWhenNew(storeDestination, options);
     } catch (IOException | RuntimeException e) {
-      DeadLetterSends.noteRefusal();
       FiredJob.current().ifPresent(job -> job.refused(e));
       throw e;
     }
@@ -121,7 +121,11 @@ public final class BrokerStores implements AutoCloseable {
     if (there.isEmpty()) {
       return session
           .gate()
-          .call(store -> store.declare(storeDestination, options, CommitDurability.BUFFERED));
+          .call(
+              store ->
+                  DeadLetterSends.isUnderWay() && store instanceof LevelDbMessageStore own
+                      ? own.declareInReserve(storeDestination, options)
+                      : store.declare(storeDestination, options, CommitDurability.BUFFERED));
     }
     if (!there.get().options().equals(options)) {
       throw Refusals.of(Code.OPTIONS_DIFFER, storeDestination + FOREIGN);
@@ -138,6 +142,7 @@ public final class BrokerStores implements AutoCloseable {
       known.remove();
       stores.remove(storeDestination);
       session.cursors().remove(known.id());
+      session.marks().remove(known.id());
     }
   }
 
@@ -265,6 +270,7 @@ public final class BrokerStores implements AutoCloseable {
     } catch (IOException e) {
       LOG.debug("Closing the store with writes still pending", e);
     }
+    session.marks().close();
     session.gate().close();
   }
 }

@@ -36,12 +36,21 @@ public final class DestinationCatalog {
 
   public DestinationInfo declare(
       Destination destination, DestinationOptions options, CommitDurability durability) {
+    return declare(destination, options, durability, false);
+  }
+
+  /** The disk reserve does not apply to a destination that is {@code implied} by an operation. */
+  public DestinationInfo declare(
+      Destination destination,
+      DestinationOptions options,
+      CommitDurability durability,
+      boolean implied) {
     Objects.requireNonNull(options, "options");
     Optional<DestinationInfo> declared = find(destination);
     if (declared.filter(info -> info.options().equals(options)).isPresent()) {
       return declared.get();
     }
-    gateway.execute(List.of(new Intent.Declare(destination, options, false)), durability);
+    gateway.execute(List.of(new Intent.Declare(destination, options, implied)), durability);
     return find(destination)
         .orElseThrow(
             () ->

@@ -2,7 +2,6 @@ package io.levee.activemq;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.system.TestBroker.Store;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -14,15 +13,9 @@ import java.util.List;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
-import org.apache.activemq.broker.BrokerFilter;
-import org.apache.activemq.broker.ConnectionContext;
-import org.apache.activemq.broker.ErrorBroker;
-import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Queue;
-import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQQueue;
-import org.apache.activemq.store.MessageStore;
 import org.apache.activemq.transport.Transport;
 import org.apache.activemq.transport.TransportFilter;
 import org.junit.jupiter.api.Test;
@@ -118,33 +111,6 @@ final class MessageIdentityTest extends FailoverCase {
     }
     assertThat(queue.getDestinationStatistics().getDuplicateFromStore().getCount()).isZero();
     assertThat(stored(A)).isEqualTo(3);
-  }
-
-  @Test
-  void aRefusedDeadLetterDoesNotKeepTheCopyInAnotherQueue() throws Exception {
-    DeadLetterSends filter =
-        new DeadLetterSends(
-            new BrokerFilter(new ErrorBroker("unused")) {
-              @Override
-              public boolean sendToDeadLetterQueue(
-                  ConnectionContext context,
-                  MessageReference message,
-                  Subscription from,
-                  Throwable why) {
-                DeadLetterSends.noteRefusal();
-                return false;
-              }
-            });
-    try (StartedAdapter started = new StartedAdapter(directory)) {
-      for (ActiveMQQueue queue : List.of(A, B)) {
-        MessageStore store = StartedAdapter.sendAll(started.queue(queue.getQueueName()), 1, 1);
-        filter.sendToDeadLetterQueue(
-            StartedAdapter.CONTEXT, StartedAdapter.message(A, 1), null, null);
-        store.removeMessage(
-            StartedAdapter.CONTEXT, StartedAdapter.ack(queue, StartedAdapter.id(1), null));
-        assertThat(store.getMessageCount()).isEqualTo(queue.equals(A) ? 1 : 0);
-      }
-    }
   }
 
   /** From KahaDB this is a migration, from Levee a restart. */

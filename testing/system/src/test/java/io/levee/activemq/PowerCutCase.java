@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.levee.activemq.access.StoreGate;
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
+import io.levee.engine.Engine;
 import io.levee.engine.ForwardingEngine;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
@@ -42,6 +44,8 @@ public abstract class PowerCutCase extends FaultCase {
   private final List<Connection> connections = new CopyOnWriteArrayList<>();
   private final PolicyMap policies = new PolicyMap();
   private volatile CompletableFuture<Void> syncAllowed = CompletableFuture.completedFuture(null);
+  private final List<byte[]> batches = new CopyOnWriteArrayList<>();
+  private volatile boolean recording;
   private volatile boolean full;
   private boolean powerWasCut;
   private StoreGate gate;
@@ -57,6 +61,9 @@ public abstract class PowerCutCase extends FaultCase {
         syncAllowed.join();
       }
       super.write(batch, durability);
+      if (recording) {
+        batches.add(batch.toBytes());
+      }
     }
 
     @Override
@@ -86,6 +93,28 @@ public abstract class PowerCutCase extends FaultCase {
     gate = AdapterInternals.handle(adapter).gate();
     gate.run(MessageStore::close);
     gate.resume(() -> LevelDbMessageStore.open(new SimulatedDisk(), OPTIONS));
+  }
+
+  /** Call before the start, to keep every write for {@link #afterEachWrite}. */
+  public final void recordWrites() {
+    recording = true;
+  }
+
+  public final int writes() {
+    return batches.size();
+  }
+
+  /** Opens what a crash would leave after {@code first} writes, and after each later one. */
+  public final void afterEachWrite(int first, Consumer<MessageStore> check) {
+    for (int count = first; count <= writes(); count++) {
+      Engine crashed = MemoryEngine.open();
+      for (int i = 0; i < count; i++) {
+        crashed.write(Batch.fromBytes(batches.get(i)), Durability.SYNC);
+      }
+      try (MessageStore store = LevelDbMessageStore.open(crashed, OPTIONS)) {
+        check.accept(store);
+      }
+    }
   }
 
   public final long syncs() {

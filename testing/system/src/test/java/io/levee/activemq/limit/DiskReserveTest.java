@@ -2,7 +2,6 @@ package io.levee.activemq.limit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.FaultCase;
@@ -113,27 +112,16 @@ final class DiskReserveTest extends FaultCase {
 
   @Test
   void whatAConsumerGivesUpGoesToTheDeadLettersAlsoOnAFullDisk() throws Exception {
+    String large = "x".repeat(5 << 20); // a producer's would be streamed
     start();
-    assertThat(drain(broker, DEAD_LETTERS)).isEmpty();
-    send("stored");
+    send("stored", large);
     stop();
-    startOnAFullDisk();
+    startOnAFullDisk(); // and without a queue for them
     giveUp();
-    assertThat(drain(broker, DEAD_LETTERS)).containsExactly("stored");
+    giveUp();
+    await().until(() -> broker.getDestination(DEAD_LETTERS).browse().length == 2);
+    assertThat(drain(broker, DEAD_LETTERS)).containsExactly("stored", large);
     assertThat(drain()).isEmpty();
-  }
-
-  @Test
-  void whatTheDeadLettersDoNotTakeStaysWhereItIs() throws Exception {
-    sendBefore();
-    startOnAFullDisk(); // where no queue for them can be made
-    Throwable unused =
-        catchThrowable(this::giveUp); // the broker may have ended the connection by then
-    await().until(() -> log.has("Caught an exception sending to DLQ"));
-    stop();
-    start();
-    assertThat(drain(broker, DEAD_LETTERS)).isEmpty();
-    assertThat(drain()).containsExactly("stored");
   }
 
   @Test

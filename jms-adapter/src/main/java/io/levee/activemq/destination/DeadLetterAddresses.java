@@ -1,0 +1,174 @@
+package io.levee.activemq.destination;
+
+import io.levee.activemq.access.StoreAccess;
+import io.levee.activemq.limit.DeadLetterSends;
+import io.levee.activemq.limit.DerivedContext;
+import io.levee.activemq.schema.MessageCopies;
+import io.levee.activemq.schema.Origin;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.MessageReference;
+import org.apache.activemq.broker.region.Subscription;
+import org.apache.activemq.broker.region.policy.DeadLetterStrategy;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageId;
+import org.apache.activemq.command.ProducerId;
+import org.apache.activemq.util.BrokerSupport;
+
+/**
+ * Gives each copy of a message a dead letter of its own, and keeps the original if the strategy
+ * wants one that the broker does not send. It sits below the plug-ins, which may discard on
+ * purpose.
+ *
+ * <p>A strategy's audit drops every id that it has seen, and all brokers of a JVM share the default
+ * strategy. So the audit stays on, and is shown a stand-in whose id is unique to the copy.
+ */
+public final class DeadLetterAddresses extends BrokerFilter {
+
+  /**
+   * The context of a dead letter's send. The broker shares its own among threads that change it.
+   */
+  static final class Context extends DerivedContext {
+    final DeadLetterSends sends;
+
+    Context(ConnectionContext broker, DeadLetterSends sends) {
+      super(broker, null);
+      this.sends = sends;
+      setProducerFlowControl(false);
+    }
+
+    @Override
+    public ConnectionContext copy() {
+      return new Context(original(), sends);
+    }
+  }
+
+  private record Attempt(Message original, Origin origin, Message standIn, MessageId auditId) {}
+
+  private static final ProducerId AUDITED = new ProducerId("levee-dead-letter:0:0");
+  private static final AtomicLong NUMBERS = new AtomicLong();
+  private static final ThreadLocal<Attempt> CURRENT = new ThreadLocal<>();
+
+  private final StoreAccess store;
+
+  public DeadLetterAddresses(Broker next, StoreAccess store) {
+    super(next);
+    this.store = store;
+  }
+
+  @Override
+  public boolean sendToDeadLetterQueue(
+      ConnectionContext context, MessageReference message, Subscription consumer, Throwable cause) {
+    DeadLetterSends sends = DeadLetterSends.current().orElse(null);
+    if (sends == null || !(message.getRegionDestination() instanceof Destination source)) {
+      return super.sendToDeadLetterQueue(context, message, consumer, cause);
+    }
+    Message original = message.getMessage();
+    Origin origin = Origin.of(source.getActiveMQDestination(), consumer);
+    MessageId auditId = auditId(original, origin, DeadLetterFilter.isHeldCopy(message, consumer));
+    Message standIn = original.copy();
+    standIn.setRegionDestination(source);
+    standIn.setMessageId(auditId);
+    Attempt outer = CURRENT.get();
+    CURRENT.set(new Attempt(original, origin, standIn, auditId));
+    try {
+      return super.sendToDeadLetterQueue(context, standIn, consumer, cause)
+          || (sends.isOpen() && sendAfterAll(source.getDeadLetterStrategy(), consumer));
+    } catch (Exception e) {
+      sends.ended(e);
+      return false;
+    } finally {
+      CURRENT.set(outer);
+    }
+  }
+
+  /** What no queue or subscription has held may be a resend, which the audit is there to drop. */
+  private static MessageId auditId(Message message, Origin origin, boolean held) {
+    MessageId id = message.getMessageId();
+    ProducerId producer = new ProducerId(held ? AUDITED : id.getProducerId());
+    if (!held) {
+      producer.setConnectionId(producer.getConnectionId() + "@" + origin.destination());
+    }
+    MessageId audited =
+        new MessageId(producer, held ? NUMBERS.incrementAndGet() : id.getProducerSequenceId());
+    audited.setTextView(id.toString()); // for logs, plug-ins and custom strategies
+    return audited;
+  }
+
+  /**
+   * Finds out why the broker has sent nothing, and sends the two kinds of message that it cannot.
+   *
+   * @return false if the message is discarded on purpose
+   * @throws IOException if the original must stay
+   */
+  private boolean sendAfterAll(DeadLetterStrategy strategy, Subscription consumer)
+      throws Exception {
+    Attempt attempt = CURRENT.get();
+    Message original = attempt.original();
+    Message letter = attempt.standIn();
+    letter.setMessageId(auditId(original, attempt.origin(), true));
+    if (strategy == null || !strategy.isSendToDeadLetterQueue(letter)) {
+      return false;
+    }
+    ActiveMQDestination target = strategy.getDeadLetterQueueFor(letter, consumer);
+    boolean isThere = target.equals(original.getDestination());
+    if (isThere && original.isExpired()) {
+      return false; // the strategy's own expiration
+    }
+    if (isThere ? !target.isQueue() : hasReadableProperties(original)) {
+      throw new IOException(target + " did not take " + original.getMessageId());
+    }
+    // What a consumer of the dead-letter queue rejects goes to its end.
+    letter.setMessageId(attempt.auditId());
+    letter.setExpiration(isThere ? original.getExpiration() : 0);
+    BrokerSupport.resend(BrokerSupport.getConnectionContext(getRoot()), letter, target);
+    return true;
+  }
+
+  private static boolean hasReadableProperties(Message message) {
+    try {
+      message.getProperties();
+      return true;
+    } catch (IOException unreadable) { // the broker has just logged it
+      return false;
+    }
+  }
+
+  @Override
+  public void send(ProducerBrokerExchange producer, Message message) throws Exception {
+    Attempt attempt = CURRENT.get();
+    if (attempt == null || !attempt.auditId().equals(message.getMessageId())) {
+      super.send(producer, message);
+    } else if (address(message, attempt)) {
+      producer.setConnectionContext(
+          new Context(producer.getConnectionContext(), DeadLetterSends.current().orElseThrow()));
+      super.send(producer, message);
+    }
+  }
+
+  /** Returns false if the dead-letter queue has this very copy already. */
+  private boolean address(Message letter, Attempt attempt) throws IOException {
+    Message original = attempt.original();
+    attempt.standIn().setMessageId(original.getMessageId()); // for the advisory
+    letter.setMessageId(original.getMessageId().copy());
+    if (!hasReadableProperties(letter)) {
+      return true;
+    }
+    ActiveMQDestination target = letter.getDestination();
+    letter.setDestination(original.getDestination());
+    letter.setOriginalDestination(original.getOriginalDestination());
+    letter.setTransactionId(original.getTransactionId());
+    MessageCopies copies = new MessageCopies(store);
+    if (target.equals(attempt.origin().destination())) {
+      copies.move(letter, attempt.origin(), target);
+      return true;
+    }
+    return copies.deadLetter(letter, attempt.origin(), target);
+  }
+}

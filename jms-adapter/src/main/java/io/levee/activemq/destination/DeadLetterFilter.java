@@ -1,0 +1,181 @@
+package io.levee.activemq.destination;
+
+import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.PlainLogger;
+import io.levee.activemq.limit.DeadLetterSends;
+import io.levee.activemq.limit.InternalSend;
+import io.levee.activemq.memory.BudgetedQueue;
+import io.levee.activemq.schema.Origin;
+import io.levee.activemq.schema.codec.JmsMessages;
+import io.levee.store.Bytes;
+import io.levee.store.MessageIdentity;
+import io.levee.store.Position;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.DestinationFilter;
+import org.apache.activemq.broker.region.DurableTopicSubscription;
+import org.apache.activemq.broker.region.MessageReference;
+import org.apache.activemq.broker.region.QueueMessageReference;
+import org.apache.activemq.broker.region.Subscription;
+import org.apache.activemq.broker.region.Topic;
+import org.apache.activemq.broker.region.virtual.VirtualTopicInterceptor;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageId;
+import org.apache.activemq.store.MessageStore;
+import org.apache.activemq.store.ProxyTopicMessageStore;
+import org.slf4j.Logger;
+
+/**
+ * Replaces a message that the broker gives up by its dead letter, in one commit that it shares with
+ * the destination's other {@link DroppedMessages}. It sits above the plug-ins, which may send
+ * something else instead, or nothing.
+ */
+public final class DeadLetterFilter extends BrokerFilter {
+
+  private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
+
+  private final RefusedDeadLetters refused = new RefusedDeadLetters(this);
+
+  public DeadLetterFilter(Broker next) {
+    super(next);
+  }
+
+  @Override
+  public void start() throws Exception {
+    super.start();
+    getScheduler().executePeriodically(refused, RefusedDeadLetters.PERIOD_MILLIS);
+  }
+
+  @Override
+  public void stop() throws Exception {
+    refused.stop();
+    super.stop();
+  }
+
+  /** Whether the broker gives up a copy that a queue or a durable subscription has held. */
+  static boolean isHeldCopy(MessageReference message, Subscription consumer) {
+    return message.getRegionDestination() instanceof Destination region
+        && (region.getActiveMQDestination().isQueue()
+            ? message instanceof QueueMessageReference
+            : consumer instanceof DurableTopicSubscription);
+  }
+
+  @Override
+  public boolean sendToDeadLetterQueue(
+      ConnectionContext context, MessageReference message, Subscription consumer, Throwable cause) {
+    BooleanSupplier send = () -> super.sendToDeadLetterQueue(context, message, consumer, cause);
+    if (message.isDropped() && message.getRegionDestination() instanceof BudgetedQueue) {
+      return false; // it has met its fate while a consumer still had it
+    }
+    DestinationStore source = storeOf(message);
+    try {
+      if (source != null && isHeldCopy(message, consumer)) {
+        Optional<Position> position = source.locate(message.getMessageId());
+        if (position.isPresent()) {
+          return replace(source, position.get(), message, consumer, cause, send);
+        }
+      } else if (consumer == null && message.isExpired() && hasOtherCopies(source, message)) {
+        return false;
+      }
+    } catch (IOException e) { // the removal needs the same store
+      LOG.warn("Cannot dead-letter {} of {}", message.getMessageId(), source.getDestination(), e);
+      return false;
+    }
+    return new DeadLetterSends(message, consumer, null).during(send);
+  }
+
+  private boolean replace(
+      DestinationStore source,
+      Position position,
+      MessageReference message,
+      Subscription consumer,
+      Throwable cause,
+      BooleanSupplier send) {
+    MessageId id = message.getMessageId();
+    Optional<Bytes> subscription = Origin.of(source.getDestination(), consumer).subscription();
+    Runnable retry = () -> refused.add(source, position, message, consumer, cause);
+    StoredOriginal original = new StoredOriginal(source, id, position, subscription, retry);
+    DeadLetterSends sends = new DeadLetterSends(message, consumer, original);
+    boolean sent = false;
+    try {
+      if (!original.claim()) {
+        sends.ended(null);
+      } else if (original.isSettled()) {
+        sends.ended(null);
+        // A subscription can also reject what it was given from a recovery policy or a log.
+        sent = !message.isExpired() && sends.during(send);
+      } else {
+        sent = sends.during(send);
+        if (sends.isOpen() && sends.isEmpty()) { // discarded on purpose
+          sends.ended(null);
+          return sent;
+        } else if (sends.isOpen()) {
+          source.acks().replace(sends);
+        }
+      }
+    } catch (IOException e) {
+      LOG.warn("Cannot dead-letter {}, so it stays in {}", id, source.getDestination(), e);
+      sends.ended(e);
+    } catch (RuntimeException | Error e) { // the broker does not get to its removal
+      sends.ended(e);
+      throw e;
+    }
+    DeadLetterSends.expectRemoval(original);
+    return sent;
+  }
+
+  /**
+   * Whether other copies stand for a message that expired before its dispatch. It is stored all the
+   * same if it is a resend, or from a topic's slow transaction. A virtual topic has forwarded it.
+   */
+  private boolean hasOtherCopies(DestinationStore source, MessageReference message)
+      throws IOException {
+    if (message.getRegionDestination() instanceof Topic topic && onlyForwards(topic)) {
+      return true;
+    }
+    MessageIdentity identity = JmsMessages.identity(message.getMessageId());
+    return source != null
+        && !source.isRemoved()
+        && source
+            .gate()
+            .call(store -> store.locate(source.storeDestination(), identity))
+            .isPresent();
+  }
+
+  private boolean onlyForwards(Topic topic) {
+    ActiveMQDestination name = topic.getActiveMQDestination();
+    return topic.getDurableTopicSubs().isEmpty()
+        && getDestinationMap(name).get(name) instanceof DestinationFilter filter
+        && filter.getAdaptor(VirtualTopicInterceptor.class) != null;
+  }
+
+  /** Returns null for a message that no store of the adapter can have. */
+  private static DestinationStore storeOf(MessageReference message) {
+    MessageStore store =
+        message.isPersistent() && message.getRegionDestination() instanceof Destination region
+            ? region.getMessageStore()
+            : null;
+    if (store instanceof ProxyTopicMessageStore logged) {
+      store = logged.getDelegate();
+    }
+    return store instanceof DestinationStore own ? own : null;
+  }
+
+  @Override
+  public void send(ProducerBrokerExchange producer, Message message) throws Exception {
+    if (!DeadLetterSends.isUnderWay()) {
+      super.send(producer, message);
+      return;
+    }
+    try (InternalSend send = InternalSend.begin()) {
+      super.send(send.follow(producer), message);
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package io.levee.activemq.destination;
+
+import io.levee.activemq.limit.DeadLetterSends;
+import io.levee.activemq.schema.codec.MessageKey;
+import io.levee.store.Bytes;
+import io.levee.store.MessageStore;
+import io.levee.store.Position;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+import io.levee.store.StoreTransaction;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.activemq.command.MessageAck;
+import org.apache.activemq.command.MessageId;
+
+/** The copy in a queue or a durable subscription that a dead letter replaces. */
+final class StoredOriginal implements DeadLetterSends.Original {
+
+  /** A topic's message in one subscription. */
+  record Pending(Bytes subscription, long sequence) {}
+
+  private final DestinationStore source;
+  private final MessageKey key;
+  private final Position position;
+  private final Pending pending; // null in a queue
+  private final Runnable whenRefused;
+  private final CompletableFuture<Throwable> refusal = new CompletableFuture<>(); // null: none
+  private boolean claimed;
+
+  /**
+   * @param whenRefused runs if the copy stays in the store although the broker has dropped it
+   */
+  StoredOriginal(
+      DestinationStore source,
+      MessageId id,
+      Position position,
+      Optional<Bytes> subscription,
+      Runnable whenRefused) {
+    this.source = source;
+    this.key = new MessageKey(source.getDestination(), id);
+    this.position = position;
+    this.pending = subscription.map(name -> new Pending(name, position.sequence())).orElse(null);
+    this.whenRefused = whenRefused;
+  }
+
+  /**
+   * Returns false if another dead letter is on its way to replace this copy. The store itself
+   * refuses to consume a queue's message twice, but accepts a repeated settlement.
+   */
+  boolean claim() {
+    claimed = pending != null && source.acks().beingReplaced().add(pending);
+    return claimed || pending == null;
+  }
+
+  /** Whether a subscription has settled it. Does not wait for commits, which would end a batch. */
+  boolean isSettled() throws IOException {
+    return pending != null
+        && !source
+            .gate()
+            .call(
+                store ->
+                    store
+                        .subscriptions()
+                        .isPending(
+                            source.storeDestination(), pending.subscription(), pending.sequence()));
+  }
+
+  @Override
+  public MessageKey key() {
+    return key;
+  }
+
+  @Override
+  public void write(StoreTransaction transaction) {
+    if (pending == null) {
+      transaction.consume(position);
+    } else {
+      transaction.settle(source.storeDestination(), pending.subscription(), pending.sequence());
+    }
+  }
+
+  @Override
+  public void ended(Throwable failure) {
+    if (claimed) {
+      source.acks().beingReplaced().remove(pending);
+    }
+    boolean gone = failure instanceof StoreException e && e.code() == Code.MESSAGE_GONE;
+    refusal.complete(gone ? null : failure);
+  }
+
+  /** A consumer waits for the commit if it asked to, or if the disk may refuse it. */
+  @Override
+  public void acknowledged(MessageAck ack) throws IOException {
+    boolean byConsumer = ack != null && ack.getConsumerId() != null;
+    if (byConsumer && (ack.isResponseRequired() || !source.session().room().isThere())) {
+      source.acks().writeDropped();
+    } else if (!byConsumer || !refusal.isDone()) {
+      CompletableFuture<?> unused =
+          refusal.thenAccept(failure -> Optional.ofNullable(failure).ifPresent(this::refused));
+      return;
+    }
+    Throwable failure = refusal.join();
+    if (failure != null) {
+      source.gate().reportIfFailed();
+      throw new IOException(
+          ack.getLastMessageId()
+              + " was not removed because its dead-letter queue refused it. See the broker's log.",
+          failure);
+    }
+    if (ack.isResponseRequired()) {
+      source.gate().run(MessageStore::flush);
+    }
+  }
+
+  /** A subscription finds the message again by itself, when it is scanned or activated. */
+  private void refused(Throwable failure) {
+    if (pending == null) {
+      whenRefused.run();
+    }
+  }
+}

@@ -1,0 +1,444 @@
+package io.levee.activemq.destination;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.activemq.PowerCutCase;
+import io.levee.activemq.TopicLogPlugin;
+import io.levee.activemq.TopicLogPolicy;
+import io.levee.store.Bytes;
+import io.levee.store.Destination;
+import io.levee.store.DestinationInfo;
+import io.levee.store.MessageStore;
+import io.levee.store.PageRequest;
+import io.levee.store.StoredMessage;
+import io.levee.store.topic.Seek;
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.activemq.ActiveMQConnection;
+import org.apache.activemq.broker.BrokerPlugin;
+import org.apache.activemq.broker.BrokerPluginSupport;
+import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.policy.DeadLetterStrategy;
+import org.apache.activemq.broker.region.policy.DiscardingDeadLetterStrategy;
+import org.apache.activemq.broker.region.policy.IndividualDeadLetterStrategy;
+import org.apache.activemq.broker.region.policy.PolicyEntry;
+import org.apache.activemq.broker.region.policy.SharedDeadLetterStrategy;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.ActiveMQMessage;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.ActiveMQTopic;
+import org.apache.activemq.plugin.DiscardingDLQBrokerPlugin;
+import org.apache.activemq.util.ByteSequenceData;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Each copy of a message is in its source or is a dead letter, after a crash at any write. */
+final class DeadLetterCopiesTest extends PowerCutCase {
+
+  private static final ActiveMQQueue DLQ = new ActiveMQQueue("ActiveMQ.DLQ");
+  private static final ActiveMQTopic EVENTS = new ActiveMQTopic("events");
+  private static final ActiveMQTopic VIRTUAL = new ActiveMQTopic("VirtualTopic.orders");
+  private static final ActiveMQQueue A = new ActiveMQQueue("Consumer.a.VirtualTopic.orders");
+  private static final ActiveMQQueue B = new ActiveMQQueue("Consumer.b.VirtualTopic.orders");
+  private static final long SHORT_MILLIS = 400;
+
+  enum Fate {
+    REJECTED,
+    EXPIRED_IN_SCAN,
+    EXPIRED_AT_DISPATCH,
+    EXPIRED_IN_CLIENT
+  }
+
+  private final List<PolicyEntry> policies =
+      List.of(policy(new ActiveMQQueue(">")), policy(new ActiveMQTopic(">")));
+  private volatile boolean refusing;
+  private Session session;
+  private int firstWrite;
+
+  @BeforeEach
+  void configure() {
+    recordWrites();
+    policies.forEach(each -> each.setExpireMessagesPeriod(0));
+  }
+
+  @ParameterizedTest
+  @EnumSource(Fate.class)
+  void everyCopyInQueuesAndSubscriptionsBecomesOneDeadLetter(Fate fate) throws Exception {
+    if (fate == Fate.EXPIRED_IN_SCAN) {
+      policies.forEach(each -> each.setExpireMessagesPeriod(50));
+    }
+    begin();
+    List<MessageConsumer> consumers = consumers();
+    if (fate != Fate.EXPIRED_IN_CLIENT) {
+      close(consumers);
+    }
+    long timeToLive = fate == Fate.REJECTED ? 0 : SHORT_MILLIS;
+    sendAll(new ActiveMQTopic("VirtualTopic.orders,events,queue://orders"), 3, timeToLive);
+    awaitExpiry(timeToLive);
+
+    switch (fate) {
+      case REJECTED -> {
+        for (MessageConsumer consumer : consumers()) {
+          reject(consumer, 3);
+        }
+      }
+      case EXPIRED_AT_DISPATCH, EXPIRED_IN_CLIENT -> {
+        List<MessageConsumer> late = fate == Fate.EXPIRED_IN_CLIENT ? consumers : consumers();
+        until(
+            () -> {
+              for (MessageConsumer consumer : late) {
+                assertThat(consumer.receiveNoWait()).isNull();
+              }
+              return size(DLQ) == 15;
+            });
+      }
+      case EXPIRED_IN_SCAN -> {}
+    }
+
+    until(() -> size(DLQ) == 15);
+    assertEachWriteKeeps(texts(3, 5));
+    assertThat(drain(broker, DLQ)).containsExactlyInAnyOrderElementsOf(texts(3, 5));
+  }
+
+  @Test
+  void subscriptionsThatShareAnIndividualQueueEachGetADeadLetter() throws Exception {
+    begin(new IndividualDeadLetterStrategy());
+    List<MessageConsumer> subscribers = consumers().subList(3, 5);
+    sendAll(EVENTS, 2, 0);
+    for (MessageConsumer subscriber : subscribers) {
+      reject(subscriber, 2);
+    }
+
+    ActiveMQQueue own = new ActiveMQQueue("ActiveMQ.DLQ.Topic.events");
+    until(() -> size(own) == 4);
+    assertEachWriteKeeps(texts(2, 2));
+    assertThat(drain(broker, own)).containsExactlyInAnyOrderElementsOf(texts(2, 2));
+  }
+
+  @Test
+  void aMessageThatArrivesExpiredIsADeadLetterOfEachQueueAndItsResendIsNone() throws Exception {
+    begin();
+    close(consumers());
+    ActiveMQMessage late = (ActiveMQMessage) session.createTextMessage("late");
+    session.createProducer(new ActiveMQTopic("nowhere")).send(late);
+    session.commit();
+    late.setTransactionId(null);
+    late.setProducerId(late.getMessageId().getProducerId());
+    late.setDestination(VIRTUAL);
+    late.setExpiration(1);
+
+    late.getConnection().syncSendPacket(late);
+    late.getConnection().syncSendPacket(late);
+
+    assertThat(drain(broker, DLQ)).containsExactly("late", "late");
+  }
+
+  @Test
+  void aMessageThatFailsAgainAfterARetryIsADeadLetterAgain() throws Exception {
+    begin();
+    sendAll(QUEUE, 1, 0);
+    MessageConsumer consumer = session.createConsumer(QUEUE);
+    reject(consumer, 1);
+    until(() -> size(DLQ) == 1);
+    consumer.close();
+    Queue dead = (Queue) broker.getDestination(DLQ);
+    assertThat(dead.retryMessages(broker.getAdminConnectionContext(), 1)).isEqualTo(1);
+
+    restartSession();
+    reject(session.createConsumer(QUEUE), 1);
+
+    until(() -> size(DLQ) == 1);
+    assertThat(drain(broker, DLQ)).containsExactly("m0");
+  }
+
+  @Test
+  void whatTheDeadLetterQueuesConsumerRejectsGoesToItsEnd() throws Exception {
+    begin();
+    sendAll(QUEUE, 2, 0);
+    reject(session.createConsumer(QUEUE), 2);
+    until(() -> size(DLQ) == 2);
+
+    restartSession();
+    try (MessageConsumer consumer = session.createConsumer(DLQ)) {
+      reject(consumer, 1);
+      until(
+          () ->
+              broker.getDestination(DLQ).getDestinationStatistics().getEnqueues().getCount() == 3);
+    }
+    session.close();
+
+    assertEachWriteKeeps(texts(2, 1));
+    assertThat(broker.getDestination(DLQ).browse())
+        .allMatch(letter -> QUEUE.equals(letter.getOriginalDestination()));
+    assertThat(drain(broker, DLQ)).containsExactly("m1", "m0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTopicGetsItsDeadLetterInTheSameCommit(boolean logged) throws Exception {
+    ActiveMQTopic dead = new ActiveMQTopic("dead");
+    SharedDeadLetterStrategy strategy = new SharedDeadLetterStrategy();
+    strategy.setDeadLetterQueue(dead);
+    if (logged) {
+      TopicLogPolicy policy = new TopicLogPolicy();
+      policy.setTopic("dead");
+      TopicLogPlugin plugin = new TopicLogPlugin();
+      plugin.setPolicies(List.of(policy));
+      broker.setPlugins(new BrokerPlugin[] {plugin});
+    }
+    begin(strategy);
+    List<MessageConsumer> queues = consumers().subList(0, 2);
+    MessageConsumer reader =
+        logged
+            ? session().createConsumer(dead)
+            : connect()
+                .createSession(Session.CLIENT_ACKNOWLEDGE)
+                .createDurableSubscriber(dead, "d");
+    sendAll(VIRTUAL, 1, 0);
+
+    for (MessageConsumer consumer : queues) {
+      reject(consumer, 1);
+      assertThat(reader.receive(60_000).getBody(String.class)).isEqualTo("m0");
+    }
+
+    assertEachWriteKeeps(texts(1, 2));
+  }
+
+  @Test
+  void expiredMessagesShareCommits() throws Exception {
+    begin();
+    sendAll(QUEUE, 300, 0);
+    Queue queue = (Queue) broker.getDestination(QUEUE);
+    for (org.apache.activemq.command.Message cached : queue.browse()) {
+      cached.setExpiration(1);
+    }
+
+    assertThat(queue.browse()).isEmpty();
+
+    until(() -> size(DLQ) == 300);
+    assertThat(writes() - firstWrite).isLessThan(150);
+    assertThat(drain(broker, DLQ)).isEqualTo(texts(300, 1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"plug-in", "disk", "destination limit"})
+  void aRefusedDeadLetterLeavesItsOriginalAndFollowsLater(String refuser) throws Exception {
+    broker.setPlugins(new BrokerPlugin[] {new RefusingPlugin()});
+    begin();
+    close(consumers());
+    sendAll(VIRTUAL, 2, SHORT_MILLIS);
+    awaitExpiry(SHORT_MILLIS);
+    refusing = refuser.equals("plug-in");
+    if (refuser.equals("disk")) {
+      broker.getDestination(DLQ);
+      setDiskFull(true);
+    }
+    policies.get(0).setMaxDestinations(refuser.equals("destination limit") ? 1 : -1);
+
+    assertThat(broker.getDestination(A).browse()).isEmpty();
+    assertThat(broker.getDestination(A).getMessageStore().getMessageCount()).isEqualTo(2);
+    refusing = false;
+    setDiskFull(false);
+    policies.get(0).setMaxDestinations(-1);
+    assertThat(broker.getDestination(B).browse()).isEmpty();
+
+    until(() -> size(DLQ) == 4);
+    assertEachWriteKeeps(texts(2, 2));
+    assertThat(drain(broker, DLQ)).containsExactlyInAnyOrderElementsOf(texts(2, 2));
+  }
+
+  @Test
+  void aRejectedMessageIsRedeliveredIfItsDeadLetterIsRefused() throws Exception {
+    broker.setPlugins(new BrokerPlugin[] {new RefusingPlugin()});
+    begin();
+    sendAll(QUEUE, 1, 0);
+    refusing = true;
+
+    try (MessageConsumer consumer = session.createConsumer(QUEUE)) {
+      reject(consumer, 1);
+      until(() -> log.has("Caught an exception sending to DLQ"));
+    }
+
+    assertThat(drain()).containsExactly("m0");
+    assertThat(drain(broker, DLQ)).isEmpty();
+  }
+
+  @Test
+  void aMessageWithUnreadablePropertiesIsKeptAsADeadLetter() throws Exception {
+    begin();
+    ActiveMQMessage malformed = (ActiveMQMessage) session.createTextMessage("m0");
+    malformed.setStringProperty("region", "eu");
+    malformed.beforeMarshall(null);
+    ByteSequenceData.writeIntBig(malformed.getMarshalledProperties(), 1 << 20);
+    session.createProducer(QUEUE).send(malformed, DeliveryMode.PERSISTENT, 4, SHORT_MILLIS);
+    session.commit();
+    firstWrite = writes();
+
+    session.createConsumer(QUEUE, "region = 'eu'"); // ActiveMQ 6.3 discards it here
+    until(() -> broker.getDestination(QUEUE).browse().length == 0 && size(DLQ) == 1);
+
+    assertEachWriteKeeps(texts(1, 1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"processExpired", "strategy", "plug-in"})
+  void whatIsDiscardedOnPurposeIsRemoved(String way) throws Exception {
+    SharedDeadLetterStrategy strategy =
+        way.equals("strategy")
+            ? new DiscardingDeadLetterStrategy()
+            : new SharedDeadLetterStrategy();
+    strategy.setProcessExpired(!way.equals("processExpired"));
+    if (way.equals("plug-in")) {
+      broker.setPlugins(new BrokerPlugin[] {new DiscardingDLQBrokerPlugin()});
+    }
+    begin(strategy);
+    sendAll(QUEUE, 2, 0);
+    for (org.apache.activemq.command.Message cached : broker.getDestination(QUEUE).browse()) {
+      cached.setExpiration(1);
+    }
+
+    assertThat(broker.getDestination(QUEUE).browse()).isEmpty();
+
+    assertThat(broker.getDestination(QUEUE).getMessageStore().getMessageCount()).isZero();
+    afterEachWrite(writes(), store -> assertThat(copies(store)).isEmpty());
+  }
+
+  private final class RefusingPlugin extends BrokerPluginSupport {
+    @Override
+    public void send(ProducerBrokerExchange producer, org.apache.activemq.command.Message message)
+        throws Exception {
+      if (refusing && DLQ.equals(message.getDestination())) {
+        throw new SecurityException("Not authorized to write to " + DLQ);
+      }
+      super.send(producer, message);
+    }
+  }
+
+  private void begin(DeadLetterStrategy strategy) throws Exception {
+    policies.forEach(each -> each.setDeadLetterStrategy(strategy));
+    begin();
+  }
+
+  private void begin() throws Exception {
+    startOnSimulatedDisk();
+    restartSession();
+  }
+
+  private void restartSession() throws JMSException {
+    ActiveMQConnection connection = connect();
+    connection.getRedeliveryPolicy().setMaximumRedeliveries(0);
+    session = connection.createSession(Session.SESSION_TRANSACTED);
+  }
+
+  /** Three queues, and then two durable subscriptions. */
+  private List<MessageConsumer> consumers() throws JMSException {
+    return List.of(
+        session.createConsumer(A),
+        session.createConsumer(B),
+        session.createConsumer(QUEUE),
+        session.createDurableSubscriber(EVENTS, "one"),
+        session.createDurableSubscriber(EVENTS, "two"));
+  }
+
+  private static void close(List<MessageConsumer> consumers) throws JMSException {
+    for (MessageConsumer consumer : consumers) {
+      consumer.close();
+    }
+  }
+
+  /** Expiry can begin with the commit, so the checks begin with the first write that has all. */
+  private void sendAll(ActiveMQDestination to, int count, long timeToLive) throws Exception {
+    MessageProducer producer = session.createProducer(to);
+    for (String text : texts(count, 1)) {
+      producer.send(
+          session.createTextMessage(text),
+          DeliveryMode.PERSISTENT,
+          Message.DEFAULT_PRIORITY,
+          timeToLive);
+    }
+    session.commit();
+    firstWrite = writes();
+  }
+
+  private static void awaitExpiry(long timeToLive) {
+    long expiry = System.currentTimeMillis() + timeToLive;
+    until(() -> System.currentTimeMillis() > expiry);
+  }
+
+  private void reject(MessageConsumer consumer, int count) throws JMSException {
+    for (int i = 0; i < count; i++) {
+      assertThat(consumer.receive(60_000)).isNotNull();
+      session.rollback();
+    }
+  }
+
+  private long size(ActiveMQQueue queue) throws Exception {
+    var known = broker.getRegionBroker().getDestinationMap().get(queue);
+    return known == null ? 0 : known.getDestinationStatistics().getMessages().getCount();
+  }
+
+  private static List<String> texts(int count, int copies) {
+    return IntStream.range(0, count)
+        .mapToObj(number -> Collections.nCopies(copies, "m" + number))
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private void assertEachWriteKeeps(List<String> expected) {
+    afterEachWrite(
+        firstWrite,
+        store -> assertThat(copies(store)).containsExactlyInAnyOrderElementsOf(expected));
+  }
+
+  /** The text of each copy in any queue, subscription or log topic. */
+  private static List<String> copies(MessageStore store) {
+    List<StoredMessage> found = new ArrayList<>();
+    PageRequest all = PageRequest.first(1_000);
+    for (DestinationInfo info : store.destinations()) {
+      Destination name = info.destination();
+      if (name.equals(Destination.topic(name.name()))) {
+        store
+            .subscriptions()
+            .list(name)
+            .forEach(
+                each -> found.addAll(store.subscriptions().browse(name, each.name(), all).items()));
+      } else {
+        for (int lane = 0; lane < info.options().lanes(); lane++) {
+          found.addAll(store.browse(name, all.inLane(lane)).items());
+        }
+      }
+    }
+    List<String> texts = new ArrayList<>();
+    found.forEach(message -> texts.add(text(message.body().orElseThrow())));
+    store
+        .topics()
+        .list()
+        .forEach(
+            log ->
+                store
+                    .topics()
+                    .get(log.name())
+                    .read(Seek.beginning(), 1_000)
+                    .messages()
+                    .forEach(each -> texts.add(text(each.message().value()))));
+    return texts;
+  }
+
+  /** A text message's content starts with its length. */
+  private static String text(Bytes content) {
+    return new String(content.toArray(), 4, content.size() - 4, UTF_8);
+  }
+}
