@@ -138,6 +138,8 @@ public final class BrokerEditor implements Editor {
         client.requireWaiting();
         end(edit, branch.id().toString());
       }
+    } else if (first instanceof Subject.Damaged) {
+      new SkipEditor(service.getBroker(), stores).apply(edits, client);
     } else if (first instanceof Subject.Scheduled job) {
       client.requireWaiting();
       removeJobs(job.scheduler(), edits, client);
@@ -188,7 +190,7 @@ public final class BrokerEditor implements Editor {
     Destination region = store == null ? null : region(broker, store.storeDestination());
     boolean purge = edits.get(0).subject() instanceof Subject.Whole;
     if (region instanceof Queue queue && store instanceof QueueStoreAdapter own) {
-      QueueEditor editor = new QueueEditor(broker, handle.opened(), queue, own, client);
+      QueueEditor editor = new QueueEditor(broker, queue, own, client);
       if (edits.get(0).operation().action() == Operation.Action.COUNT) {
         if (queue instanceof EditableQueue editable) {
           edits.get(0).found(editable.countUnstored());

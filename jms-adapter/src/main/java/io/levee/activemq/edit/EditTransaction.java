@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -51,9 +52,9 @@ final class EditTransaction implements AutoCloseable {
     /** Nothing, as in a stopped store. The target has to store it. */
     DIRECT,
     /** The plug-ins. A virtual destination would give other queues the message again. */
-    PLUGINS,
+    RETRY,
     /** All that a producer's message passes. */
-    PLUGINS_AND_FORWARDING
+    FORWARDED
   }
 
   /**
@@ -94,8 +95,13 @@ final class EditTransaction implements AutoCloseable {
     source.acknowledge(context, null, ack, message);
   }
 
-  /** Sends a copy, and returns false if the broker would drop it. */
-  boolean resend(Message original, ActiveMQDestination name) throws Exception {
+  /** Sends a copy, or returns why it would not reach its reader. */
+  Optional<String> resend(Message original, ActiveMQDestination name) throws Exception {
+    Optional<String> obstacle =
+        route == Route.RETRY ? copies.whyNotRetry(original) : copies.whyNotMove(original, name);
+    if (obstacle.isPresent()) {
+      return obstacle;
+    }
     Target target = target(name);
     Message copy = original.copy();
     Origin origin = Origin.of(source.getActiveMQDestination());
@@ -115,7 +121,7 @@ final class EditTransaction implements AutoCloseable {
     try {
       send(target, copy);
       accepted = follow(copy, target, transaction.copiesAfter(steps), sends);
-      return accepted;
+      return accepted ? Optional.empty() : Optional.of("the broker would not store it in " + name);
     } finally {
       spoiled |= !accepted && (transaction.countCopies() > steps || transaction.isRollbackOnly());
     }
@@ -146,7 +152,7 @@ final class EditTransaction implements AutoCloseable {
     Broker broker = context.getBroker();
     Destination outermost = broker.addDestination(context, name, false);
     Destination region = BrokerEditor.unwrap(outermost);
-    if (route == Route.PLUGINS_AND_FORWARDING) {
+    if (route == Route.FORWARDED) {
       return new Target(region, producer, FanOutFilter.forwards(outermost));
     }
     producer.setMutable(false); // so the broker does not look the destination up

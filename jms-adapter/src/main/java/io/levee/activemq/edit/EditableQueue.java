@@ -7,6 +7,7 @@ import io.levee.activemq.reflect.CursorMembers;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.Origin;
 import io.levee.leveldb.edit.Subject;
+import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -74,7 +75,7 @@ final class EditableQueue extends BudgetedQueue {
       throws Exception {
     return destination.equals(to)
         ? 0
-        : new QueueWalk(this, context, filter, max).move(Route.PLUGINS_AND_FORWARDING, any -> to);
+        : new QueueWalk(this, context, filter, max).move(Route.FORWARDED, any -> to);
   }
 
   @Override
@@ -97,7 +98,7 @@ final class EditableQueue extends BudgetedQueue {
           return origin != null && !origin.equals(destination) && filter.evaluate(same, message);
         };
     return new QueueWalk(this, context, withOrigin, max)
-        .move(Route.PLUGINS, Message::getOriginalDestination);
+        .move(Route.RETRY, Message::getOriginalDestination);
   }
 
   /** This is how JMX retries one message. */
@@ -106,9 +107,14 @@ final class EditableQueue extends BudgetedQueue {
       ConnectionContext context, QueueMessageReference message, ActiveMQDestination to)
       throws Exception {
     String id = message.getMessageId().toString();
-    return to.equals(message.getMessage().getOriginalDestination())
-        ? retry(context, createMessageIdFilter(id), 1) > 0
-        : moveMessageTo(context, id, to);
+    if (!to.equals(message.getMessage().getOriginalDestination())) {
+      return moveMessageTo(context, id, to);
+    }
+    Optional<String> obstacle = new MessageCopies(stored.gate()).whyNotRetry(message.getMessage());
+    if (obstacle.isPresent()) {
+      throw new JMSException("Cannot retry %s: %s.".formatted(id, obstacle.get()));
+    }
+    return retry(context, createMessageIdFilter(id), 1) > 0;
   }
 
   @Override

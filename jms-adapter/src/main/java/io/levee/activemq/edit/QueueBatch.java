@@ -30,7 +30,7 @@ final class QueueBatch {
     UNTRIED,
     DONE,
     EXPIRED,
-    /** The broker would have discarded the copy. */
+    /** The copy would not have arrived, for the {@link Item#reason}. */
     DROPPED,
     REFUSED,
     /** A consumer has it, or it is no longer where it was found. */
@@ -42,6 +42,7 @@ final class QueueBatch {
     final Message message;
     final Optional<ActiveMQDestination> target;
     Outcome outcome = Outcome.UNTRIED;
+    String reason;
     Exception refusal;
 
     /** Whether it is removed although a consumer has it. */
@@ -73,8 +74,8 @@ final class QueueBatch {
   }
 
   /**
-   * Sets the outcome of each item. Their ids must differ. JMX can only throw a refusal, so on its
-   * routes the later items are not tried.
+   * Sets the outcome of each item. Their ids must differ. A move through JMX ends at a refusal, and
+   * the later items are not tried.
    *
    * @param part the part of the queue's cursor in which they were found, if any
    * @param evenDispatched whether to remove messages that consumers have. They may still process
@@ -114,7 +115,13 @@ final class QueueBatch {
       try {
         if (item.target.isPresent() && item.message.isExpired()) {
           item.outcome = Outcome.EXPIRED;
-        } else if (item.target.isEmpty() || transaction.resend(item.message, item.target.get())) {
+          continue;
+        }
+        item.reason =
+            item.target.isEmpty()
+                ? null
+                : transaction.resend(item.message, item.target.get()).orElse(null);
+        if (item.reason == null) {
           sent.add(item);
         } else {
           item.outcome = Outcome.DROPPED;
@@ -123,7 +130,7 @@ final class QueueBatch {
         requireRoom(List.of(item));
         item.outcome = Outcome.REFUSED;
         item.refusal = e;
-        if (route != Route.DIRECT) {
+        if (route == Route.FORWARDED) {
           break;
         }
       }

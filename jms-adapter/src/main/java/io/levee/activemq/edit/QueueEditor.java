@@ -5,7 +5,6 @@ import io.levee.activemq.edit.EditTransaction.Route;
 import io.levee.activemq.edit.QueueBatch.Item;
 import io.levee.activemq.edit.QueueBatch.Outcome;
 import io.levee.activemq.queue.QueueStoreAdapter;
-import io.levee.activemq.registry.BrokerStores;
 import io.levee.leveldb.edit.Edit;
 import io.levee.leveldb.edit.Editor;
 import io.levee.leveldb.edit.Operation;
@@ -35,19 +34,12 @@ import org.apache.activemq.util.BrokerSupport;
 final class QueueEditor {
 
   private final Broker broker;
-  private final BrokerStores stores;
   private final Queue queue;
   private final QueueStoreAdapter store;
   private final Editor.Client client;
 
-  QueueEditor(
-      Broker broker,
-      BrokerStores stores,
-      Queue queue,
-      QueueStoreAdapter store,
-      Editor.Client client) {
+  QueueEditor(Broker broker, Queue queue, QueueStoreAdapter store, Editor.Client client) {
     this.broker = broker;
-    this.stores = stores;
     this.queue = queue;
     this.store = store;
     this.client = client;
@@ -76,7 +68,7 @@ final class QueueEditor {
   }
 
   private void load(Edit edit, StoredMessage stored, Map<Item, Edit> items) throws IOException {
-    Optional<Message> message = stores.messages().toJms(stored);
+    Optional<Message> message = store.toJms(stored);
     Optional<Destination> target = edit.operation().target();
     if (message.isEmpty()) {
       edit.leave(Edit.GONE);
@@ -170,7 +162,7 @@ final class QueueEditor {
               && scan.current().position().sequence() <= lastSequence;
       if (more) {
         StoredMessage stored = scan.current();
-        stores.messages().toJms(stored).ifPresent(it -> items.add(new Item(it, Optional.empty())));
+        store.toJms(stored).ifPresent(it -> items.add(new Item(it, Optional.empty())));
         bytes += stored.countedBytes();
       }
       if (!more || items.size() >= QueueBatch.MAX_MESSAGES || bytes >= QueueBatch.MAX_BYTES) {
@@ -197,7 +189,7 @@ final class QueueEditor {
       switch (item.outcome) {
         case DONE -> edit.count(1);
         case EXPIRED -> edit.leave("expired, so the target would not accept it");
-        case DROPPED -> edit.leave("the broker would not store it in " + target);
+        case DROPPED -> edit.leave(item.reason);
         case REFUSED ->
             edit.leave(target + " has refused it: " + BrokerEditor.reason(item.refusal));
         default -> edit.leave(whyMissed(item.message));

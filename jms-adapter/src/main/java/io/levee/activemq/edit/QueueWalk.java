@@ -60,6 +60,12 @@ final class QueueWalk {
   private int done;
   private int dispatched;
   private int dropped;
+  private String whyDropped;
+
+  /** A retry has many targets, so it goes on after a refusal, and throws the first at its end. */
+  private Exception refusal;
+
+  private boolean endsAtRefusal;
 
   /** There is no limit unless {@code max} is positive. */
   QueueWalk(
@@ -88,6 +94,7 @@ final class QueueWalk {
   int move(Route route, Function<Message, ActiveMQDestination> to) throws Exception {
     batches = new QueueBatch(queue, store, context, route, () -> {});
     target = to;
+    endsAtRefusal = route != Route.RETRY;
     walk();
     if (dispatched > 0) {
       LOG.warn(
@@ -98,10 +105,13 @@ final class QueueWalk {
     }
     if (dropped > 0) {
       LOG.warn(
-          "A move has left {} messages in {}, because no queue or subscription would have received"
-              + " them. Move them to a queue.",
+          "A move has left {} messages in {}. The reason for the last: {}.",
           dropped,
-          queue.getActiveMQDestination());
+          queue.getActiveMQDestination(),
+          whyDropped);
+    }
+    if (refusal != null) {
+      throw refusal;
     }
     return done;
   }
@@ -235,24 +245,32 @@ final class QueueWalk {
       }
       for (Item item : batch) {
         MessageId id = item.message.getMessageId();
-        if (reader != null) {
-          reader.read(item.message);
-          done++;
-        } else if (item.outcome == Outcome.DONE) {
+        if (item.outcome == Outcome.DONE) {
           visited.remove(id);
           done++;
-          continue;
         } else if (item.outcome == Outcome.MISSED) {
           missed.add(id);
-          continue;
-        } else if (item.outcome == Outcome.REFUSED) {
-          throw item.refusal;
+        } else {
+          stays(item);
+          part.ifPresent(unused -> visited.add(id));
         }
-        dropped += item.outcome == Outcome.DROPPED ? 1 : 0;
-        part.ifPresent(unused -> visited.add(id));
       }
     }
     return missed;
+  }
+
+  private void stays(Item item) throws Exception {
+    if (reader != null) {
+      reader.read(item.message);
+      done++;
+    } else if (item.outcome == Outcome.DROPPED) {
+      dropped++;
+      whyDropped = item.reason;
+    } else if (item.outcome == Outcome.REFUSED && endsAtRefusal) {
+      throw item.refusal;
+    } else if (refusal == null) {
+      refusal = item.refusal;
+    }
   }
 
   private List<Item> firstBatch(List<Message> matches) {

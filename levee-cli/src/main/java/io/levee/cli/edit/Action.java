@@ -27,15 +27,13 @@ interface Action {
   /**
    * The message leaves its source, or stops waiting.
    *
-   * @param duplicate whether the target already has it, so that it is only removed
    * @param bytes about how much it adds to the transaction
    * @param offline does it in a stopped store, if a running one would need its broker for it
    */
-  record Change(Operation operation, boolean duplicate, long bytes, Optional<Operations> offline)
-      implements Step {
+  record Change(Operation operation, long bytes, Optional<Operations> offline) implements Step {
 
     Change(Operation operation, long bytes) {
-      this(operation, false, bytes, Optional.empty());
+      this(operation, bytes, Optional.empty());
     }
   }
 

@@ -14,7 +14,6 @@ import java.util.Map;
  * @param delayed how many of them were delayed jobs or messages
  * @param retries how many of them waited for a retry
  * @param targets how many of them went to each destination
- * @param duplicates how many of them their target already had
  * @param created the targets that did not exist before
  * @param left how many selected messages stayed in the source, by reason
  * @param disconnected the consumers that had selected messages, with {@code --dispatched}
@@ -29,7 +28,6 @@ record EditReport(
     long delayed,
     long retries,
     Map<String, Long> targets,
-    long duplicates,
     List<String> created,
     Map<String, Long> left,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> disconnected,
@@ -41,8 +39,7 @@ record EditReport(
   /** The plan of a purge in one step. */
   static EditReport ofPurge(String source, long count, long delayed, long retries) {
     return new EditReport(
-        source, true, count, delayed, retries, Map.of(), 0, List.of(), Map.of(), List.of(), 0,
-        null);
+        source, true, count, delayed, retries, Map.of(), List.of(), Map.of(), List.of(), 0, null);
   }
 
   /** The same report, with the delayed messages that were not selected. */
@@ -54,7 +51,6 @@ record EditReport(
         delayed,
         retries,
         targets,
-        duplicates,
         created,
         left,
         disconnected,
@@ -71,7 +67,6 @@ record EditReport(
         delayed,
         retries,
         targets,
-        duplicates,
         created,
         left,
         disconnected,
@@ -87,7 +82,6 @@ record EditReport(
         delayed,
         retries,
         targets,
-        duplicates,
         created,
         left,
         disconnected,
@@ -115,9 +109,6 @@ record EditReport(
           String note = created.contains(target) ? " (new)" : "";
           line(out, "  " + Plural.of(count, "message") + " to " + target + note);
         });
-    if (duplicates > 0) {
-      line(out, "  " + Plural.of(duplicates, "message") + " already in the target, kept once");
-    }
     String disconnect = dryRun ? "Would disconnect " : "Disconnected ";
     disconnected.stream().limit(MAX_CONSUMERS).forEach(each -> line(out, disconnect + each + "."));
     if (disconnected.size() > MAX_CONSUMERS) {

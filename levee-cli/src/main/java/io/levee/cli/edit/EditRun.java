@@ -55,7 +55,6 @@ final class EditRun {
   private long changed;
   private long delayed;
   private long retries;
-  private long duplicates;
 
   /** Without a {@code writer} it is a dry run, which fills {@code plan}. A real run keeps to it. */
   EditRun(MessageStore store, Action action, Plan plan, Optional<EditWriter> writer) {
@@ -138,7 +137,6 @@ final class EditRun {
   private void count(Change done, Subject wait) {
     changed++;
     done.operation().target().ifPresent(target -> targets.merge(target.toString(), 1L, Long::sum));
-    duplicates += done.duplicate() ? 1 : 0;
     if (wait instanceof Subject.Retry) {
       retries++;
     } else if (wait != null) {
@@ -187,7 +185,6 @@ final class EditRun {
         delayed,
         retries,
         targets,
-        duplicates,
         List.copyOf(created),
         left,
         List.copyOf(disconnected),

@@ -122,7 +122,6 @@ final class JmsMover {
     int lane = lanes.lane(target.info(), priority, stored.position().lane());
     return new Change(
         Operation.move(found.subject().orElseThrow(), queue),
-        false,
         bytes(stored),
         Optional.of(
             tx -> {
@@ -150,7 +149,6 @@ final class JmsMover {
     }
     return new Change(
         Operation.move(found.subject().orElseThrow(), topic),
-        false,
         bytes(stored),
         Optional.of(
             tx -> {

@@ -299,6 +299,19 @@ final class JmxOperationsTest extends FaultCase {
   }
 
   @Test
+  void aRefusedRetryDoesNotHoldBackTheOthers() throws Exception {
+    fill(Backlog.MIXED).moveMatchingMessagesTo("", DEAD_LETTERS.getQueueName());
+    view(DEAD_LETTERS).setDLQ(true);
+    refused = 1;
+
+    assertThatThrownBy(view(DEAD_LETTERS)::retryMessages).hasMessageContaining("refused");
+
+    assertDelivers(DEAD_LETTERS, n -> n == 1);
+    assertDelivers(QUEUE, n -> n != 1);
+    assertNothingIsLeft();
+  }
+
+  @Test
   void aMoveIsForwardedAndARetryIsNot() throws Exception {
     CompositeQueue audited = new CompositeQueue();
     audited.setName("target");
