@@ -4,6 +4,7 @@ import io.levee.activemq.destination.DeadLetterAddresses;
 import io.levee.activemq.destination.DeadLetterFilter;
 import io.levee.activemq.destination.RedeliveryFilter;
 import io.levee.activemq.edit.Disconnects;
+import io.levee.activemq.edit.OriginalIds;
 import io.levee.activemq.edit.QueueFactory;
 import io.levee.activemq.failover.Clients;
 import io.levee.activemq.failover.InactivityTimeouts;
@@ -107,7 +108,7 @@ final class AdapterFilters {
   private static Broker abovePlugins(Broker next, StoreHandle handle, Clients clients) {
     return new Disconnects(
         new RefusalFilter(
-            new ReconnectFilter(new DeadLetterFilter(next), clients),
+            new ReconnectFilter(new OriginalIds(new DeadLetterFilter(next)), clients),
             handle.quotas()::isInstalled));
   }
 }
