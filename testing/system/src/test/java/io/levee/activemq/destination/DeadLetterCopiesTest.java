@@ -133,7 +133,7 @@ final class DeadLetterCopiesTest extends PowerCutCase {
     begin();
     close(consumers());
     ActiveMQMessage late = (ActiveMQMessage) session.createTextMessage("late");
-    session.createProducer(new ActiveMQTopic("nowhere")).send(late);
+    session.createProducer(null).send(new ActiveMQTopic("nowhere"), late);
     session.commit();
     late.setTransactionId(null);
     late.setProducerId(late.getMessageId().getProducerId());
