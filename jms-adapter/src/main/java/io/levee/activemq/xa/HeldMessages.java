@@ -75,9 +75,11 @@ public final class HeldMessages {
     next.acknowledge(exchange, ack);
     if (branch.size() > before // else the broker ignored it
         && exchange.getSubscription() instanceof PrefetchSubscription subscription) {
-      consumers
-          .computeIfAbsent(ack.getConsumerId(), id -> new Consumer(subscription))
-          .hold(ack, branch);
+      if (consumer == null || !consumer.subscription.equals(subscription)) {
+        consumer = new Consumer(subscription);
+        consumers.put(ack.getConsumerId(), consumer);
+      }
+      consumer.hold(ack, branch);
     }
   }
 

@@ -129,7 +129,7 @@ final class HeldMessagesTest extends XaBrokerCase {
   }
 
   @ParameterizedTest
-  @CsvSource({"false, false", "false, true"})
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
   void theExpiryScanSkipsIt(boolean topic, boolean restart) throws Exception {
     openConsumer(topic, 6);
     long expiry = publish(1_500, "held");
@@ -193,7 +193,7 @@ final class HeldMessagesTest extends XaBrokerCase {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true})
+  @ValueSource(booleans = {false, true})
   void jmxNeitherCopiesMovesNorRemovesIt(boolean restart) throws Exception {
     ActiveMQQueue other = new ActiveMQQueue("other");
     openConsumer(false, 6);
@@ -298,7 +298,9 @@ final class HeldMessagesTest extends XaBrokerCase {
     }
     DestinationStatistics counts = broker.getDestination(source).getDestinationStatistics();
     await().untilAsserted(() -> assertThat(counts.getInflight().getCount()).isZero());
-    assertThat(counts.getMessages().getCount()).isZero();
+    if (source.isQueue()) { // ActiveMQ does not keep this count for a topic
+      assertThat(counts.getMessages().getCount()).isZero();
+    }
     assertThat(broker.getDestination(source).getMessageStore().getMessageCount()).isZero();
   }
 
