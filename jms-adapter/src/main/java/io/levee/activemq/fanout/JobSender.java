@@ -50,9 +50,14 @@ final class JobSender extends BrokerFilter {
     Optional<FiredJob> job = FiredJob.current().filter(fired -> !fired.delivery().hasBegun());
     if (job.isEmpty()) { // a side effect of the job's message, such as a dead letter
       super.send(producer, message);
-    } else if (job.get().delivery().tryBegin(message.getDestination().getQualifiedName())) {
+    } else if (job.get().delivery().tryBegin(line(job.get(), message))) {
       send(job.get(), producer, message);
     }
+  }
+
+  /** A redelivery does not wait behind the jobs that a limit of the store holds back. */
+  private static String line(FiredJob job, Message message) {
+    return (job.isRedelivery() ? "again " : "") + message.getDestination().getQualifiedName();
   }
 
   private void send(FiredJob job, ProducerBrokerExchange producer, Message message) {
@@ -67,7 +72,8 @@ final class JobSender extends BrokerFilter {
               job.delivery().isAdmitted() ? FanOut.WhenFull.ACCEPT : FanOut.WhenFull.POSTPONE,
               job.dueAtMillis());
       job.sendIn(fanOut.transaction().getTransactionId());
-      if (!fanOut.send(getNext(), send.follow(producer), message)) {
+      Broker route = job.isRedelivery() ? new RedeliveryJobs.Route(getNext()) : getNext();
+      if (!fanOut.send(route, send.follow(producer), message)) {
         job.delivery().waitFor(fanOut.room());
       }
     } catch (ResourceAllocationException e) {

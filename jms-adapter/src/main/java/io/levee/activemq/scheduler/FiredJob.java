@@ -76,6 +76,11 @@ public final class FiredJob {
     return delivery;
   }
 
+  /** Whether the job stands for a message that a consumer has failed to process. */
+  public boolean isRedelivery() {
+    return JobBatch.isRedelivery(id);
+  }
+
   public long dueAtMillis() {
     return key.dueAtMillis();
   }
@@ -147,7 +152,7 @@ public final class FiredJob {
 
   /** Throws unless the message may be stored now. A job's last message frees its disk space. */
   public void requireRoom() throws IOException {
-    if (!belowStoreLimit) {
+    if (!belowStoreLimit && !isRedelivery()) { // its message was admitted before
       delivery.waitBriefly();
       throw new IOException(
           "The store has reached the storeUsage limit. Consume messages, or raise the limit.");

@@ -1,5 +1,7 @@
 package io.levee.activemq.scheduler;
 
+import io.levee.activemq.schema.StoredJob;
+import io.levee.store.MessageIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,24 +14,52 @@ public final class JobBatch {
     void run() throws Exception;
   }
 
-  private static final ThreadLocal<List<NewJob>> COLLECTED = new ThreadLocal<>();
+  /** Ends the id of a job that replaces a failed message. No client can choose how an id ends. */
+  private static final String REDELIVERY = ":redelivery";
 
-  private JobBatch() {}
+  private static final ThreadLocal<JobBatch> CURRENT = new ThreadLocal<>();
+
+  private final List<NewJob> jobs = new ArrayList<>(1);
+  private final boolean redelivers;
+
+  private JobBatch(boolean redelivers) {
+    this.redelivers = redelivers;
+  }
 
   /** Returns the jobs of {@code send}, one for each part of a composite name. None is stored. */
   public static List<NewJob> collect(Send send) throws Exception {
-    List<NewJob> jobs = new ArrayList<>(1);
-    COLLECTED.set(jobs);
+    return new JobBatch(false).run(send);
+  }
+
+  /** The same for jobs that replace a failed message. No limit holds them or their messages up. */
+  public static List<NewJob> collectRedeliveries(Send send) throws Exception {
+    return new JobBatch(true).run(send);
+  }
+
+  private List<NewJob> run(Send send) throws Exception {
+    CURRENT.set(this);
     try {
       send.run();
     } finally {
-      COLLECTED.remove();
+      CURRENT.remove();
     }
     return jobs;
   }
 
-  /** The jobs of the send that this thread collects, if there is one. */
-  static Optional<List<NewJob>> current() {
-    return Optional.ofNullable(COLLECTED.get());
+  /** The batch that this thread collects, if there is one. */
+  static Optional<JobBatch> current() {
+    return Optional.ofNullable(CURRENT.get());
+  }
+
+  boolean redelivers() {
+    return redelivers;
+  }
+
+  void add(JobTable table, StoredJob job, Optional<MessageIdentity> sent) {
+    jobs.add(new NewJob(table, redelivers ? job.withId(job.id() + REDELIVERY) : job, sent));
+  }
+
+  static boolean isRedelivery(String jobId) {
+    return jobId.endsWith(REDELIVERY);
   }
 }

@@ -75,11 +75,14 @@ public final class JobTable {
       StoredJob job, long dueAtMillis, Optional<MessageIdentity> sent, CommitDurability durability)
       throws IOException {
     JobKey key = newKey(dueAtMillis);
-    boolean unique = recoveredBranches.isEmpty() && keys(job.id()).isEmpty();
+    Optional<JobBatch> batch = JobBatch.current();
+    boolean unique =
+        recoveredBranches.isEmpty()
+            && batch.filter(JobBatch::redelivers).isEmpty() // it is stored under a longer id
+            && keys(job.id()).isEmpty();
     StoredJob named = unique ? job : job.withId(job.id() + ":" + key.number());
-    Optional<List<NewJob>> batch = JobBatch.current();
     if (batch.isPresent()) {
-      batch.get().add(new NewJob(this, named, sent));
+      batch.get().add(this, named, sent);
       return;
     }
     Bytes value = named.toBytes();
@@ -121,7 +124,12 @@ public final class JobTable {
             .map(value -> value.asBuffer().getLong())
             .orElse(0L);
     Bytes next = Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(times + 1).array());
-    commit(tx -> tx.put(collection, JobKey.NUMBERING, next), CommitDurability.SYNC);
+    commit(
+        tx -> {
+          tx.useWholeReserve(); // the first job may be a redelivery
+          tx.put(collection, JobKey.NUMBERING, next);
+        },
+        CommitDurability.SYNC);
     return times + 1;
   }
 

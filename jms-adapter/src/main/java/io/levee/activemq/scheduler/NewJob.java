@@ -2,11 +2,13 @@ package io.levee.activemq.scheduler;
 
 import io.levee.activemq.schema.JobKey;
 import io.levee.activemq.schema.StoredJob;
+import io.levee.store.Bytes;
 import io.levee.store.MessageIdentity;
 import io.levee.store.StoreTransaction;
 import jakarta.jms.MessageFormatException;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** A valid job that is not stored yet. Its delay starts when a transaction writes it. */
 public final class NewJob {
@@ -40,12 +42,19 @@ public final class NewJob {
 
   /** Adds the job to {@code transaction}. Call it once, and {@link #announce} after the commit. */
   public void write(StoreTransaction transaction, long nowMillis) {
+    start(nowMillis).accept(transaction);
+  }
+
+  /** In place of {@link #write}, returns a write that can be repeated in another transaction. */
+  public Consumer<StoreTransaction> start(long nowMillis) {
     StoredJob started = job.withStart(JobTimes.rounded(nowMillis));
     job = null;
     try {
       dueAtMillis = JobTimes.first(started);
       JobKey key = new JobKey(dueAtMillis, table.nextNumber());
-      table.put(transaction, key, started.id(), started.toBytes());
+      String id = started.id();
+      Bytes value = started.toBytes();
+      return transaction -> table.put(transaction, key, id, value);
     } catch (MessageFormatException | IOException e) {
       throw new IllegalStateException("Cannot store job " + started.id() + ": " + e, e);
     }

@@ -155,6 +155,9 @@ public final class StoredJobSchedulers implements JobSchedulerStore {
    */
   @Override
   public long size() {
+    if (JobBatch.current().filter(JobBatch::redelivers).isPresent()) {
+      return 0; // at jobSchedulerUsage, the broker would block the consumer's connection
+    }
     try {
       return (store.call(StoredJobSchedulers::bytes) / UNIT_BYTES + 1) * UNIT_BYTES;
     } catch (IOException e) {
