@@ -566,6 +566,15 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   }
 
   /**
+   * Returns the addresses of the destinations that a damaged message has paused, such as {@code
+   * queue://orders}. The set is absent on a standby and while the broker is stopped. {@code
+   * io.levee.micrometer.PauseMeters} publishes it.
+   */
+  public Optional<Set<String>> pausedDestinations() {
+    return handle.pausedDestinations();
+  }
+
+  /**
    * Returns the bytes stored under each of the {@link #quotaLimits}; with {@code perDestination},
    * in the fullest destination. Empty on a standby and while the adapter is stopped.
    */

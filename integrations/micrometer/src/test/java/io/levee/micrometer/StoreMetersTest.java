@@ -143,6 +143,9 @@ class StoreMetersTest {
     new StoreMeters(store).bindTo(registry);
     new ArchiveMeters(Optional::empty, Tags.empty()).bindTo(registry);
     new FlowControlMeters(Optional::empty, Tags.empty()).bindTo(registry);
+    PauseMeters pauses = new PauseMeters(() -> Optional.of(Set.of("queue://a")), Tags.empty());
+    pauses.bindTo(registry);
+    pauses.refresh();
     new QuotaMeters(Map.of("queue://orders", 1L), Map::of, Tags.empty()).bindTo(registry);
 
     assertThat(documentedMeters())

@@ -1,5 +1,6 @@
 package io.levee.spring;
 
+import io.levee.micrometer.PauseMeters;
 import io.levee.activemq.BrokerSupervisor;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.micrometer.ArchiveMeters;
@@ -65,6 +66,13 @@ final class MonitoringConfiguration {
     @ConditionalOnMissingBean
     FlowControlMeters leveeFlowControlMeters(LeveePersistenceAdapter store) {
       return new FlowControlMeters(store::flowControlReasons, Tags.empty());
+    }
+
+    @Bean
+    @ConditionalOnBean(LeveePersistenceAdapter.class)
+    @ConditionalOnMissingBean
+    PauseMeters leveePauseMeters(LeveePersistenceAdapter store) {
+      return new PauseMeters(store::pausedDestinations, Tags.empty());
     }
 
     @Bean

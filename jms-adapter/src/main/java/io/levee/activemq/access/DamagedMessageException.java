@@ -31,6 +31,11 @@ public final class DamagedMessageException extends IOException {
     return damaged().item();
   }
 
+  /** Its ordinal in the prepared branch, for a message that the branch sends. */
+  public Optional<Integer> operation() {
+    return damaged().operation();
+  }
+
   private Damaged damaged() {
     return pause.damaged();
   }

@@ -121,19 +121,28 @@ public final class PausedDestinations {
 
   private Optional<Pause> begin(Damaged damaged, Exception cause) {
     DamagedRecords records = records().orElseThrow();
-    Optional<String> address = address(damaged, records.ownerOf(damaged));
+    Optional<String> owner = records.ownerOf(damaged);
+    Optional<String> address = address(damaged, owner);
     if (address.isEmpty()) {
       return Optional.empty();
     }
+    String directory = PlainText.quote(layout.directory().toAbsolutePath().toString());
+    String effect = damaged.item().isPresent() ? "has left out a damaged job" : "is paused";
+    String remedy = "To set it aside, run: levee skip " + directory + " " + damaged.key().toHex();
+    if (damaged.operation().isPresent()) {
+      effect = "cannot commit";
+      remedy =
+          "'levee repair' saves its other messages. To give up all its work, run: levee xa rollback %s %s"
+              .formatted(directory, PlainText.quote(owner.orElse("")));
+    }
     String report =
-        "%s %s: cannot read %s (CORRUPT: %s). To set it aside, run: levee skip %s %s --online"
+        "%s %s: cannot read %s (CORRUPT: %s). %s --online"
             .formatted(
                 PlainText.of(address.get()),
-                damaged.item().isPresent() ? "has left out a damaged job" : "is paused",
+                effect,
                 records.describe(damaged),
                 PlainText.of(reason(cause)),
-                PlainText.quote(layout.directory().toAbsolutePath().toString()),
-                damaged.key().toHex());
+                remedy);
     Pause pause =
         pauses.computeIfAbsent(damaged.key(), key -> new Pause(damaged, address.get(), report));
     if (logged.add(damaged.key())) {
@@ -149,8 +158,9 @@ public final class PausedDestinations {
     if (damaged.item().isPresent()) {
       return owner.flatMap(layout.schedulerOf()).map(name -> "scheduler://" + name);
     }
+    String kind = damaged.operation().isPresent() ? "XA branch " : "log://";
     return owner
-        .map(name -> damaged.position().isPresent() ? name : "log://" + name)
+        .map(name -> damaged.position().isPresent() ? name : kind + name)
         .or(() -> Optional.of("a purged destination"));
   }
 

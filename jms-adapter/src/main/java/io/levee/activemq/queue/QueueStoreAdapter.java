@@ -288,7 +288,14 @@ public final class QueueStoreAdapter extends DestinationStore {
   }
 
   private Optional<StoredMessage> read(Position position) throws IOException {
-    return read(store -> store.read(position));
+    try {
+      return read(store -> store.read(position));
+    } catch (DamagedMessageException e) {
+      if (gate().setAsideIn(id()).contains(position)) { // while a branch held it
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 
   /**

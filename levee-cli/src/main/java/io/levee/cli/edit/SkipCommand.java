@@ -126,7 +126,7 @@ public final class SkipCommand implements Callable<Integer> {
   private static void print(Report report, PrintWriter out) {
     if (report.setAside() == 0) {
       out.println(
-          "Nothing was changed: the record is readable, gone, already set aside, or held by an in-doubt XA branch.");
+          "Nothing was changed: the record is readable, gone or already set aside, or an in-doubt XA branch must end first.");
     } else {
       out.println("Set aside " + Plural.of(report.setAside(), "damaged record") + ".");
       out.println(

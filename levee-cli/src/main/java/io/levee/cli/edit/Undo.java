@@ -1,18 +1,16 @@
 package io.levee.cli.edit;
 
+import static io.levee.store.PlainText.quote;
+
 import io.levee.cli.admin.Inspection;
 import io.levee.cli.console.Plural;
 import io.levee.leveldb.edit.ArchiveHint;
 import io.levee.leveldb.edit.EditCodec.Owner;
 import io.levee.leveldb.key.EditMark;
-import io.levee.store.PlainText;
-import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -121,27 +119,5 @@ final class Undo {
       notes.add("No archive has the " + Plural.of(nonPersistent, "non-persistent message") + ".");
     }
     return new Steps(others ? commands : List.of(), notes);
-  }
-
-  private static String quote(String word) {
-    return quote(word, File.separatorChar == '\\');
-  }
-
-  /** Any client can name a queue, so no name may become a command or reach the terminal raw. */
-  static String quote(String word, boolean windows) {
-    if (word.matches("[\\w./:-]+")) {
-      return word;
-    }
-    boolean printable = PlainText.of(word).equals(word);
-    if (windows) { // cmd and PowerShell share no escape, and PowerShell may drop the quotes
-      return printable && word.matches("[^\"%!$`&|<>^\\u201c-\\u201e]+") && !word.endsWith("\\")
-          ? '"' + word + '"'
-          : "TYPE_THE_NAME_HERE";
-    }
-    return printable
-        ? "'" + word.replace("'", "'\\''") + "'"
-        : "$'"
-            + HexFormat.of().withPrefix("\\x").formatHex(word.getBytes(StandardCharsets.UTF_8))
-            + "'";
   }
 }

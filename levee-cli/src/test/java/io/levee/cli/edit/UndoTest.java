@@ -17,7 +17,7 @@ final class UndoTest {
   @ValueSource(strings = {"a b", "it's", "$(echo x)`echo y`\\*\"", "two\nlines'", "\033[2Jé"})
   void aShellReadsThePrintedNameBack(String name) throws Exception {
     Process shell =
-        new ProcessBuilder("bash", "-c", PlainText.of("printf %s " + Undo.quote(name, false)))
+        new ProcessBuilder("bash", "-c", PlainText.of("printf %s " + PlainText.quote(name, false)))
             .start();
     assertThat(shell.getInputStream()).asString(StandardCharsets.UTF_8).isEqualTo(name);
     assertThat(shell.waitFor()).isZero();
@@ -25,8 +25,8 @@ final class UndoTest {
 
   @Test
   void windowsGetsNoNameThatCouldEndItsQuotes() {
-    assertThat(Undo.quote("C:\\my archive", true)).isEqualTo("\"C:\\my archive\"");
+    assertThat(PlainText.quote("C:\\my archive", true)).isEqualTo("\"C:\\my archive\"");
     assertThat(new String[] {"a\" & b", "%PATH%", "$(b)", "a\\", "a\nb", "a&b", "a|b", "a>b"})
-        .allMatch(name -> Undo.quote(name, true).equals("TYPE_THE_NAME_HERE"));
+        .allMatch(name -> PlainText.quote(name, true).equals("TYPE_THE_NAME_HERE"));
   }
 }

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class DamagedMessages {
 
   /** The collection with an empty item for each record that is set aside, under its key. */
-  public static final String SET_ASIDE = "levee.skipped";
+  public static final String SET_ASIDE = CorruptionErrors.SET_ASIDE;
 
   private static final Logger log = LoggerFactory.getLogger(StoreLog.NAME);
   private static final int MAX_REMEMBERED = 10_000;

@@ -63,6 +63,11 @@ public final class DamagedRecords {
       return of(KeyFamily.ITEM).map(Keys::userKeyOf);
     }
 
+    /** Its ordinal in the prepared branch, for a message that the branch sends. */
+    public Optional<Integer> operation() {
+      return of(KeyFamily.PREPARED).map(Keys::ordinalOfOperation);
+    }
+
     private Optional<byte[]> of(KeyFamily family) {
       return Optional.of(key.toArray()).filter(bytes -> bytes[0] == family.tag());
     }
@@ -113,12 +118,13 @@ public final class DamagedRecords {
         && switch (KeyFamily.of(key).orElseThrow()) {
           case ENTRY -> Keys.sequenceOf(key) != Keys.FENCE;
           case MESSAGE_PACK -> Keys.lastOfPack(key) != Keys.FENCE;
+          case PREPARED -> true;
           case ITEM -> !Keys.userKeyOf(key).isEmpty();
           default -> false;
         };
   }
 
-  /** The address of its destination, or the name of its log topic or collection. */
+  /** The address of its destination, the name of its log topic or collection, or its branch id. */
   public Optional<String> ownerOf(Damaged damaged) {
     return owner(damaged.key().toArray());
   }
@@ -138,6 +144,11 @@ public final class DamagedRecords {
               .find(id)
               .filter(view -> view.record().first() <= Keys.lastOfPack(key))
               .map(view -> view.record().name());
+      case PREPARED ->
+          visible.branchesAfter(Keys.branchOf(key) - 1).stream()
+              .findFirst()
+              .filter(branch -> branch.number() == Keys.branchOf(key))
+              .map(branch -> branch.record().id().toString());
       default -> Optional.of(visible.collections().nameOf(id)).filter(name -> !name.isEmpty());
     };
   }
@@ -158,18 +169,18 @@ public final class DamagedRecords {
         : damaged.intact() && engine.get(key).isPresent();
   }
 
-  /** The messages that a destination's counters include although they are set aside. */
+  /** The messages that a destination's counters include although they are set aside, if not held. */
   public List<Position> setAsideIn(int destinationId) {
     return skipped.setAsideIn(KeyShapes.ownedBy(KeyFamily.ENTRY, destinationId)).stream()
         .filter(key -> owner(key).isPresent() && skipped.isUnreadable(key))
         .map(Keys::positionOf)
+        .filter(position -> !isHeld(position))
         .toList();
   }
 
   /**
    * Returns the record under {@code key} and the damaged ones that directly follow it, because a
-   * bad sector holds several. Empty if it is readable, gone, set aside, or held by a prepared
-   * branch.
+   * bad sector holds several. Empty if it is readable, gone or set aside, or if a prepared branch keeps it from moving.
    */
   public List<Damaged> findFrom(Bytes key, Decoder decoder) {
     List<Damaged> found = new ArrayList<>();
@@ -204,15 +215,17 @@ public final class DamagedRecords {
   }
 
   private Optional<Damaged> examine(byte[] key, Decoder decoder) {
-    if (!isRecord(key) || owner(key).isEmpty() || skipped.isSetAside(key)) {
+    if (!isRecord(key)
+        || key[0] == KeyFamily.PREPARED.tag()
+        || owner(key).isEmpty()
+        || skipped.isSetAside(key)) {
       return Optional.empty();
     }
     Damaged damaged = new Damaged(Bytes.wrap(key), !skipped.isUnreadable(key));
     Optional<Position> position = damaged.position();
     boolean usable = damaged.intact() && position.map(at -> decodes(at, decoder)).orElse(true);
-    return usable || position.filter(this::isHeld).isPresent()
-        ? Optional.empty()
-        : Optional.of(damaged);
+    boolean unmovable = damaged.intact() && position.filter(this::isHeld).isPresent();
+    return usable || unmovable ? Optional.empty() : Optional.of(damaged);
   }
 
   private boolean isHeld(Position at) {

@@ -100,7 +100,12 @@ final class BranchCommitPlanner {
   }
 
   private static boolean remove(Held held, Position position, Draft draft) {
-    Optional<EntryOutline> outline = draft.outline(position);
+    // An unreadable message that is set aside stays, and no consumer gets it again.
+    Optional<EntryOutline> outline =
+        CorruptionErrors.isSetAside(Keys.entry(position), draft)
+            ? CorruptionErrors.readUnlessCorrupt(() -> draft.outline(position))
+                .orElse(Optional.empty())
+            : draft.outline(position);
     if (outline.isEmpty()) {
       return false;
     }

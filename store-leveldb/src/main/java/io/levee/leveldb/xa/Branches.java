@@ -1,5 +1,6 @@
 package io.levee.leveldb.xa;
 
+import io.levee.leveldb.plan.draft.CorruptionErrors;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.change.BranchImage;
@@ -202,7 +203,16 @@ public final class Branches implements DtxStore {
   private Page<BranchOperation> operations(BranchImage branch, int first, int limit) {
     List<BranchOperation> found = new ArrayList<>();
     for (int ordinal = first; ordinal < branch.record().operations(); ordinal++) {
-      Optional<BranchOperation> operation = operation(branch, ordinal);
+      int next = ordinal;
+      // Like any page, it ends before damage, and fails only if it would begin there.
+      Optional<Optional<BranchOperation>> read =
+          found.isEmpty()
+              ? Optional.of(operation(branch, next))
+              : CorruptionErrors.readUnlessCorrupt(() -> operation(branch, next));
+      if (read.isEmpty()) {
+        return new Page<>(found, true);
+      }
+      Optional<BranchOperation> operation = read.get();
       if (operation.isPresent() && found.size() == limit) {
         return new Page<>(found, true);
       }

@@ -1,265 +1,492 @@
 package io.levee.activemq;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.BrokerSetups;
+import io.levee.cli.Levee;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.Bytes;
+import io.levee.store.Destination;
+import io.levee.store.MessageStore;
+import io.levee.store.PageRequest;
+import io.levee.store.StoreTransaction;
+import io.levee.store.StoredMessage;
+import io.levee.system.Setups;
 import io.levee.system.TestBroker;
-import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
+import jakarta.jms.XAConnection;
+import jakarta.jms.XASession;
 import java.io.IOException;
-import java.net.URI;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.Collections;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.activemq.ActiveMQConnection;
-import org.apache.activemq.ActiveMQConnectionFactory;
-import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.broker.TransportConnector;
-import org.apache.activemq.broker.region.policy.PolicyEntry;
-import org.apache.activemq.broker.region.policy.PolicyMap;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+import org.apache.activemq.ActiveMQXAConnectionFactory;
+import org.apache.activemq.ScheduledMessage;
+import org.apache.activemq.broker.region.DurableTopicSubscription;
+import org.apache.activemq.broker.region.policy.VMPendingQueueMessageStoragePolicy;
+import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
-import org.apache.activemq.util.DefaultIOExceptionHandler;
+import org.apache.activemq.command.ActiveMQTopic;
+import org.apache.activemq.command.XATransactionId;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * A stored message that can no longer be read: the broker hands out what lies before it and stops,
- * instead of standing still. It passes over it only when it is told to.
- */
+/** A message that cannot be read pauses its own destination, until the logged command has run. */
 @Tag("slow")
 final class DamagedMessageTest {
 
-  /** The broker's handler ignores an {@code IOException} whose text contains "space". */
-  private static final ActiveMQQueue QUEUE = new ActiveMQQueue("workspace");
+  private static final ActiveMQQueue ORDERS = new ActiveMQQueue("orders");
+  private static final ActiveMQQueue OTHER = new ActiveMQQueue("other");
+  private static final ActiveMQTopic NEWS = new ActiveMQTopic("news");
+  private static final long WAIT_MILLIS = 60_000;
 
-  private static final int MESSAGES = 700;
-  private static final int DAMAGED = 500;
+  @TempDir private Path root;
+  private Path data;
+  private TestBroker broker;
+  private Logged log;
+  private int bodyChars = 400;
+  private final List<String> ids = new ArrayList<>();
 
-  /** What a block of a table holds at most; they can no longer be read either. */
-  private static final int IN_A_BLOCK = 4;
-
-  private static final int PAGE_MESSAGES = 200;
-
-  @TempDir private Path directory;
-
-  /** What the broker's own handler was given, before it does what it does. */
-  private static final class Watched extends DefaultIOExceptionHandler {
-    private final List<IOException> failures = new ArrayList<>();
-
-    @Override
-    public synchronized void handle(IOException failure) {
-      failures.add(failure);
-      super.handle(failure);
-    }
-
-    synchronized List<IOException> failures() {
-      return List.copyOf(failures);
-    }
+  @BeforeEach
+  void prepare() {
+    data = root.resolve("it's $(here)");
+    broker = TestBroker.levee(data);
+    log = Logged.fromNowOn();
   }
 
-  private Watched handler;
-  private boolean skip;
-  private String damagedName;
-
-  private BrokerService start(int pageMessages) throws Exception {
-    handler = new Watched(); // it stops one broker and no other after that
-    BrokerService broker = TestBroker.bareService();
-    broker.setIoExceptionHandler(handler);
-    PolicyEntry pages = new PolicyEntry();
-    pages.setMaxPageSize(pageMessages);
-    PolicyMap policies = new PolicyMap();
-    policies.setDefaultEntry(pages);
-    broker.setDestinationPolicy(policies);
-    LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
-    adapter.setSkipDamagedMessages(skip);
-    TestBroker.levee(directory).start(broker, adapter);
-    return broker;
+  @AfterEach
+  void stop() {
+    broker.close();
   }
 
-  private static Connection connect(BrokerService broker) throws Exception {
-    TransportConnector connector = broker.getTransportConnectors().get(0);
-    URI address = connector.getConnectUri();
-    ActiveMQConnectionFactory factory =
-        new ActiveMQConnectionFactory("tcp://127.0.0.1:" + address.getPort());
-    factory.setSendAcksAsync(false);
-    factory.setWatchTopicAdvisories(false);
-    factory.getPrefetchPolicy().setQueuePrefetch(1);
-    Connection connection = factory.createConnection();
-    connection.start();
-    return connection;
-  }
+  @Test
+  void aQueuePausesAtItsDamagedMessagesAndGoesOnAfterTheCommand() throws Exception {
+    broker.with(service -> Setups.defaultPolicy(service).setExpireMessagesPeriod(20)).start();
+    send(ORDERS, 0, 300);
+    send(OTHER, 1000, 1002);
+    restartWithDamage(250, 251);
 
-  /** Noise, which stands in the segment as it is. */
-  private static byte[] body(int number) {
-    byte[] body = new byte[1024];
-    new Random(number).nextBytes(body);
-    return body;
-  }
+    MessageConsumer consumer = session().createConsumer(ORDERS);
+    assertThat(receive(consumer, 250)).isEqualTo(numbers(0, 250));
+    awaitPaused("queue://orders");
+    send(ORDERS, 300, 305);
+    assertThat(drain(OTHER)).containsExactly(1000, 1001);
+    assertThat(Collections.list(session().createBrowser(ORDERS).getEnumeration())).isEmpty();
+    assertThat(consumer.receiveNoWait()).isNull();
+    assertThat(errors())
+        .singleElement()
+        .asString()
+        .contains("queue://orders is paused", "message 1/251 of queue://orders", ids.get(250));
 
-  private void sendAll() throws Exception {
-    BrokerService broker = start(PAGE_MESSAGES);
-    try (Connection connection = connect(broker)) {
-      Session session = connection.createSession(true, Session.SESSION_TRANSACTED);
-      MessageProducer producer = session.createProducer(QUEUE);
-      for (int number = 0; number < MESSAGES; number++) {
-        BytesMessage message = session.createBytesMessage();
-        message.setIntProperty("number", number);
-        message.writeBytes(body(number));
-        producer.send(message);
-        if (number == DAMAGED) {
-          damagedName =
-              "message 1/%d of %s (id %s)".formatted(number + 1, QUEUE, message.getJMSMessageID());
-        }
-      }
-      session.commit();
-    }
+    assertThat(runLoggedCommand().text()).contains("Set aside 2 damaged records");
+
+    assertThat(receive(consumer, 53)).isEqualTo(numbers(252, 305));
+    assertThat(broker.adapter().pausedDestinations()).contains(Set.of());
+    await().until(() -> size(ORDERS) == 0);
+    consumer.close();
+    send(ORDERS, 305, 306);
+    Levee.Result browsed = Levee.run("browse", store(), "orders");
+    assertThat(browsed.status()).as("%s", browsed).isZero();
+    assertThat(browsed.text()).contains(ids.get(ids.size() - 1));
+
     broker.stop();
+    broker.start();
+    assertThat(size(ORDERS)).isEqualTo(1);
+    assertThat(drain(ORDERS)).containsExactly(305);
+    assertThat(errors()).hasSize(1);
+
+    broker.stop();
+    assertThat(flip(250, "Number")).as("the damaged bytes are kept").isOne();
+    broker.start();
+    assertThat(drain(ORDERS)).as("what is readable again is delivered").containsExactly(250);
   }
 
-  /** Flips one bit of the body of one message in the segment that holds it. */
-  private void damage(int number) throws IOException {
-    byte[] wanted = body(number);
-    int damaged = 0;
-    for (Path segment : segments()) {
-      byte[] content = Files.readAllBytes(segment);
-      int at = indexOf(content, wanted);
-      if (at >= 0) {
-        content[at + wanted.length / 2] ^= 1;
-        Files.write(segment, content);
-        damaged++;
+  @Test
+  void theCommandWorksOnAStoppedStoreAndTakesNoReadableMessage() throws Exception {
+    broker.start();
+    send(ORDERS, 0, 3);
+    restartWithDamage(0);
+    assertThat(drain(ORDERS)).isEmpty();
+    awaitPaused("queue://orders");
+    broker.stop();
+
+    String damaged = loggedCommand().get(2);
+    String readable = damaged.substring(0, damaged.length() - 1) + "2";
+    assertThat(Levee.run("skip", store(), readable).status()).isEqualTo(1);
+    assertThat(Levee.run("skip", store(), "00").status()).isEqualTo(1);
+    assertThat(Levee.run("skip", store(), "1/1").status()).isEqualTo(2);
+    runLoggedCommand();
+    assertThat(Levee.run("skip", store(), damaged).status()).isEqualTo(1);
+    Levee.Result exported = Levee.run("export", store(), root.resolve("export.jsonl"));
+    assertThat(exported.status()).as("%s", exported).isZero();
+    assertThat(root.resolve("export.jsonl")).content().contains(ids.get(1), ids.get(2));
+
+    broker.start();
+    assertThat(drain(ORDERS)).containsExactly(1, 2);
+    broker.stop();
+    Levee.Result repaired = Levee.run("repair", store(), "--to", root.resolve("repaired"));
+    assertThat(repaired.text()).contains("queue://orders: 0 saved, 1 lost");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"chunk", "header"})
+  void aMessageWithAnIntactRecordMovesToAChannel(String damage) throws Exception {
+    bodyChars = damage.equals("chunk") ? 300_000 : 400;
+    broker.start();
+    send(ORDERS, 0, 3);
+    if (damage.equals("chunk")) {
+      restartWithDamage(1);
+    } else {
+      broker.stop();
+      truncateHeaderOfSecond();
+      broker.start();
+    }
+
+    MessageConsumer consumer = session().createConsumer(ORDERS);
+    assertThat(receive(consumer, 1)).containsExactly(0);
+    awaitPaused("queue://orders");
+    assertThat(errors()).singleElement().asString().contains("1/2 of queue://orders", ids.get(1));
+    runLoggedCommand();
+
+    assertThat(receive(consumer, 1)).containsExactly(2);
+    await().until(() -> size(ORDERS) == 0);
+    Levee.Result purged = Levee.run("purge", store(), "dlc://damaged", "--online", "--yes");
+    assertThat(purged.text()).as("%s", purged).contains("1 message");
+  }
+
+  private void truncateHeaderOfSecond() {
+    try (MessageStore store = LevelDbMessageStore.open(store(), StoreOptions.DEFAULT)) {
+      StoredMessage second =
+          store.browse(Destination.queue("orders"), PageRequest.first(2).inLane(1)).items().get(1);
+      StoreTransaction change = store.begin();
+      change.updateHeader(second.position(), Bytes.copyOf(second.header().toArray(), 0, 20));
+      change.commit();
+    }
+  }
+
+  @Test
+  void newMessagesDoNotOvertakeInAQueueWithAVmCursor() throws Exception {
+    broker.with(
+        service ->
+            Setups.defaultPolicy(service)
+                .setPendingQueuePolicy(new VMPendingQueueMessageStoragePolicy()));
+    broker.start();
+    send(ORDERS, 0, 3);
+    restartWithDamage(1);
+    send(ORDERS, 3, 4);
+
+    assertThat(drain(ORDERS)).containsExactly(0);
+    runLoggedCommand();
+    assertThat(receive(session().createConsumer(ORDERS), 2)).containsExactly(2, 3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyTheSubscriptionsThatWaitForItPause(boolean priorities) throws Exception {
+    broker.with(
+        service -> {
+          Setups.defaultPolicy(service).setPrioritizedMessages(priorities);
+          Setups.defaultPolicy(service).setExpireMessagesPeriod(20);
+        });
+    broker.start();
+    for (String name : List.of("slow", "offline")) {
+      subscriber(name, null).close();
+    }
+    subscriber("choosy", "number <> 2").close();
+    send(NEWS, 0, 5);
+    restartWithDamage(2);
+
+    MessageConsumer slow = subscriber("slow", null);
+    assertThat(receive(slow, 2)).containsExactly(0, 1);
+    awaitPaused("topic://news");
+    send(NEWS, 5, 6);
+    assertThat(receive(subscriber("choosy", "number <> 2"), 5)).containsExactly(0, 1, 3, 4, 5);
+    assertThat(slow.receiveNoWait()).isNull();
+    runLoggedCommand();
+
+    assertThat(receive(slow, 3)).containsExactly(3, 4, 5);
+    assertThat(receive(subscriber("offline", null), 5)).containsExactly(0, 1, 3, 4, 5);
+    assertThat(pendingSizes()).containsExactly(0, 0, 0);
+    broker.stop();
+    broker.start();
+    assertThat(pendingSizes()).containsExactly(0, 0, 0);
+    assertThat(errors()).hasSize(1);
+  }
+
+  private List<Integer> pendingSizes() throws Exception {
+    return broker.service().getDestination(NEWS).getConsumers().stream()
+        .map(each -> ((DurableTopicSubscription) each).getPendingQueueSize())
+        .toList();
+  }
+
+  @Test
+  void aReplayWaitsAtADamagedMessage() throws Exception {
+    broker.with(BrokerSetups.logTopic("news")).start();
+    send(NEWS, 0, 3);
+    restartWithDamage(1);
+
+    MessageConsumer replay = session().createConsumer(NEWS, "levee_from = 'beginning'");
+    assertThat(receive(replay, 1)).containsExactly(0);
+    awaitPaused("log://topic://news");
+    MessageConsumer live = session().createConsumer(NEWS);
+    send(NEWS, 3, 4);
+    assertThat(receive(live, 1)).containsExactly(3);
+    assertThat(replay.receiveNoWait()).isNull();
+    runLoggedCommand();
+
+    assertThat(receive(replay, 2)).containsExactly(2, 3);
+    assertThat(errors()).hasSize(1);
+  }
+
+  @Test
+  void theOtherJobsFire() throws Exception {
+    broker.with(Setups.SCHEDULER).start();
+    Session session = session();
+    for (int number = 0; number < 3; number++) {
+      Message message = message(session, number);
+      message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 3_600_000);
+      session.createProducer(ORDERS).send(message);
+    }
+    restartWithDamage(0);
+    session = session();
+    Message soon = message(session, 3);
+    soon.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
+    session.createProducer(ORDERS).send(soon);
+
+    assertThat(receive(session.createConsumer(ORDERS), 1)).containsExactly(3);
+    awaitPaused("scheduler://JMS");
+    runLoggedCommand();
+
+    awaitPaused();
+    assertThat(broker.service().getJobSchedulerStore().getJobScheduler("JMS").getAllJobs())
+        .hasSize(2);
+    assertThat(errors()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aBranchThatHoldsItCanEndAfterTheCommand(boolean commit) throws Exception {
+    broker.start();
+    send(ORDERS, 0, 3);
+    Xid xid = prepare(session -> receive(session.createConsumer(ORDERS), 2));
+    restartWithDamage(0);
+
+    assertThat(drain(ORDERS)).containsExactly(2);
+    runLoggedCommand();
+    try (XAConnection connection = xaConnection()) {
+      XAResource resource = connection.createXASession().getXAResource();
+      if (commit) {
+        resource.commit(xid, false);
+      } else {
+        resource.rollback(xid);
       }
     }
-    assertThat(damaged).as("segments with the message").isEqualTo(1);
+
+    send(ORDERS, 3, 4);
+    List<Integer> expected = commit ? List.of(3) : List.of(1, 3);
+    assertThat(receive(session().createConsumer(ORDERS), expected.size())).isEqualTo(expected);
+  }
+
+  @Test
+  void aBranchThatSendsItStopsNothingElse() throws Exception {
+    broker.start();
+    Xid xid =
+        prepare(
+            session -> {
+              for (int number = 0; number < 3; number++) {
+                Message message = session.createMessage();
+                message.setStringProperty("note", text(number));
+                session.createProducer(ORDERS).send(message);
+              }
+            });
+    restartWithDamage(1);
+
+    try (XAConnection connection = xaConnection()) {
+      XAResource resource = connection.createXASession().getXAResource();
+      assertThatThrownBy(() -> resource.commit(xid, false)).isInstanceOf(XAException.class);
+    }
+    send(ORDERS, 3, 4);
+    assertThat(drain(ORDERS)).containsExactly(3);
+    runLoggedCommand("--yes");
+    awaitPaused();
+  }
+
+  @Test
+  void onRequestTheBrokerSkipsDamagedMessagesAndKeepsThem() throws Exception {
+    broker.withLevee(adapter -> adapter.setSkipDamagedMessages(true)).start();
+    send(ORDERS, 0, 3);
+    restartWithDamage(1);
+
+    assertThat(drain(ORDERS)).containsExactly(0, 2);
+    assertThat(errors()).singleElement().asString().contains("Skipping", ids.get(1));
+    assertThat(broker.adapter().pausedDestinations()).contains(Set.of());
+    assertThat(broker.adapter().createQueueMessageStore(ORDERS).getMessageCount()).isOne();
+  }
+
+  private interface Work {
+    void in(XASession session) throws Exception;
+  }
+
+  private Xid prepare(Work work) throws Exception {
+    XATransactionId xid = new XATransactionId();
+    xid.setFormatId(1);
+    xid.setGlobalTransactionId(new byte[] {7});
+    xid.setBranchQualifier(new byte[] {1});
+    try (XAConnection connection = xaConnection()) {
+      connection.start();
+      XASession session = connection.createXASession();
+      session.getXAResource().start(xid, XAResource.TMNOFLAGS);
+      work.in(session);
+      session.getXAResource().end(xid, XAResource.TMSUCCESS);
+      session.getXAResource().prepare(xid);
+    }
+    return xid;
+  }
+
+  private XAConnection xaConnection() throws JMSException {
+    return new ActiveMQXAConnectionFactory(broker.url()).createXAConnection();
+  }
+
+  private Session session() throws JMSException {
+    return broker.connect("jms.sendAcksAsync=false").createSession();
+  }
+
+  private MessageConsumer subscriber(String name, String selector) throws JMSException {
+    Connection connection = broker.connect("jms.sendAcksAsync=false&jms.clientID=" + name);
+    return connection.createSession().createDurableSubscriber(NEWS, name, selector, false);
+  }
+
+  private String text(int number) {
+    return "number " + number + "." + "x".repeat(bodyChars);
+  }
+
+  private Message message(Session session, int number) throws JMSException {
+    Message message = session.createTextMessage(text(number));
+    message.setIntProperty("number", number);
+    return message;
+  }
+
+  private void send(ActiveMQDestination target, int from, int until) throws JMSException {
+    boolean many = until - from > 10;
+    try (Session session = broker.connect("").createSession(many, Session.AUTO_ACKNOWLEDGE)) {
+      MessageProducer producer = session.createProducer(target);
+      for (int number = from; number < until; number++) {
+        Message message = message(session, number);
+        producer.send(message, DeliveryMode.PERSISTENT, 4, 3_600_000);
+        ids.add(message.getJMSMessageID());
+      }
+      if (many) {
+        session.commit();
+      }
+    }
+  }
+
+  private static List<Integer> receive(MessageConsumer consumer, int count) throws JMSException {
+    List<Integer> received = new ArrayList<>();
+    while (received.size() < count) {
+      Message message = consumer.receive(WAIT_MILLIS);
+      assertThat(message).as("the message after %s", received).isNotNull();
+      received.add(message.getIntProperty("number"));
+    }
+    return received;
+  }
+
+  private List<Integer> drain(ActiveMQQueue queue) throws Exception {
+    List<Integer> received = new ArrayList<>();
+    for (Message message : QueueDrain.messages(broker.service(), session(), queue)) {
+      received.add(message.getIntProperty("number"));
+    }
+    return received;
+  }
+
+  private static List<Integer> numbers(int from, int until) {
+    return IntStream.range(from, until).boxed().toList();
+  }
+
+  private long size(ActiveMQQueue queue) throws Exception {
+    return broker.service().getDestination(queue).getDestinationStatistics().getMessages().getCount();
+  }
+
+  private Path store() {
+    return broker.directory().resolve("store");
   }
 
   private List<Path> segments() throws IOException {
-    try (Stream<Path> files = Files.list(directory.resolve("levee").resolve("store"))) {
-      return files.filter(file -> file.getFileName().toString().startsWith("segment-")).toList();
+    try (Stream<Path> files = Files.list(store())) {
+      return files.filter(file -> file.toString().contains("segment-")).sorted().toList();
     }
   }
 
-  private static int indexOf(byte[] content, byte[] wanted) {
-    // The first bytes are enough to find the place, and stand together whatever the compression.
-    return IntStream.range(0, content.length - wanted.length)
-        .filter(at -> IntStream.range(0, 16).allMatch(i -> content[at + i] == wanted[i]))
-        .findFirst()
-        .orElse(-1);
-  }
-
-  /** Receives until the broker is gone; each message is acknowledged before the next one. */
-  private static List<Integer> receiveUntilTheBrokerIsGone(Connection connection) {
-    List<Integer> received = new ArrayList<>();
-    try {
-      Session session = connection.createSession(false, Session.CLIENT_ACKNOWLEDGE);
-      MessageConsumer consumer = session.createConsumer(QUEUE);
-      for (Message message; (message = consumer.receive(60_000)) != null; ) {
-        received.add(message.getIntProperty("number"));
-        message.acknowledge();
-      }
-    } catch (JMSException expected) {
-      // The last one was received, and its acknowledgement may have been too late.
-    }
-    return received;
-  }
-
-  private List<Integer> receiveFromAStoppingBroker(int pageMessages) throws Exception {
-    BrokerService broker = start(pageMessages);
-    List<Integer> received;
-    Connection connection = connect(broker);
-    try {
-      received = receiveUntilTheBrokerIsGone(connection);
-      await().atMost(Duration.ofSeconds(60)).until(broker::isStopped);
-      await().until(((ActiveMQConnection) connection)::isTransportFailed); // or the close fails
-    } finally {
-      connection.close();
-      broker.stop();
-    }
-    return received;
-  }
-
-  @Test
-  void theBrokerStopsAtADamagedMessageAndPassesOverNone() throws Exception {
-    sendAll();
-    damage(DAMAGED);
-    Logged log = Logged.fromNowOn();
-
-    List<Integer> first = receiveFromAStoppingBroker(PAGE_MESSAGES);
-    assertThat(handler.failures())
-        .isNotEmpty()
-        .allSatisfy(failure -> assertThat(failure).hasMessageContaining("CORRUPT"))
-        .allSatisfy(failure -> assertThat(failure.getCause()).hasMessageContaining(damagedName));
-    assertThat(first).isNotEmpty();
-    assertThat(log.lines())
-        .filteredOn(line -> line.contains("The store is damaged"))
-        .singleElement()
-        .asString()
-        .contains("ERROR", "CORRUPT", damagedName);
-
-    // The broker reads ahead of its consumers, and stops when it meets the damage. With a page of
-    // one message it meets it last.
-    Set<Integer> all = new LinkedHashSet<>(first);
-    all.addAll(receiveFromAStoppingBroker(1));
-    assertThat(List.copyOf(all)).isEqualTo(IntStream.range(0, all.size()).boxed().toList());
-    assertThat(all).hasSizeBetween(DAMAGED - IN_A_BLOCK, DAMAGED);
-  }
-
-  @Test
-  void onRequestTheBrokerPassesOverADamagedMessageAndKeepsIt() throws Exception {
-    sendAll();
-    damage(DAMAGED);
-    skip = true;
-    Logged log = Logged.fromNowOn();
-    BrokerService broker = start(PAGE_MESSAGES);
-    List<Integer> received = receiveAll(broker);
-    List<Integer> missing = new ArrayList<>(IntStream.range(0, MESSAGES).boxed().toList());
-    missing.removeAll(received);
-
-    assertThat(received).isSorted().doesNotHaveDuplicates();
-    assertThat(missing).contains(DAMAGED).hasSizeBetween(1, IN_A_BLOCK);
-    assertThat(broker.isStarted()).isTrue();
-    assertThat(handler.failures()).isEmpty();
-    assertThat(log.lines())
-        .filteredOn(line -> line.matches(".* Skipping .*unreadable .*It remains in the store.*"))
-        .singleElement()
-        .asString()
-        .contains(damagedName);
-
-    // Now nothing but the damage is left, where every reader begins. LevelDB may have merged the
-    // block meanwhile, and then what lay beside the damaged message can be read again.
+  private void restartWithDamage(int... numbers) throws Exception {
     broker.stop();
-    broker = start(PAGE_MESSAGES);
-    assertThat(stored(broker)).isEqualTo(missing.size());
-    List<Integer> later = receiveAll(broker);
-    assertThat(later).isSubsetOf(missing).doesNotContain(DAMAGED);
-    assertThat(stored(broker)).isEqualTo(missing.size() - later.size());
-    broker.stop();
+    for (int number : numbers) {
+      assertThat(flip(number, "number")).as("segments with the message").isOne();
+    }
+    broker.start();
   }
 
-  private static List<Integer> receiveAll(BrokerService broker) throws Exception {
-    List<Integer> received = new ArrayList<>();
-    try (Connection connection = connect(broker)) {
-      Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
-      for (Message message : QueueDrain.messages(broker, session, QUEUE)) {
-        received.add(message.getIntProperty("number"));
+  /** Flips the bit that tells "number" from "Number" in a message's text. */
+  private int flip(int number, String word) throws IOException {
+    int found = 0;
+    for (Path segment : segments()) {
+      int at = Files.readString(segment, ISO_8859_1).indexOf(word + " " + number + ".x");
+      if (at >= 0) {
+        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+          file.seek(at);
+          file.write(word.charAt(0) ^ 0x20);
+        }
+        found++;
       }
     }
-    return received;
+    return found;
   }
 
-  private static int stored(BrokerService broker) throws Exception {
-    return broker.getPersistenceAdapter().createQueueMessageStore(QUEUE).getMessageCount();
+  private void awaitPaused(String... addresses) {
+    await().until(() -> broker.adapter().pausedDestinations().get(), Set.of(addresses)::equals);
+  }
+
+  private List<String> errors() {
+    return log.lines().stream().filter(line -> line.contains("ERROR")).toList();
+  }
+
+  /** The arguments that a shell makes of the end of the error. */
+  private List<String> loggedCommand() throws Exception {
+    await().until(() -> !errors().isEmpty());
+    String line = errors().get(0);
+    String arguments = line.substring(line.indexOf("run: levee ") + "run: levee ".length());
+    Process shell = new ProcessBuilder("sh", "-c", "printf '%s\\n' " + arguments).start();
+    return new String(shell.getInputStream().readAllBytes(), UTF_8).lines().toList();
+  }
+
+  private Levee.Result runLoggedCommand(String... more) throws Exception {
+    Levee.Result result =
+        Levee.run(Stream.concat(loggedCommand().stream(), Stream.of(more)).toArray());
+    assertThat(result.status()).as("%s", result).isZero();
+    return result;
   }
 }

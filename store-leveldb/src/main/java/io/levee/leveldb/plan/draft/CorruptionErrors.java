@@ -1,5 +1,7 @@
 package io.levee.leveldb.plan.draft;
 
+import io.levee.store.Bytes;
+import io.levee.leveldb.key.Keys;
 import io.levee.engine.EngineException;
 import io.levee.store.StoreException;
 import java.util.Optional;
@@ -8,7 +10,19 @@ import java.util.function.Supplier;
 /** Distinguishes corrupt stored data from all other failures. */
 public final class CorruptionErrors {
 
+  public static final String SET_ASIDE = "levee.skipped";
+
   private CorruptionErrors() {}
+
+  /** Whether an operator has set the record under {@code key} aside. */
+  public static boolean isSetAside(byte[] key, Draft draft) {
+    return draft
+        .image()
+        .collections()
+        .find(SET_ASIDE)
+        .flatMap(id -> draft.get(Keys.item(id, Bytes.wrap(key))))
+        .isPresent();
+  }
 
   /** Whether {@code failure} reports corrupt stored data. */
   public static boolean isCorruption(RuntimeException failure) {
