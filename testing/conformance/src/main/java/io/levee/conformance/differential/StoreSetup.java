@@ -33,6 +33,9 @@ interface StoreSetup {
     broker.setPersistenceAdapter(store);
     addPlugin(broker, new PreparedReplayFilter());
     addPlugin(broker, new VisibleRedeliveryFilter());
+    addPlugin(
+        broker,
+        new RememberedDeliveryFilter(broker.getDataDirectoryFile().toPath().resolve("delivered")));
     broker.setDestinationInterceptors(
         Stream.concat(
                 Stream.of(broker.getDestinationInterceptors()),
