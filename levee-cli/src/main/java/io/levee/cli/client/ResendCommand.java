@@ -371,6 +371,11 @@ public final class ResendCommand implements Callable<Integer> {
     long expiration = headers.getExpiration();
     requireUnexpired(entry);
     sending.accept(entry.line());
+    // Back in its own queue, a dead letter or a parked message can still be retried.
+    if (!target.destination().isQueue()
+        || !entry.source().equals(target.destination().getQualifiedName())) {
+      headers.setOriginalDestination(null);
+    }
     if (!entry.isExpired()) {
       long left = expiration <= 0 ? 0 : expiration - entry.readAt();
       sender.send(entry.line(), entry.message().join(), left);

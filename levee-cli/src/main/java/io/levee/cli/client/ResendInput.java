@@ -2,6 +2,7 @@ package io.levee.cli.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.PriorityBand;
 import io.levee.cli.message.Bookmark;
 import io.levee.cli.message.FoundMessage;
@@ -228,12 +229,15 @@ final class ResendInput implements Closeable {
   }
 
   private static UUID fingerprint(Entry entry) throws IOException {
+    ActiveMQMessage headers = entry.message().headers();
     Bytes content = ContentDigest.of(entry.message());
     String name =
         String.join(
             "\n",
             entry.source(),
-            entry.message().headers().getMessageId().toProducerKey(),
+            headers.getMessageId().toProducerKey(),
+            // The dead letters of several queues can share an id.
+            MessageCopies.isDeadLetter(headers) ? headers.getOriginalDestination().toString() : "",
             HexFormat.of().formatHex(content.toArray()));
     return UUID.nameUUIDFromBytes(name.getBytes(UTF_8));
   }
@@ -303,7 +307,6 @@ final class ResendInput implements Closeable {
 
   /** Clears what brokers had added. A send replaces the id, the times and the transaction. */
   private static void forgetDelivery(ActiveMQMessage message) {
-    message.setOriginalDestination(null);
     message.setOriginalTransactionId(null);
     message.setRedeliveryCounter(0);
     message.setUserID(null);

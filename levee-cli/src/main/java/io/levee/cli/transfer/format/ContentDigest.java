@@ -1,5 +1,6 @@
 package io.levee.cli.transfer.format;
 
+import io.levee.activemq.schema.MessageCopies;
 import io.levee.cli.message.JmsMessage;
 import io.levee.cli.message.RawBody;
 import io.levee.store.Bytes;
@@ -39,6 +40,7 @@ public final class ContentDigest {
           "originalExpiration",
           "originalDeliveryMode",
           "redeliveryDelay",
+          MessageCopies.TRANSFER,
           JmsFields.ORIGINAL_TIMESTAMP);
 
   private ContentDigest() {}

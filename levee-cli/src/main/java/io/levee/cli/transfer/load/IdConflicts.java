@@ -1,6 +1,9 @@
 package io.levee.cli.transfer.load;
 
 import io.levee.activemq.offline.OfflineJobs;
+import io.levee.activemq.schema.MessageCopies;
+import io.levee.activemq.schema.codec.JmsMessages;
+import io.levee.activemq.schema.codec.RawProperties;
 import io.levee.cli.console.Plural;
 import io.levee.cli.message.JmsMessage;
 import io.levee.cli.message.RawBody;
@@ -16,11 +19,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.activemq.command.ActiveMQMessage;
 
 /**
  * Decides about a record whose id is taken. Equal content is a duplicate, and other content is
  * refused. But a store or an archive can hold different messages with one id, so those of an export
- * are all stored.
+ * are all stored. So are the copies of one message that were meant for different queues.
  */
 final class IdConflicts {
 
@@ -83,6 +87,43 @@ final class IdConflicts {
     return true;
   }
 
+  /**
+   * Returns whether {@code destination} holds the id of {@code imported} for another copy. Copies
+   * can meet under one id in the dead letters of KahaDB, or if a filter merges two queues.
+   */
+  boolean holdsOtherCopy(Destination destination, ActiveMQMessage imported) throws IOException {
+    if (imported.getOriginalDestination() == null) {
+      return false;
+    }
+    Optional<StoredMessage> stored =
+        store
+            .locate(destination, JmsMessages.identity(imported.getMessageId()))
+            .flatMap(store::read);
+    Optional<JmsMessage> held =
+        stored.isEmpty()
+            ? Optional.empty()
+            : context.codec().decode(stored.get().header(), RawBody.of(store, stored.get()));
+    boolean other = held.isPresent() && isOtherCopy(held.get().headers(), imported);
+    renamed += other ? 1 : 0;
+    return other;
+  }
+
+  private static boolean isOtherCopy(ActiveMQMessage held, ActiveMQMessage imported)
+      throws IOException {
+    if (held.getOriginalDestination() == null || hasFailed(held) != hasFailed(imported)) {
+      return false; // one is the other before its retry
+    }
+    // Each queue of a fan-out numbers its own copy.
+    return !held.getOriginalDestination().equals(imported.getOriginalDestination())
+        || (MessageCopies.isFannedOut(imported)
+            && held.getMessageId().getBrokerSequenceId()
+                != imported.getMessageId().getBrokerSequenceId());
+  }
+
+  private static boolean hasFailed(ActiveMQMessage message) throws IOException {
+    return RawProperties.get(message, ActiveMQMessage.DLQ_DELIVERY_FAILURE_CAUSE_PROPERTY) != null;
+  }
+
   /** The digest of a stored header and body. */
   Bytes digest(Bytes header, RawBody body) throws IOException {
     Optional<JmsMessage> jms = context.codec().decode(header, body);
@@ -132,7 +173,7 @@ final class IdConflicts {
       context
           .totals()
           .warn(
-              "The export has different messages with one id. Stored %s with a new id, or with none."
+              "The input has different messages, or copies of one, with one id. Stored %s with a new id, or with none."
                   .formatted(Plural.of(renamed, "message")));
     }
   }

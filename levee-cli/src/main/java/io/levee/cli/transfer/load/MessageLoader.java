@@ -71,7 +71,8 @@ final class MessageLoader {
     ActiveMQMessage headers = jms.headers();
     PriorityBand band =
         in.flag("prioritized") ? PriorityBand.of(headers.getPriority()) : PriorityBand.DEFAULT;
-    if (needsNewId(destination, identity(headers), () -> ContentDigest.of(jms))) {
+    if (needsNewId(destination, identity(headers), () -> ContentDigest.of(jms))
+        || conflicts.holdsOtherCopy(destination, headers)) {
       context.jms().renewId(headers);
     }
     Optional<Delivery> delivery = subscriptions.before(destination, in, identity(headers), true);
