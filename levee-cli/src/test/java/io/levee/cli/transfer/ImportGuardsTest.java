@@ -96,6 +96,21 @@ final class ImportGuardsTest {
   }
 
   @Test
+  void equalDeadLettersOfTwoQueuesAreBothStored() throws IOException {
+    String letter =
+        "{'type':'dead-letter','destination':'d','origin':'%s','producer':'p','producerSequence':1,'body':'x'}";
+    Path file = write(root, letter.formatted("a"), letter.formatted("b"), letter.formatted("a"));
+
+    assertThat(succeed("import", file, store()).err())
+        .containsExactly("Skipped 1 record that the store already had.");
+    assertThat(records(store()))
+        .filteredOn(it -> it.contains("origin"))
+        .satisfiesExactly(
+            first -> assertThat(first).contains("queue://a"),
+            second -> assertThat(second).contains("queue://b"));
+  }
+
+  @Test
   void undecodablePropertiesAreComparedAsBytes() throws IOException {
     String raw = MESSAGE.formatted("'body':'b','rawProperties':'%s'");
     succeed("import", write(root, raw.formatted("AQ=="), raw.formatted("AQ==")), store());

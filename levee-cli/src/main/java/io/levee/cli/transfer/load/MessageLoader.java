@@ -192,7 +192,7 @@ final class MessageLoader {
     batch.commit();
     batch.at(in.time("deadLetteredAt"));
     Message letter = readFor(channel, in);
-    if (isStored(channel, letter)) {
+    if (isStoredFrom(origin, channel, letter)) {
       context.totals().add(Unit.DUPLICATES);
       return;
     }
@@ -208,6 +208,18 @@ final class MessageLoader {
               transaction -> transaction.deadLetter(position, channel.name(), reason));
         });
     batch.commit();
+  }
+
+  /** The dead letters of two queues can share an identity, and are still two messages. */
+  private boolean isStoredFrom(Destination origin, Destination channel, Message letter) {
+    return letter
+        .identity()
+        .flatMap(identity -> store.locate(channel, identity))
+        .filter(
+            at ->
+                store.deadLetters().list(channel.name(), at.sequence() - 1, 1).items().stream()
+                    .anyMatch(stored -> stored.origin().equals(origin)))
+        .isPresent();
   }
 
   private boolean isStored(Destination destination, Message message) {
