@@ -88,7 +88,10 @@ public final class DamageErrors {
   }
 
   private static Optional<EngineException> engineError(RuntimeException failure) {
-    Throwable error = failure instanceof StoreException ? failure.getCause() : failure;
+    Throwable error = failure;
+    while (error instanceof StoreException) {
+      error = error.getCause();
+    }
     return error instanceof EngineException e ? Optional.of(e) : Optional.empty();
   }
 }

@@ -9,7 +9,6 @@ import io.levee.leveldb.plan.draft.CorruptionErrors;
 import io.levee.leveldb.visible.VisibleCollections;
 import io.levee.store.Bytes;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -52,32 +51,14 @@ public final class DamagedMessages {
     return DamageErrors.keyOf(failure);
   }
 
-  /**
-   * Returns the key at which a scan has failed, if its record is set aside.
-   *
-   * @param unread what the scan had yet to read
-   */
-  public Optional<byte[]> setAside(RuntimeException failure, KeyRange unread) {
-    if (!isDamage(failure)) {
-      return Optional.empty();
-    }
-    // The errors of another process's store carry no key.
-    Optional<byte[]> key =
-        keyOf(failure)
-            .or(() -> setAsideIn(unread).stream().filter(this::isUnreadable).findFirst())
-            .filter(found -> isSetAside(found) && isFirstOf(unread, found));
+  /** Returns the key at which a scan has failed, if its record is set aside. */
+  public Optional<byte[]> setAside(RuntimeException failure) {
+    Optional<byte[]> key = keyOf(failure).filter(this::isSetAside);
     if (key.isPresent() && setAsideLogged.compareAndSet(false, true)) {
       log.warn(
           "Leaving out the damaged messages that 'levee skip' has set aside. 'levee repair' lists and removes them.");
     }
     return key;
-  }
-
-  private boolean isFirstOf(KeyRange range, byte[] key) {
-    return Arrays.compareUnsigned(range.first(), key) >= 0
-        || CorruptionErrors.readUnlessCorrupt(
-                () -> engine.scan(KeyRange.closedOpen(range.first(), key), (any, value) -> true))
-            .isPresent();
   }
 
   boolean isSetAside(byte[] key) {

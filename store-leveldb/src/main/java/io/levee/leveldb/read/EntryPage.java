@@ -85,7 +85,7 @@ final class EntryPage {
       try {
         engine.scan(Keys.entries(destinationId, request.lane(), first, tail), page::take);
       } catch (StoreException | EngineException e) {
-        long passed = page.passable(destinationId, e);
+        long passed = page.passable(e);
         if (passed != 0) {
           page.more = false;
           page.hopTo = passed < tail ? nextWanted.applyAsLong(passed + 1) : 0;
@@ -105,13 +105,11 @@ final class EntryPage {
   }
 
   /** The sequence of the unreadable message if it is unwanted or set aside, and otherwise 0. */
-  private long passable(int destinationId, RuntimeException failure) {
-    KeyRange unread =
-        Keys.entries(destinationId, request.lane(), Math.min(reached + 1, tail), tail);
+  private long passable(RuntimeException failure) {
     return DamagedMessages.keyOf(failure)
         .map(Keys::sequenceOf)
         .filter(sequence -> nextWanted.applyAsLong(sequence) > sequence)
-        .or(() -> damaged.setAside(failure, unread).map(Keys::sequenceOf))
+        .or(() -> damaged.setAside(failure).map(Keys::sequenceOf))
         .orElse(0L);
   }
 

@@ -45,7 +45,7 @@ final class ItemPage {
         boolean exhausted = engine.scan(rest, this::take);
         return new Page<>(items, !exhausted);
       } catch (StoreException | EngineException e) {
-        Optional<byte[]> aside = damaged.setAside(e, KeyRange.closedOpen(from, range.end()));
+        Optional<byte[]> aside = damaged.setAside(e);
         if (aside.isPresent()) {
           from = Arrays.copyOf(aside.get(), aside.get().length + 1);
         } else if (damaged.skips(e)) {

@@ -285,6 +285,18 @@ public final class MessageReader {
     }
   }
 
+  /** Also true for a message whose record is unreadable. */
+  boolean exists(Position position) {
+    try {
+      return entry(position).isPresent();
+    } catch (StoreException e) {
+      if (DamagedMessages.keyOf(e).isEmpty()) {
+        throw e;
+      }
+      return true;
+    }
+  }
+
   boolean isLive(Position position) {
     return visible.find(position.destinationId()).filter(view -> view.holds(position)).isPresent();
   }

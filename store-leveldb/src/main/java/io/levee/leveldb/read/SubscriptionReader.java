@@ -117,7 +117,7 @@ public final class SubscriptionReader implements Subscriptions {
               && view.flatMap(found -> visible.subscription(found.id(), name))
                   .filter(subscription -> subscription.nextPending(sequence) == sequence)
                   .isPresent()
-              && messages.entry(new Position(view.get().id(), 0, sequence)).isPresent();
+              && messages.exists(new Position(view.get().id(), 0, sequence));
         });
   }
 

@@ -1,6 +1,8 @@
 package io.levee.leveldb.recovery;
 
 import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
+import io.levee.engine.KeyRange;
 import io.levee.leveldb.change.BranchImage;
 import io.levee.leveldb.change.BranchImage.Held;
 import io.levee.leveldb.change.BranchImage.Promised;
@@ -12,6 +14,7 @@ import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.PromiseRecord;
 import io.levee.leveldb.key.Seal;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,12 +45,7 @@ final class BranchRecovery {
         Keys.branches(KeyFamily.BRANCH),
         (key, value) ->
             records.put(Keys.branchOf(key), BranchRecord.fromBytes(key, value)) == null);
-    engine.scan(
-        Keys.branches(KeyFamily.PREPARED),
-        (key, value) ->
-            prepared
-                .computeIfAbsent(requireBranch(key), number -> new TreeSet<>())
-                .add(Keys.ordinalOfOperation(key)));
+    loadPrepared();
     engine.scan(
         Keys.branches(KeyFamily.HOLD),
         (key, value) -> {
@@ -67,6 +65,27 @@ final class BranchRecovery {
           return true;
         });
     return records.entrySet().stream().map(each -> image(each.getKey(), each.getValue())).toList();
+  }
+
+  /** Needs only the keys, so an unreadable message keeps only its own branch from committing. */
+  private void loadPrepared() {
+    KeyRange all = Keys.branches(KeyFamily.PREPARED);
+    for (byte[] from = all.first(); from != null; ) {
+      try {
+        engine.scan(KeyRange.closedOpen(from, all.end()), (key, value) -> addPrepared(key));
+        from = null;
+      } catch (EngineException e) {
+        byte[] key = e.key().orElseThrow(() -> e);
+        addPrepared(key);
+        from = Arrays.copyOf(key, key.length + 1);
+      }
+    }
+  }
+
+  private boolean addPrepared(byte[] key) {
+    return prepared
+        .computeIfAbsent(requireBranch(key), number -> new TreeSet<>())
+        .add(Keys.ordinalOfOperation(key));
   }
 
   private BranchImage image(long number, BranchRecord record) {

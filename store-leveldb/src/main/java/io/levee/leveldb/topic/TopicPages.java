@@ -2,7 +2,6 @@ package io.levee.leveldb.topic;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
-import io.levee.engine.KeyRange;
 import io.levee.leveldb.damage.DamageErrors;
 import io.levee.leveldb.damage.DamagedMessages;
 import io.levee.leveldb.key.Beginning;
@@ -205,8 +204,7 @@ public final class TopicPages {
         long next = ended ? Math.max(begin, last) : page.lastOr(begin);
         return new TopicPage(page.messages, lapsed, Seek.after(next));
       } catch (StoreException e) { // the page is still empty
-        KeyRange unread = Keys.packs(view.id(), begin + 1, last);
-        begin = Keys.lastOfPack(damaged.setAside(e, unread).orElseThrow(() -> e));
+        begin = Keys.lastOfPack(damaged.setAside(e).orElseThrow(() -> e));
       }
     }
   }

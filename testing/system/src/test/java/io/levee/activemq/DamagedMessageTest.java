@@ -18,6 +18,7 @@ import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
 import io.levee.system.Setups;
 import io.levee.system.TestBroker;
+import io.levee.system.TestCluster;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -32,7 +33,6 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -40,6 +40,7 @@ import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
+import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.region.DurableTopicSubscription;
@@ -96,7 +97,7 @@ final class DamagedMessageTest {
     awaitPaused("queue://orders");
     send(ORDERS, 300, 305);
     assertThat(drain(OTHER)).containsExactly(1000, 1001);
-    assertThat(Collections.list(session().createBrowser(ORDERS).getEnumeration())).isEmpty();
+    assertThat(session().createBrowser(ORDERS).getEnumeration().hasMoreElements()).isFalse();
     assertThat(consumer.receiveNoWait()).isNull();
     assertThat(errors())
         .singleElement()
@@ -348,6 +349,32 @@ final class DamagedMessageTest {
     assertThat(broker.adapter().createQueueMessageStore(ORDERS).getMessageCount()).isOne();
   }
 
+  @Test
+  void aClusterHealsInsteadOfPausing() throws Exception {
+    try (TestCluster cluster = BrokerSetups.cluster(root, "a", "b", "c")) {
+      cluster.each(node -> node.with(service -> Setups.defaultPolicy(service).setUseCache(false)));
+      broker = cluster.start().awaitLeader();
+      broker.service();
+      send(ORDERS, 0, 3);
+      cluster.awaitCaughtUp();
+      TestBroker damaged = broker;
+      assertThat(flip(1, "number")).isOne();
+
+      String url = cluster.url() + "?maxReconnectDelay=50";
+      try (Connection connection = new ActiveMQConnectionFactory(url).createConnection()) {
+        connection.start();
+        assertThat(receive(connection.createSession().createConsumer(ORDERS), 3))
+            .containsExactly(0, 1, 2);
+      }
+
+      assertThat(cluster.awaitLeader()).isNotSameAs(damaged);
+      await().until(() -> log.has("recovers from its peers"));
+      await()
+          .until(() -> damaged.status().health().filter(it -> it.damage().isEmpty()).isPresent());
+      assertThat(log.has("levee skip")).isFalse();
+    }
+  }
+
   private interface Work {
     void in(XASession session) throws Exception;
   }
@@ -429,7 +456,12 @@ final class DamagedMessageTest {
   }
 
   private long size(ActiveMQQueue queue) throws Exception {
-    return broker.service().getDestination(queue).getDestinationStatistics().getMessages().getCount();
+    return broker
+        .service()
+        .getDestination(queue)
+        .getDestinationStatistics()
+        .getMessages()
+        .getCount();
   }
 
   private Path store() {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.leveldb.engine.directory.NumberedFiles;
 import jakarta.jms.Connection;
 import jakarta.jms.Session;
 import java.net.InetAddress;
@@ -17,9 +18,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.command.ActiveMQQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -122,18 +126,45 @@ final class SingleBrokerTest {
         .anySatisfy(age -> assertThat(age).isPositive());
   }
 
+  private void sendAndStop(String text) throws Exception {
+    BrokerService broker = broker(adapter(directory, http));
+    broker.start();
+    send(broker, "orders", text);
+    broker.stop();
+  }
+
+  @Test
+  void pausedQueueHasAMetricAndFailsNoProbe() throws Exception {
+    String text = "damage-me".repeat(50);
+    sendAndStop(text);
+    Monitored.overwrite(directory, text);
+    BrokerService broker = broker(adapter(directory, http));
+    broker.start();
+    Destination orders = broker.getDestination(new ActiveMQQueue("orders"));
+
+    assertThat(orders.browse()).isEmpty();
+
+    List<String> paused =
+        List.of("levee_paused{address=\"queue://orders\"} 1.0", "levee_paused_destinations 1.0");
+    await().until(http::metrics, lines -> lines.containsAll(paused));
+    await().until(http::probes, List.of(200, 200, 200)::equals);
+    broker.removeDestination(orders.getActiveMQDestination());
+    await().until(http::metrics, lines -> lines.contains("levee_paused_destinations 0.0"));
+    assertThat(http.metrics()).doesNotContainAnyElementsOf(paused);
+  }
+
   @Test
   void failureOutlastsTheBrokersStopAndIsCountedAfterItsRestart() throws Exception {
-    String text = "damage-me".repeat(50);
-    BrokerService first = broker(adapter(directory, http));
-    first.start();
-    send(first, "orders", text);
-    first.stop();
-    Monitored.overwrite(directory, text);
+    sendAndStop("first".repeat(100)); // a start opens the segment of each queue's first message
+    sendAndStop("second".repeat(100));
+    SortedMap<Long, Path> segments =
+        NumberedFiles.in(directory.resolve("store"), NumberedFiles.SEGMENT);
+    Path segment = segments.get(segments.lastKey());
 
     LeveePersistenceAdapter adapter = adapter(directory, http);
     BrokerService failing = broker(adapter);
     failing.start();
+    Files.move(segment, directory.resolve("lost"));
     Connection connection = Monitored.connect(failing);
     Session session = connection.createSession();
     CompletableFuture<Object> consumer =
@@ -145,7 +176,8 @@ final class SingleBrokerTest {
     connection.close();
 
     assertThat(http.probes()).containsOnly(503);
-    assertThat(http.get("/live").body()).contains("The store has failed", "damaged");
+    assertThat(http.get("/live").body()).contains("The store has failed", "is missing");
+    Files.move(directory.resolve("lost"), segment);
     broker(adapter).start();
     await().until(http::probes, List.of(200, 200, 200)::equals);
     await().until(http::metrics, lines -> lines.contains("levee_failures_total 1.0"));

@@ -77,7 +77,11 @@ public final class RemoteSession {
   private static void requireNoFailure(byte[] answer) throws IOException {
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(answer));
     if (in.read() == Spool.FAILURE) {
-      throw new EngineException(Code.valueOf(in.readUTF()), in.readUTF());
+      Code code = Code.valueOf(in.readUTF());
+      String message = in.readUTF();
+      throw in.available() > Integer.BYTES
+          ? EngineException.unreadableValue(readBytes(in), message, null)
+          : new EngineException(code, message);
     }
   }
 
@@ -135,6 +139,9 @@ public final class RemoteSession {
       } catch (IOException | IllegalArgumentException e) {
         failure = client.failure(e);
       } catch (EngineException e) {
+        if (e.key().isPresent()) {
+          throw e;
+        }
         failure = e; // it has ended the session
       }
     }

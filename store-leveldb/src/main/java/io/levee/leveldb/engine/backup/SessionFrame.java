@@ -16,11 +16,11 @@ import java.util.zip.CRC32C;
  *   call   = 'P', first key, needed end, end, bytes u32   answered by (1, key, value)*, 0, end
  *          | 'Z', first key, end                          answered by the range's bytes u64
  *          | 'W', edit                                    answered by its result
- *   answer = 'S', content | 'F', error code, message
+ *   answer = 'S', content | 'F', error code, message, key?
  * </pre>
  *
  * <p>Keys, values, edits and results start with their length, a u32. Each call and each 'S' answer
- * ends with its CRC-32C.
+ * ends with its CRC-32C. A failure ends the session, unless it has the key of one unreadable value.
  */
 final class SessionFrame {
 

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
@@ -108,6 +109,8 @@ final class SessionServer {
       byte[] answer;
       try {
         answer = answer(claimCall(), view);
+      } catch (EngineException e) { // one unreadable value leaves the others readable
+        answer = failure(e.code(), e.detail(), Optional.of(e.key().orElseThrow(() -> e)));
       } catch (IOException | IllegalArgumentException e) {
         throw new EngineException(
             Code.MISUSE,
@@ -268,20 +271,30 @@ final class SessionServer {
     number++;
   }
 
+  private static String shortened(String message) {
+    return message.substring(0, Math.min(message.length(), MAX_MESSAGE_CHARS));
+  }
+
+  private static byte[] failure(Code code, String message, Optional<byte[]> key)
+      throws IOException {
+    return SessionFrame.of(
+        Spool.FAILURE,
+        out -> {
+          out.writeUTF(code.name());
+          out.writeUTF(shortened(message));
+          if (key.isPresent()) {
+            writeBytes(out, key.get());
+          }
+        });
+  }
+
   private void fail(Code code, String message) {
-    String text = message.substring(0, Math.min(message.length(), MAX_MESSAGE_CHARS));
-    log.warn("A request to the store in {} failed: {}", directory, text);
+    log.warn("A request to the store in {} failed: {}", directory, shortened(message));
     if (clientGone) {
       return;
     }
     try {
-      send(
-          SessionFrame.of(
-              Spool.FAILURE,
-              out -> {
-                out.writeUTF(code.name());
-                out.writeUTF(text);
-              }));
+      send(failure(code, message, Optional.empty()));
     } catch (IOException e) {
       log.warn("Cannot report that failure to the other process: {}", e.toString());
       clientGone = true;

@@ -13,9 +13,11 @@ import io.levee.BrokerSetups;
 import io.levee.activemq.AdapterInternals;
 import io.levee.activemq.BrokerSupervisor;
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.Logged;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.quota.Quotas;
 import io.levee.activemq.schema.BrokerCollections;
+import io.levee.cli.Levee;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.cluster.Cluster;
@@ -38,6 +40,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import javax.management.InstanceAlreadyExistsException;
@@ -52,7 +55,6 @@ import org.apache.activemq.broker.jmx.BrokerMBeanSupport;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.store.SharedFileLocker;
 import org.apache.activemq.store.memory.MemoryPersistenceAdapter;
-import org.apache.activemq.util.DefaultIOExceptionHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -328,33 +330,25 @@ final class ReplicatedBrokerTest {
   }
 
   @Test
-  void damageStopsTheNodeWithTheCauseWhateverTheHandlerAndCanBeSkipped() throws Exception {
+  void aDamagedMessagePausesItsQueueOnTheOnlyMember() throws Exception {
     String body = "damaged-body".repeat(100);
     node.start();
     node.service();
-    Clients.send(node.url(), "orders", body);
+    Clients.send(node.url(), "orders", body, "next");
     node.close();
     flipABitOf(body);
-    DefaultIOExceptionHandler reopening = new DefaultIOExceptionHandler();
-    reopening.setStopStartConnectors(true);
-
-    try (BrokerSupervisor damaged =
-        BrokerSupervisor.start(
-            () -> broker((broker, adapter) -> broker.setIoExceptionHandler(reopening)))) {
-      BrokerService broker = damaged.awaitActive(LIMIT).orElseThrow();
-      assertThat(broker.getDestination(new ActiveMQQueue("orders")).browse()).isEmpty();
-
-      assertThatThrownBy(damaged::awaitTermination)
-          .hasMessageContaining("CORRUPT")
-          .hasMessageContaining("no healthy node could take over");
-      assertThat(damaged.failure()).isPresent();
-      assertThat(damaged.replicaStatus().orElseThrow().role()).isEqualTo(ReplicaRole.STOPPED);
-    }
-
-    node.withLevee(adapter -> adapter.setSkipDamagedMessages(true));
+    Logged log = Logged.fromNowOn();
     node.start();
-    node.service();
-    assertThat(drain(node.url(), "orders")).isEmpty();
+
+    assertThat(node.service().getDestination(new ActiveMQQueue("orders")).browse()).isEmpty();
+    assertThat(node.adapter().pausedDestinations()).contains(Set.of("queue://orders"));
+    Clients.send(node.url(), "other", "served");
+    assertThat(drain(node.url(), "other")).containsExactly("served");
+
+    String error = log.lines().stream().filter(line -> line.contains("levee skip")).findAny().get();
+    Object[] command = error.substring(error.indexOf("skip ")).split(" ", -1);
+    assertThat(Levee.run(command).status()).isZero();
+    assertThat(drain(node.url(), "orders")).containsExactly("next");
   }
 
   @Test
