@@ -1,5 +1,6 @@
 package io.levee.cli.admin;
 
+import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.cli.Main;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
@@ -9,14 +10,24 @@ import io.levee.store.Message;
 import io.levee.store.MessageStore;
 import io.levee.store.Position;
 import io.levee.store.StoreTransaction;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.TransportConnector;
 
 /**
  * The benchmark of {@code scripts/inspect-pause}, which runs this file without the test classes.
@@ -28,22 +39,34 @@ final class InspectionPause {
 
   private static final int STATS_ROUNDS = 7;
 
+  /** Each of these many customers has the same share of a search's messages. */
+  private static final int CUSTOMERS = 100_000;
+
   private record Row(String name, double seconds, long commits, double longestMillis) {}
 
   private final Random random = new Random(1);
-  private final MessageStore store;
   private final Path work;
+  private MessageStore store;
+  private Position previous;
 
-  private InspectionPause(MessageStore store, Path work) {
-    this.store = store;
+  /** Makes one synced commit. */
+  private Callable<?> traffic = this::sendAndAcknowledge;
+
+  private InspectionPause(Path work) {
     this.work = work;
   }
 
   public static void main(String[] args) throws Exception {
     Path work = Path.of(args[0]);
+    InspectionPause benchmark = new InspectionPause(work);
+    Files.createDirectory(work.resolve("tmp"));
+    if (List.of(args).contains("search")) {
+      benchmark.search(Long.parseLong(args[1]));
+      return;
+    }
     try (MessageStore store =
         LevelDbMessageStore.open(work.resolve("data"), StoreOptions.DEFAULT)) {
-      InspectionPause benchmark = new InspectionPause(store, work);
+      benchmark.store = store;
       benchmark.fillAndCompareStats(Long.parseLong(args[1]));
       if (args.length == 2) {
         benchmark.run();
@@ -52,7 +75,6 @@ final class InspectionPause {
   }
 
   private void fillAndCompareStats(long messages) throws Exception {
-    Files.createDirectory(work.resolve("tmp"));
     fill(0);
     double empty = medianStatsSeconds();
     fill(messages);
@@ -83,6 +105,83 @@ final class InspectionPause {
     Row last = measure("backup", levee("backup", "data", "last"));
     rows.add(last);
     print(rows, Math.max(first.longestMillis(), last.longestMillis()));
+  }
+
+  /** Runs each command that searches bodies beside a producer of a real broker. */
+  private void search(long messages) throws Exception {
+    LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
+    adapter.setDirectory(work.resolve("data").toFile());
+    BrokerService broker = new BrokerService();
+    broker.setDataDirectoryFile(work.resolve("broker").toFile());
+    broker.setPersistenceAdapter(adapter);
+    broker.setUseJmx(false);
+    broker.getSystemUsage().getMemoryUsage().setLimit(128 << 20);
+    TransportConnector connector = broker.addConnector("tcp://127.0.0.1:0");
+    broker.start();
+    try (Connection connection =
+        new ActiveMQConnectionFactory(connector.getConnectUri()).createConnection()) {
+      sendOrders(connection.createSession(Session.SESSION_TRANSACTED), messages);
+      Session session = connection.createSession();
+      MessageProducer producer = session.createProducer(session.createQueue(TRAFFIC.name()));
+      traffic =
+          () -> {
+            producer.send(session.createTextMessage(order(0)));
+            return null;
+          };
+      long each = (messages + CUSTOMERS - 1) / CUSTOMERS;
+      List<Row> rows = new ArrayList<>();
+      rows.add(measure("idle", List.of("sleep", "5")));
+      // Reads the same messages and more, and searches nothing.
+      Row backup = measure("backup", levee("backup", "data", "first"));
+      rows.add(backup);
+      rows.add(find(each + " messages? shown", "browse", "data", "orders"));
+      rows.add(
+          find("Exported " + each + " ", "export", "data", "found.jsonl", "--destination=orders"));
+      rows.add(
+          find(
+              "Moved " + each + " ", "move", "data", "orders", "--to=parked", "--online", "--yes"));
+      measure(
+          "move back",
+          levee("move", "data", "parked", "--to=orders", "--all", "--online", "--yes"));
+      rows.add(find("Deleted " + each + " ", "delete", "data", "orders", "--online", "--yes"));
+      print(rows, backup.longestMillis());
+    } finally {
+      broker.stop();
+    }
+  }
+
+  private void sendOrders(Session session, long messages) throws JMSException {
+    MessageProducer producer = session.createProducer(session.createQueue(BACKLOG.name()));
+    for (long number = 0; number < messages; number++) {
+      producer.send(session.createTextMessage(order(number % CUSTOMERS)));
+      if (number % 200 == 199) {
+        session.commit();
+      }
+    }
+    session.commit();
+  }
+
+  /** 1 KiB of JSON that does not compress, with the customer at its end. */
+  private String order(long customer) {
+    byte[] items = new byte[741];
+    random.nextBytes(items);
+    return String.format(
+        Locale.ROOT,
+        "{\"items\": \"%s\", \"customer\": \"C-%06d\"}",
+        Base64.getEncoder().encodeToString(items),
+        customer);
+  }
+
+  /** Searches for the first customer, and requires the {@code result}. */
+  private Row find(String result, String... arguments) throws Exception {
+    List<String> command = new ArrayList<>(levee(arguments));
+    command.addAll(List.of("--contains", "C-000000", "--limit", "500"));
+    Row row = measure(arguments[0], command);
+    String log = Files.readString(work.resolve("log"));
+    if (!Pattern.compile(result).matcher(log).find()) {
+      throw new IOException(arguments[0] + " did not print '" + result + "': " + log);
+    }
+    return row;
   }
 
   private static void print(List<Row> rows, double backupMillis) {
@@ -130,7 +229,16 @@ final class InspectionPause {
         .toList();
   }
 
-  /** Each commit sends a message and acknowledges the previous one. */
+  private Position sendAndAcknowledge() {
+    StoreTransaction transaction = store.begin();
+    transaction.enqueue(TRAFFIC, message());
+    if (previous != null) {
+      transaction.acknowledge(previous);
+    }
+    previous = transaction.commit().outcomes().get(0).position().orElseThrow();
+    return previous;
+  }
+
   private Row measure(String name, List<String> command) throws Exception {
     // Earlier results are kept: freeing them would pause the commits of this step.
     start(List.of("sync")).waitFor();
@@ -138,14 +246,9 @@ final class InspectionPause {
     long began = System.nanoTime();
     long longest = 0;
     long commits = 0;
-    for (Position previous = null; process.isAlive(); commits++) {
-      StoreTransaction transaction = store.begin();
-      transaction.enqueue(TRAFFIC, message());
-      if (previous != null) {
-        transaction.acknowledge(previous);
-      }
+    for (; process.isAlive(); commits++) {
       long before = System.nanoTime();
-      previous = transaction.commit().outcomes().get(0).position().orElseThrow();
+      traffic.call();
       longest = Math.max(longest, System.nanoTime() - before);
     }
     Row row = new Row(name, (System.nanoTime() - began) / 1e9, commits, longest / 1e6);
