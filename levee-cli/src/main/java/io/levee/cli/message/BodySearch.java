@@ -3,8 +3,8 @@ package io.levee.cli.message;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.BufferedInputStream;
-import java.io.DataInputStream;
+import io.levee.store.Bytes;
+import io.levee.store.StoredMessage;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,22 +12,19 @@ import java.nio.charset.Charset;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.activemq.util.MarshallingSupport;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
  * Finds texts in bodies by comparing bytes, through a window of fixed size. Nothing is decoded or
- * deserialized, except for the framing of a map or stream. Not thread-safe.
+ * deserialized, except for the framing of structured values. Not thread-safe.
  */
-final class BodySearch {
+final class BodySearch implements BodyValues.Sink {
 
   /** Java's modified UTF-8, apart from NUL, which no argument can hold. */
   private static final Charset MODIFIED_UTF_8 = Charset.forName("CESU-8");
 
   private static final int CHUNK_BYTES = 64 << 10;
-  private static final int FRAMING_BUFFER_BYTES = 512;
-  private static final int MAX_DEPTH = 100;
 
   /** Reads a text from the command line. */
   static final class Converter implements ITypeConverter<String> {
@@ -64,6 +61,18 @@ final class BodySearch {
         .toList();
   }
 
+  /** False if the stored bytes already show that {@link #matches} would be. */
+  boolean mayMatch(StoredMessage message) {
+    Bytes body = message.body().orElse(null);
+    if (body == null || body.size() > CHUNK_BYTES || !JmsDecoder.isPlain(message.header(), body)) {
+      return true;
+    }
+    absent.set(0, patterns.size());
+    body.copyTo(0, window, 0, body.size());
+    search(new String(window, 0, body.size(), ISO_8859_1));
+    return absent.isEmpty();
+  }
+
   /**
    * Whether the body has all the texts.
    *
@@ -79,10 +88,15 @@ final class BodySearch {
     }
     absent.set(0, patterns.size());
     try (InputStream in = BodyStream.open(message)) {
-      switch (type) {
-        case MAP -> entries(framed(in), true, 0);
-        case STREAM -> values(framed(in));
-        default -> scan(in, Long.MAX_VALUE);
+      if (type == BodyStream.Type.MAP) {
+        new BodyValues(in, this).map();
+      } else if (type == BodyStream.Type.STREAM) {
+        new BodyValues(in, this).stream();
+      } else if (type == BodyStream.Type.BYTES
+          && BodyValues.isAmqp(message.jms().orElseThrow().headers())) {
+        new BodyValues(in, this).amqp();
+      } else {
+        scan(in, Long.MAX_VALUE);
       }
     } catch (IOException e) {
       throw new IOException(
@@ -121,55 +135,19 @@ final class BodySearch {
     }
   }
 
-  private static DataInputStream framed(InputStream in) {
-    return new DataInputStream(new BufferedInputStream(in, FRAMING_BUFFER_BYTES));
+  @Override
+  public boolean isDone() {
+    return absent.isEmpty();
   }
 
-  private void values(DataInputStream in) throws IOException {
-    int type;
-    while (!absent.isEmpty() && (type = in.read()) >= 0) {
-      value(type, in, 0);
-    }
-  }
-
-  /** Skips the names of a map's entries, which all messages of a kind share. */
-  private void entries(DataInputStream in, boolean named, int depth) throws IOException {
-    if (depth > MAX_DEPTH) {
-      throw new IOException("its values are nested more than " + MAX_DEPTH + " deep");
-    }
-    for (int left = in.readInt(); left > 0 && !absent.isEmpty(); left--) {
-      in.skipNBytes(named ? in.readUnsignedShort() : 0);
-      value(in.readUnsignedByte(), in, depth);
-    }
-  }
-
-  /** ActiveMQ's own reader would load each value whole. */
-  private void value(int type, DataInputStream in, int depth) throws IOException {
-    switch (type) {
-      case MarshallingSupport.NULL -> {}
-      case MarshallingSupport.BOOLEAN_TYPE -> printed(in.readBoolean());
-      case MarshallingSupport.BYTE_TYPE -> printed(in.readByte());
-      case MarshallingSupport.CHAR_TYPE -> printed(in.readChar());
-      case MarshallingSupport.SHORT_TYPE -> printed(in.readShort());
-      case MarshallingSupport.INTEGER_TYPE -> printed(in.readInt());
-      case MarshallingSupport.LONG_TYPE -> printed(in.readLong());
-      case MarshallingSupport.FLOAT_TYPE -> printed(in.readFloat());
-      case MarshallingSupport.DOUBLE_TYPE -> printed(in.readDouble());
-      case MarshallingSupport.STRING_TYPE -> bytes(in, in.readUnsignedShort());
-      case MarshallingSupport.BIG_STRING_TYPE, MarshallingSupport.BYTE_ARRAY_TYPE ->
-          bytes(in, in.readInt());
-      case MarshallingSupport.MAP_TYPE -> entries(in, true, depth + 1);
-      case MarshallingSupport.LIST_TYPE -> entries(in, false, depth + 1);
-      default -> throw new IOException("a value has the unknown type " + type);
-    }
-  }
-
-  private void printed(Object value) {
+  @Override
+  public void scalar(Object value) {
     search(new String(value.toString().getBytes(UTF_8), ISO_8859_1));
   }
 
-  private void bytes(InputStream in, int length) throws IOException {
-    if (scan(in, length) != 0 && !absent.isEmpty()) {
+  @Override
+  public void bytes(InputStream in, long length) throws IOException {
+    if (scan(in, length) > 0 && !isDone()) {
       throw new EOFException("a value does not have the " + length + " bytes that it declares");
     }
   }

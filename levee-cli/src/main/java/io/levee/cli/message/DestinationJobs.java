@@ -58,7 +58,7 @@ public final class DestinationJobs implements MessageSource {
 
   @Override
   public String name() {
-    return "schedule of " + destination;
+    return "broker's schedule of " + destination;
   }
 
   @Override

@@ -21,6 +21,8 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -78,9 +80,29 @@ public final class DestinationSource implements MessageSource {
 
   @Override
   public List<FoundMessage> after(Bookmark position) {
+    return firstPage(position, this::page);
+  }
+
+  @Override
+  public Optional<Slice> scan(Bookmark position, Predicate<StoredMessage> candidate) {
+    if (isChannel() || !held.isEmpty()) {
+      return MessageSource.super.scan(position, candidate);
+    }
+    return Optional.of(firstPage(position, request -> stored(request).items()))
+        .filter(page -> !page.isEmpty())
+        .map(
+            page ->
+                new Slice(
+                    page.stream().filter(candidate).map(this::found).toList(),
+                    page.size(),
+                    bookmark(page.get(page.size() - 1).position())));
+  }
+
+  /** Reads from the first lane that has messages after {@code position}. */
+  private <T> List<T> firstPage(Bookmark position, Function<PageRequest, List<T>> reader) {
     long sequence = position.number();
     for (long lane = Math.max(0, position.group()); lane < info.options().lanes(); lane++) {
-      List<FoundMessage> page = page(PageRequest.after(sequence, PAGE).inLane((int) lane));
+      List<T> page = reader.apply(PageRequest.after(sequence, PAGE).inLane((int) lane));
       if (!page.isEmpty()) {
         return page;
       }
@@ -114,11 +136,18 @@ public final class DestinationSource implements MessageSource {
           store.deadLetters().list(destination.name(), request.afterSequence(), request.limit());
       return new Page<>(letters.items().stream().map(this::found).toList(), letters.more());
     }
-    Page<StoredMessage> page =
-        subscription
-            .map(each -> store.subscriptions().browse(destination, each.name(), request))
-            .orElseGet(() -> store.browse(destination, request));
+    Page<StoredMessage> page = stored(request);
     return new Page<>(page.items().stream().map(this::found).toList(), page.more());
+  }
+
+  private Page<StoredMessage> stored(PageRequest request) {
+    return subscription
+        .map(each -> store.subscriptions().browse(info.destination(), each.name(), request))
+        .orElseGet(() -> store.browse(info.destination(), request));
+  }
+
+  private Bookmark bookmark(Position at) {
+    return new Bookmark(hasGroups() ? at.lane() : Bookmark.NO_GROUP, at.sequence());
   }
 
   private boolean isChannel() {
@@ -191,7 +220,7 @@ public final class DestinationSource implements MessageSource {
       fields.put("header", message.header());
     }
     return new FoundMessage(
-        new Bookmark(hasGroups() ? at.lane() : Bookmark.NO_GROUP, at.sequence()),
+        bookmark(at),
         FoundMessage.idOf(jms).or(() -> message.identity().map(DestinationSource::text)),
         fields,
         body,

@@ -70,6 +70,42 @@ public final class JmsDecoder {
     };
   }
 
+  /**
+   * Whether the stored {@code body} is certainly raw bytes, or the intact and uncompressed content
+   * of a text or bytes message. It costs a fraction of {@link #decode}.
+   */
+  static boolean isPlain(Bytes header, Bytes body) {
+    DetachedContent.Layout layout = DetachedContent.layout(header, body.size());
+    if (layout != DetachedContent.Layout.CONTENT_IN_BODY) {
+      return layout == DetachedContent.Layout.FOREIGN;
+    }
+    ByteBuffer fields = header.asBuffer();
+    byte type = fields.get(PREFIX_BYTES);
+    boolean text =
+        type == CommandTypes.ACTIVEMQ_TEXT_MESSAGE
+            && body.size() >= Integer.BYTES
+            && body.asBuffer().getInt(0) == body.size() - Integer.BYTES;
+    // A whole AMQP message starts with 0, and its numbers are not stored as text.
+    boolean bytes =
+        type == CommandTypes.ACTIVEMQ_BYTES_MESSAGE
+            && !body.isEmpty()
+            && body.asBuffer().get(0) != 0;
+    // In every OpenWire version, the content is followed by the optional properties, and then by
+    // three flags: for a data structure, for a target consumer, and for compression.
+    int properties = PREFIX_BYTES + fields.getInt(CONTENT_AT);
+    if (!(text || bytes) || properties + 1 + Integer.BYTES > header.size()) {
+      return false;
+    }
+    long length =
+        fields.get(properties) == 0
+            ? 0
+            : Integer.BYTES + Integer.toUnsignedLong(fields.getInt(properties + 1));
+    long flags = properties + 1 + length;
+    return flags + 2 < header.size()
+        && fields.getShort((int) flags) == 0
+        && fields.get((int) flags + 2) == 0;
+  }
+
   private static int version(Bytes header) {
     return header.asBuffer().get(VERSION_AT);
   }

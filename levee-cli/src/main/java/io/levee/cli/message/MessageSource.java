@@ -1,12 +1,22 @@
 package io.levee.cli.message;
 
 import io.levee.leveldb.edit.Subject;
+import io.levee.store.StoredMessage;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /** An ordered set of messages: a destination, a subscription, a log topic or a scheduler. */
 public interface MessageSource {
+
+  /**
+   * A page of a scan.
+   *
+   * @param candidates those of its messages that may be wanted
+   * @param read how many messages it has in all
+   * @param last the position of the last one
+   */
+  record Slice(List<FoundMessage> candidates, int read, Bookmark last) {}
 
   /** Its name with its scheme, such as {@code queue://orders}. */
   String name();
@@ -19,6 +29,16 @@ public interface MessageSource {
 
   /** A bounded number of the messages after {@code position}; none at the end. */
   List<FoundMessage> after(Bookmark position);
+
+  /**
+   * As {@link #after(Bookmark)}, but empty at the end. It need not decode a message that is no
+   * {@code candidate}.
+   */
+  default Optional<Slice> scan(Bookmark position, Predicate<StoredMessage> candidate) {
+    return Optional.of(after(position))
+        .filter(page -> !page.isEmpty())
+        .map(page -> new Slice(page, page.size(), page.get(page.size() - 1).position()));
+  }
 
   /** As {@link #after(Bookmark)}, among the messages that are {@code wanted}. */
   default List<FoundMessage> after(Bookmark position, Predicate<FoundMessage> wanted) {

@@ -1,12 +1,16 @@
 package io.levee.cli.message;
 
+import io.levee.activemq.schema.MessageCopies;
+import io.levee.activemq.schema.codec.RawProperties;
 import io.levee.cli.console.Plural;
 import io.levee.cli.option.TimeRange;
 import io.levee.store.ProgressListener;
+import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.apache.activemq.command.Message;
 
 /**
  * Applies a {@link Selection}'s filters in one pass. A message that they cannot judge is not chosen
@@ -36,6 +41,9 @@ public final class Search {
   private final Set<String> missing;
   private final Map<String, Long> undecided = new LinkedHashMap<>();
 
+  /** The IDs that an index led to. They name that message alone, and none of its copies. */
+  private final Set<String> exact = new HashSet<>();
+
   /** Empty if any ID will do. */
   private Set<String> wanted;
 
@@ -47,9 +55,9 @@ public final class Search {
     this.wanted = Set.copyOf(ids);
   }
 
-  /** Whether {@code message}, which is in {@code source}, passes the filters. */
-  public boolean accepts(String source, FoundMessage message) {
-    return isNamed(message) && matches(source, message);
+  /** False if {@code message} need not be decoded. An ID must be found even if it is not chosen. */
+  public boolean mayAccept(StoredMessage message) {
+    return body.isEmpty() || !wanted.isEmpty() || body.get().mayMatch(message);
   }
 
   /** The IDs that no message had; none after {@link #stop}. */
@@ -113,6 +121,7 @@ public final class Search {
         if (message.isPresent()) {
           found.put(message.get().position(), message.get());
           left.remove(id);
+          exact.add(id);
         }
       }
       all.addAll(found.values());
@@ -138,16 +147,17 @@ public final class Search {
     long total = source.count();
     long scanned = 0;
     // An ID on an earlier page is not missing.
-    List<FoundMessage> page = source.after(wanted.isEmpty() ? start : Bookmark.START);
-    while (!page.isEmpty()) {
-      for (FoundMessage message : page) {
-        if (isNamed(message) && !offer(name, message, start, visitor)) {
+    Optional<MessageSource.Slice> page =
+        source.scan(wanted.isEmpty() ? start : Bookmark.START, this::mayAccept);
+    while (page.isPresent()) {
+      for (FoundMessage message : page.get().candidates()) {
+        if (!offer(name, message, start, visitor)) {
           return false;
         }
       }
-      scanned += page.size();
+      scanned += page.get().read();
       progress.progress("Scanning " + name, scanned, total);
-      page = source.after(page.get(page.size() - 1).position());
+      page = source.scan(page.get().last(), this::mayAccept);
     }
     return true;
   }
@@ -155,12 +165,12 @@ public final class Search {
   /** Returns whether to continue. */
   private boolean offer(String source, FoundMessage message, Bookmark start, Visitor visitor)
       throws IOException {
-    return message.position().compareTo(start) <= 0
-        || !matches(source, message)
+    return !accepts(source, message)
+        || message.position().compareTo(start) <= 0
         || visitor.visit(message);
   }
 
-  private boolean isNamed(FoundMessage message) {
+  private boolean isNamed(FoundMessage message) throws IOException {
     if (wanted.isEmpty()) {
       return true;
     }
@@ -173,15 +183,27 @@ public final class Search {
     if (message.fields().get(FoundMessage.JOB_ID) instanceof String job) {
       names.add(job);
     }
+    producersId(message).filter(id -> !exact.contains(id)).ifPresent(names::add);
     names.retainAll(wanted);
     names.forEach(missing::remove);
     return !names.isEmpty();
   }
 
-  /** The body comes last, because it may have to be fetched and decompressed. */
-  private boolean matches(String source, FoundMessage message) {
+  /** Present for a copy that has an ID of its own. */
+  private static Optional<String> producersId(FoundMessage message) throws IOException {
+    Message jms = message.jms().map(JmsMessage::headers).orElse(null);
+    return jms != null && MessageCopies.isTagged(jms.getMessageId())
+        ? Optional.ofNullable(RawProperties.get(jms, MessageCopies.COPY_OF))
+        : Optional.empty();
+  }
+
+  /**
+   * Whether {@code message}, which is in {@code source}, passes the filters, the cheapest first.
+   */
+  public boolean accepts(String source, FoundMessage message) {
     try {
-      return (!times.filters() || times.includes(arrival(message)))
+      return isNamed(message)
+          && (!times.filters() || times.includes(arrival(message)))
           && (selector.isEmpty() || selector.get().matches(message))
           && (body.isEmpty() || body.get().matches(message));
     } catch (IOException e) {

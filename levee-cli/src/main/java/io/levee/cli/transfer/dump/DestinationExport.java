@@ -127,6 +127,7 @@ final class DestinationExport {
         filter.hasRoom() && scan.hasNext();
         left--) {
       StoredMessage message = scan.next();
+      step.run();
       long sequence = message.position().sequence();
       boolean needed = subscriptions.isEmpty();
       List<Integer> acknowledgedBy = new ArrayList<>();
@@ -138,7 +139,9 @@ final class DestinationExport {
         }
       }
       // One that is not needed is consumed, and only waits to be erased.
-      if (needed && takes(name, () -> view.found(message))) {
+      if (needed
+          && filter.search().mayAccept(message)
+          && filter.takes(name, () -> view.found(message))) {
         message(info, message, jms, acknowledgedBy);
       }
     }

@@ -1,0 +1,184 @@
+package io.levee.cli.message;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Set;
+import java.util.UUID;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.util.ByteSequence;
+import org.apache.activemq.util.MarshallingSupport;
+
+/**
+ * Streams the values of a structured body; ActiveMQ's and Proton's readers would load each whole.
+ * It skips the names of a map's entries, which all messages of a kind share.
+ */
+final class BodyValues {
+
+  /** Receives the values in their order. */
+  interface Sink {
+    /** Whether it needs no more values. */
+    boolean isDone();
+
+    /** A number, a boolean, a character or a UUID. */
+    void scalar(Object value);
+
+    /** A string or byte array, which it must read from {@code in} unless that makes it done. */
+    void bytes(InputStream in, long length) throws IOException;
+  }
+
+  private static final int BUFFER_BYTES = 512;
+  private static final int MAX_DEPTH = 100;
+
+  /** Marks a bytes message that holds a whole AMQP message, as the broker stores it by default. */
+  private static final String AMQP_NATIVE = "JMS_AMQP_NATIVE";
+
+  /** The descriptors of AMQP's body sections, by code and by name. */
+  private static final Set<Object> AMQP_BODY =
+      Set.of(
+          0x75L, 0x76L, 0x77L, "amqp:data:binary", "amqp:amqp-sequence:list", "amqp:amqp-value:*");
+
+  private final DataInputStream in;
+  private final Sink sink;
+
+  BodyValues(InputStream body, Sink sink) {
+    this.in = new DataInputStream(new BufferedInputStream(body, BUFFER_BYTES));
+    this.sink = sink;
+  }
+
+  static boolean isAmqp(Message message) throws IOException {
+    ByteSequence properties = message.getMarshalledProperties();
+    // Other messages must be searchable even if their properties cannot be decoded.
+    return properties != null
+        && new String(properties.data, properties.offset, properties.length, ISO_8859_1)
+            .contains(AMQP_NATIVE)
+        && Boolean.TRUE.equals(message.getProperty(AMQP_NATIVE));
+  }
+
+  void map() throws IOException {
+    entries(true, 0);
+  }
+
+  void stream() throws IOException {
+    int type;
+    while (!sink.isDone() && (type = in.read()) >= 0) {
+      value(type, 0);
+    }
+  }
+
+  private void entries(boolean named, int depth) throws IOException {
+    requireShallow(depth);
+    for (int left = in.readInt(); left > 0 && !sink.isDone(); left--) {
+      in.skipNBytes(named ? in.readUnsignedShort() : 0);
+      value(in.readUnsignedByte(), depth);
+    }
+  }
+
+  private void value(int type, int depth) throws IOException {
+    switch (type) {
+      case MarshallingSupport.NULL -> {}
+      case MarshallingSupport.BOOLEAN_TYPE -> sink.scalar(in.readBoolean());
+      case MarshallingSupport.BYTE_TYPE -> sink.scalar(in.readByte());
+      case MarshallingSupport.CHAR_TYPE -> sink.scalar(in.readChar());
+      case MarshallingSupport.SHORT_TYPE -> sink.scalar(in.readShort());
+      case MarshallingSupport.INTEGER_TYPE -> sink.scalar(in.readInt());
+      case MarshallingSupport.LONG_TYPE -> sink.scalar(in.readLong());
+      case MarshallingSupport.FLOAT_TYPE -> sink.scalar(in.readFloat());
+      case MarshallingSupport.DOUBLE_TYPE -> sink.scalar(in.readDouble());
+      case MarshallingSupport.STRING_TYPE -> sink.bytes(in, in.readUnsignedShort());
+      case MarshallingSupport.BIG_STRING_TYPE, MarshallingSupport.BYTE_ARRAY_TYPE ->
+          sink.bytes(in, readUnsignedInt());
+      case MarshallingSupport.MAP_TYPE -> entries(true, depth + 1);
+      case MarshallingSupport.LIST_TYPE -> entries(false, depth + 1);
+      default -> throw unknown(type);
+    }
+  }
+
+  /** Skips the sections around the body, which hold the address, the IDs and the properties. */
+  void amqp() throws IOException {
+    int marker;
+    while (!sink.isDone() && (marker = in.read()) >= 0) {
+      if (marker != 0) {
+        throw unknown(marker);
+      }
+      int code = in.readUnsignedByte();
+      Object section =
+          switch (code) {
+            case 0x53 -> Long.valueOf(in.readUnsignedByte());
+            case 0x80 -> Long.valueOf(in.readLong());
+            case 0xa3 -> new String(in.readNBytes(in.readUnsignedByte()), ISO_8859_1);
+            default -> throw unknown(code);
+          };
+      amqpValue(AMQP_BODY.contains(section), 0);
+    }
+  }
+
+  /** The format codes are those of AMQP 1.0, part 1, section 1.6. */
+  private void amqpValue(boolean wanted, int depth) throws IOException {
+    requireShallow(depth);
+    int code = in.readUnsignedByte();
+    if (code == 0) { // a descriptor and its value
+      amqpValue(false, depth + 1);
+      amqpValue(wanted, depth + 1);
+      return;
+    }
+    long size = amqpSize(code);
+    if (!wanted) {
+      in.skipNBytes(size);
+      return;
+    }
+    switch (code) {
+      case 0x41, 0x42 -> sink.scalar(code == 0x41);
+      case 0x43, 0x44 -> sink.scalar(0);
+      case 0x50, 0x52, 0x53 -> sink.scalar(in.readUnsignedByte());
+      case 0x51, 0x54, 0x55 -> sink.scalar(in.readByte());
+      case 0x56 -> sink.scalar(in.readBoolean());
+      case 0x60 -> sink.scalar(in.readUnsignedShort());
+      case 0x61 -> sink.scalar(in.readShort());
+      case 0x70 -> sink.scalar(readUnsignedInt());
+      case 0x71 -> sink.scalar(in.readInt());
+      case 0x72 -> sink.scalar(in.readFloat());
+      case 0x73 -> sink.scalar(new String(in.readNBytes(Integer.BYTES), "UTF-32BE"));
+      case 0x80 -> sink.scalar(Long.toUnsignedString(in.readLong()));
+      case 0x81, 0x83 -> sink.scalar(in.readLong());
+      case 0x82 -> sink.scalar(in.readDouble());
+      case 0x98 -> sink.scalar(new UUID(in.readLong(), in.readLong()));
+      case 0xc0, 0xc1, 0xd0, 0xd1 -> {
+        boolean map = (code & 1) == 1;
+        long count = code < 0xd0 ? in.readUnsignedByte() : readUnsignedInt();
+        for (long at = 0; at < count && !sink.isDone(); at++) {
+          amqpValue(!map || at % 2 == 1, depth + 1);
+        }
+      }
+      default -> sink.bytes(in, size); // strings and binaries; also arrays and decimals, as stored
+    }
+  }
+
+  /** How many bytes follow. The code's upper half is their number, or the width of that number. */
+  private long amqpSize(int code) throws IOException {
+    return switch (code >> 4) {
+      case 0x4 -> 0;
+      case 0x5, 0x6, 0x7, 0x8, 0x9 -> 1L << ((code >> 4) - 0x5);
+      case 0xa, 0xc, 0xe -> in.readUnsignedByte();
+      case 0xb, 0xd, 0xf -> readUnsignedInt();
+      default -> throw unknown(code);
+    };
+  }
+
+  private long readUnsignedInt() throws IOException {
+    return Integer.toUnsignedLong(in.readInt());
+  }
+
+  private static void requireShallow(int depth) throws IOException {
+    if (depth > MAX_DEPTH) {
+      throw new IOException("its values are nested more than " + MAX_DEPTH + " deep");
+    }
+  }
+
+  private static IOException unknown(int type) {
+    return new IOException("a value has the unknown type " + type);
+  }
+}
