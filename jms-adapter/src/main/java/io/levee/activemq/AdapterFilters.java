@@ -10,6 +10,7 @@ import io.levee.activemq.failover.Clients;
 import io.levee.activemq.failover.InactivityTimeouts;
 import io.levee.activemq.failover.ReconnectFilter;
 import io.levee.activemq.fanout.FanOutFilter;
+import io.levee.activemq.fanout.RedeliveryJobs;
 import io.levee.activemq.jmx.RecoveredBranchMBeans;
 import io.levee.activemq.lifecycle.StoreLifecycle;
 import io.levee.activemq.limit.RefusalFilter;
@@ -94,7 +95,7 @@ final class AdapterFilters {
     // The broker has just added its scheduler to the chain by the same setting.
     if (next.getBrokerService().isSchedulerSupport()) {
       chain = new JobsAfterStart(chain);
-      chain = new ScheduledSends(chain, handle);
+      chain = new RedeliveryJobs(new ScheduledSends(chain, handle), handle);
     }
     chain = new DurableAuditSize(chain);
     chain = new RedeliveryFilter(chain);

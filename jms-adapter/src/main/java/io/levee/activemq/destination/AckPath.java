@@ -3,7 +3,6 @@ package io.levee.activemq.destination;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.transaction.BrokerTransaction;
 import io.levee.activemq.transaction.TransactionStoreAdapter;
-import io.levee.activemq.xa.DurableAck;
 import io.levee.store.Bytes;
 import io.levee.store.MessageStore;
 import io.levee.store.Position;
@@ -119,14 +118,7 @@ public final class AckPath {
           () -> oneWay.take(tx -> tx.settle(store.storeDestination(), name, sequence)));
       return;
     }
-    commit(
-        ack,
-        tx -> {
-          tx.settle(store, name, sequence);
-          if (ack != null && ack.isInTransaction()) {
-            tx.note(new DurableAck(store.getDestination(), subscription, ack.getConsumerId()));
-          }
-        });
+    commit(ack, tx -> tx.settle(store, name, sequence));
   }
 
   /**

@@ -26,7 +26,10 @@ final class DroppedMessages {
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
   private static final int MOST = 256;
   private static final long MOST_BYTES = 1 << 20;
-  private static final Executor SOON = CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS);
+
+  /** On two cores, the default executor starts a thread for each task. */
+  private static final Executor SOON =
+      CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, SendPath.UPDATERS);
 
   private final OneWayAcks acknowledgements;
   private final Consumer<Position> whenHeld;

@@ -81,7 +81,7 @@ public final class SendPath {
   private static final int SENDS_UNTIL_ALONE = 8;
 
   /** A cursor update takes the queue's locks, for which the committing thread must not wait. */
-  private static final Executor UPDATERS =
+  static final Executor UPDATERS =
       Executors.newCachedThreadPool(
           task -> {
             Thread thread = new Thread(task, "levee-cursor-update");

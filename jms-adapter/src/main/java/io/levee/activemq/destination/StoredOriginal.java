@@ -89,17 +89,14 @@ final class StoredOriginal implements DeadLetterSends.Original {
     refusal.complete(gone ? null : failure);
   }
 
-  /** A consumer waits for the commit if it asked to, or if the disk may refuse it. */
+  /** Only a client that waits hears of a refusal. Any other goes on with its next message. */
   @Override
   public void acknowledged(MessageAck ack) throws IOException {
-    boolean byConsumer = ack != null && ack.getConsumerId() != null;
-    if (byConsumer && (ack.isResponseRequired() || !source.session().room().isThere())) {
-      source.acks().writeDropped();
-    } else if (!byConsumer || !refusal.isDone()) {
-      CompletableFuture<?> unused =
-          refusal.thenAccept(failure -> Optional.ofNullable(failure).ifPresent(this::refused));
+    if (ack == null || !ack.isResponseRequired()) {
+      CompletableFuture<?> unused = refusal.thenAccept(this::retryIfRefused);
       return;
     }
+    source.acks().writeDropped();
     Throwable failure = refusal.join();
     if (failure != null) {
       source.gate().reportIfFailed();
@@ -108,14 +105,12 @@ final class StoredOriginal implements DeadLetterSends.Original {
               + " was not removed because its dead-letter queue refused it. See the broker's log.",
           failure);
     }
-    if (ack.isResponseRequired()) {
-      source.gate().run(MessageStore::flush);
-    }
+    source.gate().run(MessageStore::flush);
   }
 
   /** A subscription finds the message again by itself, when it is scanned or activated. */
-  private void refused(Throwable failure) {
-    if (pending == null) {
+  private void retryIfRefused(Throwable failure) {
+    if (failure != null && pending == null) {
       whenRefused.run();
     }
   }

@@ -3,6 +3,7 @@ package io.levee.activemq.lifecycle;
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PausedDestinations;
 import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.ReportedSize;
 import io.levee.activemq.migration.FirstCommitFilter;
 import io.levee.activemq.migration.StoreCopy;
@@ -266,6 +267,9 @@ public final class StoreLifecycle {
 
   /** The size that the broker compares with its store limit; 0 while the store is closed. */
   public long size() {
+    if (DeadLetterSends.isUnderWay()) {
+      return 0; // it would wait for space with its queue locked, so no consumer could free any
+    }
     return handle.current().flatMap(this::size).orElse(0L);
   }
 

@@ -30,7 +30,7 @@ public final class DeadLetterSends implements CommitPart {
     /**
      * Takes the place of the broker's own removal.
      *
-     * @throws IOException if the original stays, and its consumer is to know
+     * @throws IOException if the original stays, and a client waits for the removal
      */
     void acknowledged(MessageAck ack) throws IOException;
   }
@@ -164,7 +164,7 @@ public final class DeadLetterSends implements CommitPart {
   /**
    * Returns true if the caller must skip this removal.
    *
-   * @throws IOException if a consumer rejected the message and it stays, so that it is redelivered
+   * @throws IOException if the message stays, and a client waits for the removal
    */
   public static boolean stays(ActiveMQDestination destination, MessageId id, MessageAck ack)
       throws IOException {

@@ -82,9 +82,6 @@ public final class ReportedSize {
    * @param liveBytes everything else that is stored, without dead space
    */
   public long of(StoreStatus store, long unwrittenBytes, long jobBytes, LongSupplier liveBytes) {
-    if (DeadLetterSends.isUnderWay()) {
-      return 0; // it would wait for space with its queue locked, so no consumer could free any
-    }
     Optional<FiredJob> job = FiredJob.current();
     long used = storedBytes(store, jobBytes, liveBytes, job.isPresent()) + unwrittenBytes;
     AtomicLong ceiling = CEILING.get();

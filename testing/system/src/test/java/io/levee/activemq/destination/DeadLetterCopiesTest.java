@@ -2,6 +2,7 @@ package io.levee.activemq.destination;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.PowerCutCase;
 import io.levee.activemq.TopicLogPlugin;
@@ -24,6 +25,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.activemq.ActiveMQConnection;
+import org.apache.activemq.ActiveMQMessageConsumer;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerPluginSupport;
 import org.apache.activemq.broker.ProducerBrokerExchange;
@@ -37,6 +39,7 @@ import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
+import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.plugin.DiscardingDLQBrokerPlugin;
 import org.apache.activemq.util.ByteSequenceData;
 import org.junit.jupiter.api.BeforeEach;
@@ -261,19 +264,41 @@ final class DeadLetterCopiesTest extends PowerCutCase {
   }
 
   @Test
-  void aRejectedMessageIsRedeliveredIfItsDeadLetterIsRefused() throws Exception {
+  void aRejectedMessageWhoseDeadLetterIsRefusedBlocksNoOther() throws Exception {
+    broker.setPlugins(new BrokerPlugin[] {new RefusingPlugin()});
+    begin();
+    sendAll(QUEUE, 2, 0);
+    refusing = true;
+    MessageConsumer consumer =
+        session.createConsumer(new ActiveMQQueue("orders?consumer.prefetchSize=1"));
+
+    reject(consumer, 1);
+    assertThat(consumer.receive(60_000).getBody(String.class)).isEqualTo("m1");
+    until(() -> log.has("Caught an exception sending to DLQ"));
+    refusing = false;
+
+    until(() -> size(DLQ) == 1);
+    assertEachWriteKeeps(texts(2, 1));
+    assertThat(drain(broker, DLQ)).containsExactly("m0");
+  }
+
+  @Test
+  void aClientThatWaitsForItsRejectionHearsOfTheRefusal() throws Exception {
     broker.setPlugins(new BrokerPlugin[] {new RefusingPlugin()});
     begin();
     sendAll(QUEUE, 1, 0);
     refusing = true;
 
-    try (MessageConsumer consumer = session.createConsumer(QUEUE)) {
-      reject(consumer, 1);
-      until(() -> log.has("Caught an exception sending to DLQ"));
+    try (Session waiting = connect().createSession(Session.CLIENT_ACKNOWLEDGE)) {
+      var consumer = (ActiveMQMessageConsumer) waiting.createConsumer(QUEUE);
+      ActiveMQMessage received = (ActiveMQMessage) consumer.receive(60_000);
+      MessageAck ack = new MessageAck(received, MessageAck.POISON_ACK_TYPE, 1);
+      ack.setConsumerId(consumer.getConsumerId());
+      assertThatThrownBy(() -> received.getConnection().syncSendPacket(ack))
+          .hasMessageContaining("its dead-letter queue refused it");
     }
 
     assertThat(drain()).containsExactly("m0");
-    assertThat(drain(broker, DLQ)).isEmpty();
   }
 
   @Test
