@@ -56,8 +56,9 @@ public final class MessageCopies {
 
   private static final String CAUSE = ActiveMQMessage.DLQ_DELIVERY_FAILURE_CAUSE_PROPERTY;
   private static final String TAG_START = "~copy-";
-  private static final int TAG_DIGITS = 12;
-  private static final Pattern TAG = Pattern.compile(TAG_START + "[0-9a-f]{" + TAG_DIGITS + "}$");
+  private static final int HASH_DIGITS = 11;
+  private static final Pattern TAG =
+      Pattern.compile(TAG_START + "[0-9a-f]{" + (HASH_DIGITS + 1) + "}$");
 
   /** How a message came to be where it is. */
   private enum Kind {
@@ -110,15 +111,18 @@ public final class MessageCopies {
     Optional<Bytes> recipient =
         reached.flatMap(Origin::subscription).filter(name -> !name.equals(Origin.NON_DURABLE));
     boolean retry = recipient.isPresent() || (reached.isPresent() && kind != Kind.FANNED_OUT);
-    if (!retry) {
+    if (source.destination().equals(target)) {
+      renew(message, origin.orElse(source));
+    } else if (!retry) {
       leave(message, source, kind);
     } else if ((kind == Kind.DEAD && isRememberedByClient(message))
         || (recipient.isPresent() && !isTagged(message.getMessageId()))) {
       rename(message, tag("retry", message.getMessageId()));
     }
-    boolean restored = restoreId(message, target);
-    claim(message, source, target, false);
-    if (kind == Kind.DEAD && !retry && !restored && target.isQueue()) {
+    boolean restored = !source.destination().equals(target) && restoreId(message, target);
+    boolean parked = kind == Kind.DEAD && !retry && !restored && target.isQueue();
+    claim(message, parked ? origin.orElseThrow() : source, target, false);
+    if (parked) {
       address(message, origin.orElseThrow(), target, Kind.DEAD);
     } else {
       address(message, source, target, restored ? Kind.FANNED_OUT : Kind.MOVED);
@@ -199,7 +203,11 @@ public final class MessageCopies {
    */
   public static void retryLater(Message message, Origin source) throws IOException {
     // The topic may still hold the last attempt, so each one needs an id of its own.
-    rename(message, tag(source, message.getMessageId()));
+    if (recipient(message).isPresent()) {
+      renew(message, source);
+    } else {
+      leave(message, source, Kind.SENT);
+    }
     message.setDestination(source.destination());
     message.setOriginalDestination(source.destination());
     restrictTo(message, source.subscription());
@@ -255,7 +263,7 @@ public final class MessageCopies {
       return false;
     }
     MessageId original = withTag(id, "");
-    if (!withTag(id, tag(Origin.of(target), original)).equals(id)
+    if (!id.getProducerId().getConnectionId().contains(tag(Origin.of(target), original))
         || holder(original, target).isPresent()) {
       return false;
     }
@@ -436,7 +444,24 @@ public final class MessageCopies {
       RawProperties.set(
           message, COPY_OF, id.getTextView() != null ? id.getTextView() : id.toString());
     }
-    message.setMessageId(withTag(id, tag));
+    message.setMessageId(withTag(id, tag + "0"));
+  }
+
+  /**
+   * Gives {@code message} another id in the place where it is. That can repeat without end, and the
+   * store remembers each tag as a producer, so only the tag's last digit changes, in a cycle.
+   */
+  private static void renew(Message message, Origin origin) throws IOException {
+    MessageId id = message.getMessageId();
+    if (!isTagged(id)) {
+      rename(message, tag(origin, id));
+      return;
+    }
+    String connection = id.getProducerId().getConnectionId();
+    int last = connection.length() - 1;
+    char next = Character.forDigit((Character.digit(connection.charAt(last), 16) + 1) % 16, 16);
+    message.setMessageId(
+        withTag(id, connection.substring(connection.lastIndexOf(TAG_START), last) + next));
   }
 
   /** Whether {@code id} is one that this class has made. */
@@ -457,7 +482,7 @@ public final class MessageCopies {
 
   private static String hash(String text) {
     long bits = UUID.nameUUIDFromBytes(text.getBytes(UTF_8)).getLeastSignificantBits();
-    return HexFormat.of().toHexDigits(bits, TAG_DIGITS);
+    return HexFormat.of().toHexDigits(bits, HASH_DIGITS);
   }
 
   private static MessageId withTag(MessageId id, String tag) {

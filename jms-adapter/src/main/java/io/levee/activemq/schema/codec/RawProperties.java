@@ -13,9 +13,9 @@ import org.apache.activemq.util.ByteSequence;
 import org.apache.activemq.util.MarshallingSupport;
 
 /**
- * Reads and writes one text property, and leaves the bytes of the others as they are. ActiveMQ's
- * own methods decode and encode them all, which damages text outside the Basic Multilingual Plane,
- * and fails if one is malformed. Names must be ASCII.
+ * Reads or writes one property, and leaves the bytes of the others as they are. ActiveMQ's own
+ * methods decode and encode them all, which damages text outside the Basic Multilingual Plane, and
+ * fails if one is malformed. Names must be ASCII.
  */
 public final class RawProperties {
 
@@ -47,7 +47,7 @@ public final class RawProperties {
   }
 
   /** Removes the property if {@code value} is null. It comes first, where it can always be read. */
-  public static void set(Message message, String name, String value) throws IOException {
+  public static void set(Message message, String name, Object value) throws IOException {
     if (value == null && get(message, name) == null) {
       return;
     }
@@ -66,7 +66,7 @@ public final class RawProperties {
     out.writeInt(count - (entry == null ? 0 : 1) + (value == null ? 0 : 1));
     if (value != null) {
       out.writeUTF(name);
-      MarshallingSupport.marshalString(out, value);
+      MarshallingSupport.marshalPrimitive(out, value);
     }
     out.write(old.getData(), first, (entry == null ? end : entry.start()) - first);
     if (entry != null) {

@@ -24,8 +24,11 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.apache.activemq.ActiveMQConnectionFactory;
@@ -35,6 +38,8 @@ import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.DestinationFilter;
 import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.Subscription;
+import org.apache.activemq.broker.region.TopicSubscription;
 import org.apache.activemq.broker.region.virtual.CompositeQueue;
 import org.apache.activemq.broker.region.virtual.VirtualDestination;
 import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
@@ -76,6 +81,8 @@ final class CopiesTest {
 
   @TempDir private Path directory;
   private final List<Setup<BrokerService>> setUps = new ArrayList<>();
+  // The default dead-letter strategy remembers ids for the whole JVM.
+  private final String fixedId = "ID:" + UUID.randomUUID() + ":1:1:1";
   private TestBroker broker;
   private Session session;
 
@@ -163,7 +170,7 @@ final class CopiesTest {
     move(tool, BILLING, PARKED);
 
     assertThat(ids(PARKED)).hasSize(2).doesNotHaveDuplicates();
-    assertThat(receive(session.createConsumer(PARKED), 2)).containsOnly("ID:old:1:1:1");
+    assertThat(receive(session.createConsumer(PARKED), 2)).containsOnly(fixedId);
   }
 
   @ParameterizedTest
@@ -229,7 +236,7 @@ final class CopiesTest {
     String end = send(EVENTS);
 
     assertThat(receive(subscriber("other"), 1)).containsExactly(end);
-    assertThat(receive(subscriber("failing"), 2)).containsExactly("ID:old:1:1:1", end);
+    assertThat(receive(subscriber("failing"), 2)).containsExactly(fixedId, end);
     until(() -> region(EVENTS).getMessageStore().getMessageCount() == 0);
   }
 
@@ -238,9 +245,8 @@ final class CopiesTest {
   void aDeadLetterStaysIfARetryCannotReachOnlyWhatFailed(Tool tool) throws Exception {
     start();
     subscriber("gone").close();
-    MessageConsumer nonDurable = session.createConsumer(EVENTS);
     send(EVENTS);
-    fail(nonDurable, 1);
+    discardForNonDurableSubscriber();
     fail(subscriber("gone"), 1);
     until(() -> ids(DLQ).size() == 2);
     session.unsubscribe("gone");
@@ -278,9 +284,9 @@ final class CopiesTest {
     retry(tool, PARKED);
     retry(tool, custom);
 
-    assertThat(ids(BILLING)).containsExactly("ID:old:1:1:1");
-    assertThat(ids(SHIPPING)).containsExactly("ID:old:1:1:1");
-    assertThat(receive(subscriber("only"), 1)).containsExactly("ID:old:1:1:1");
+    assertThat(ids(BILLING)).containsExactly(fixedId);
+    assertThat(ids(SHIPPING)).containsExactly(fixedId);
+    assertThat(receive(subscriber("only"), 1)).containsExactly(fixedId);
   }
 
   /** The client remembers the first copy for longer than the broker does. */
@@ -362,6 +368,25 @@ final class CopiesTest {
     assertThat(region(DLQ).getMessageStore().getMessageCount()).isZero();
   }
 
+  /** The store remembers a limited number of producers, and each tag counts as one. */
+  @Test
+  void aDeadLetterThatIsRejectedAgainAndAgainUsesFewIds() throws Exception {
+    start();
+    String id = send(VIRTUAL);
+    fail(session.createConsumer(BILLING), 1);
+    Set<String> used = new HashSet<>();
+    for (int round = 0; round < 20; round++) {
+      assertThat(fail(session.createConsumer(DLQ), 1)).containsExactly(id);
+      until(() -> ids(DLQ).size() == 1);
+      used.addAll(ids(DLQ));
+    }
+    assertThat(used).hasSizeLessThanOrEqualTo(16);
+
+    retry(Tool.JMX, DLQ);
+
+    assertThat(ids(BILLING)).containsExactly(id);
+  }
+
   /** An application that resends a dead letter passes on its headers and properties. */
   @Test
   void aResentDeadLetterStartsAnew() throws Exception {
@@ -433,9 +458,9 @@ final class CopiesTest {
     return ids;
   }
 
-  private static ActiveMQMessage message(ActiveMQDestination destination) {
+  private ActiveMQMessage message(ActiveMQDestination destination) {
     ActiveMQMessage message = new ActiveMQMessage();
-    message.setMessageId(new MessageId("ID:old:1:1:1"));
+    message.setMessageId(new MessageId(fixedId));
     message.setDestination(destination);
     message.setPersistent(true);
     return message;
@@ -444,6 +469,23 @@ final class CopiesTest {
   /** Bypasses the broker, which finds the message at its next start. */
   private void store(ActiveMQDestination destination, ActiveMQMessage message) throws Exception {
     region(destination).getMessageStore().addMessage(admin(), message);
+  }
+
+  /** As the broker does when a slow subscriber has too many pending messages. */
+  private void discardForNonDurableSubscriber() throws Exception {
+    MessageConsumer consumer = session.createConsumer(EVENTS);
+    Subscription subscriber =
+        region(EVENTS).getConsumers().stream()
+            .filter(TopicSubscription.class::isInstance)
+            .findAny()
+            .orElseThrow();
+    ActiveMQMessage message = message(EVENTS);
+    message.setRegionDestination(region(EVENTS));
+    broker
+        .service()
+        .getBroker()
+        .sendToDeadLetterQueue(admin(), message, subscriber, new Throwable("TopicSubDiscard"));
+    consumer.close();
   }
 
   private void deadLetterAsKahaDb(ActiveMQDestination origin, ActiveMQQueue to) throws Exception {
