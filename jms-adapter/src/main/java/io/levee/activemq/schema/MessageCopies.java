@@ -87,6 +87,11 @@ public final class MessageCopies {
     this.store = store;
   }
 
+  /** Saves the lookups in {@code target}, for a caller whose commit refuses a duplicate. */
+  public void assumeNoneIn(ActiveMQDestination target) {
+    occupied.put(target, false);
+  }
+
   /**
    * Makes {@code message} a dead letter of {@code source}.
    *
