@@ -28,6 +28,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.region.BaseDestination;
+import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
@@ -35,7 +37,9 @@ import org.apache.activemq.command.MessageId;
 import org.apache.activemq.store.AbstractMessageStore;
 import org.apache.activemq.store.MessageRecoveryContext;
 import org.apache.activemq.store.MessageRecoveryListener;
+import org.apache.activemq.store.MessageStore;
 import org.apache.activemq.store.MessageStoreStatistics;
+import org.apache.activemq.store.ProxyTopicMessageStore;
 import org.slf4j.Logger;
 
 /**
@@ -78,6 +82,18 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     this.delayedWrites = new DelayedWrites(inFlight);
     this.sends = new SendPath(this);
     this.acks = new AckPath(this, inFlight);
+  }
+
+  /** The store of a message in the broker's memory; null if no store of the adapter can have it. */
+  static DestinationStore of(MessageReference message) {
+    MessageStore store =
+        message.isPersistent() && message.getRegionDestination() instanceof BaseDestination region
+            ? region.getMessageStore()
+            : null;
+    if (store instanceof ProxyTopicMessageStore logged) {
+      store = logged.getDelegate();
+    }
+    return store instanceof DestinationStore own ? own : null;
   }
 
   /** Whether a new message could ever be consumed. If not, it is not stored. */

@@ -113,10 +113,8 @@ public final class RedeliveryFilter extends BrokerFilter {
   public void preProcessDispatch(MessageDispatch dispatch) {
     next.preProcessDispatch(dispatch);
     Message message = dispatch.getMessage();
-    if (message != null
-        && message.isPersistent()
-        && message.getRegionDestination() instanceof BaseDestination region
-        && region.getMessageStore() instanceof DestinationStore store) {
+    DestinationStore store = message == null ? null : DestinationStore.of(message);
+    if (store != null && message.getRegionDestination() instanceof BaseDestination region) {
       Receiver receiver = receivers.get(dispatch.getConsumerId());
       try {
         if (receiver != null && receiver.record(store, message, region.isPersistJMSRedelivered())) {

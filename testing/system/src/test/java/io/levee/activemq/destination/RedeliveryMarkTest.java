@@ -5,6 +5,8 @@ import static java.util.stream.IntStream.range;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.activemq.TopicLogPlugin;
+import io.levee.activemq.TopicLogPolicy;
 import io.levee.activemq.schema.BrokerCollections;
 import io.levee.store.CollectionInfo;
 import io.levee.system.TestBroker;
@@ -31,6 +33,7 @@ import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQMessageConsumer;
 import org.apache.activemq.ActiveMQSession;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
+import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
@@ -241,6 +244,25 @@ final class RedeliveryMarkTest {
 
     assertThat(drainMarked(null, QUEUE, 9)).containsExactly(0, 2, 3);
     assertThat(drainMarked(null, OTHER, 1)).isEmpty();
+  }
+
+  @Test
+  void aSubscriptionToALoggedTopicIsMarkedToo() throws Exception {
+    TopicLogPolicy policy = new TopicLogPolicy();
+    policy.setTopic(TOPIC.getPhysicalName());
+    broker.with(
+        service -> {
+          TopicLogPlugin log = new TopicLogPlugin();
+          log.setPolicies(List.of(policy));
+          service.setPlugins(new BrokerPlugin[] {log});
+        });
+    broker.start();
+    subscribe("reader");
+    send(TOPIC, 0, 5);
+    receive(open("reader", TOPIC, 0), 2);
+    restart();
+
+    assertThat(drainMarked("reader", TOPIC, 5)).containsExactly(0, 1);
   }
 
   @Test
