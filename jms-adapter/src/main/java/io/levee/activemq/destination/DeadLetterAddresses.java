@@ -5,7 +5,10 @@ import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.DerivedContext;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.Origin;
+import io.levee.activemq.schema.codec.RawProperties;
 import java.io.IOException;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
@@ -20,6 +23,7 @@ import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.ProducerId;
 import org.apache.activemq.util.BrokerSupport;
+import org.apache.activemq.util.ByteSequence;
 
 /**
  * Gives each copy of a message a dead letter of its own, and keeps the original if the strategy
@@ -49,7 +53,11 @@ public final class DeadLetterAddresses extends BrokerFilter {
     }
   }
 
-  private record Attempt(Message original, Origin origin, Message standIn, MessageId auditId) {}
+  /**
+   * @param isRepeatable whether {@link RefusedDeadLetters} would try again unnoticed
+   */
+  private record Attempt(
+      Message original, Origin origin, Message standIn, MessageId auditId, boolean isRepeatable) {}
 
   private static final ProducerId AUDITED = new ProducerId("levee-dead-letter:0:0");
   private static final AtomicLong NUMBERS = new AtomicLong();
@@ -75,8 +83,16 @@ public final class DeadLetterAddresses extends BrokerFilter {
     Message standIn = original.copy();
     standIn.setRegionDestination(source);
     standIn.setMessageId(auditId);
+    if (!hasReadableProperties(standIn)) {
+      standIn.clearProperties(); // the broker could not add its own
+    }
+    boolean isRepeatable =
+        sends.isOpen()
+            && origin.destination().isQueue()
+            && original.isExpired()
+            && !RefusedDeadLetters.isRetry(cause);
     Attempt outer = CURRENT.get();
-    CURRENT.set(new Attempt(original, origin, standIn, auditId));
+    CURRENT.set(new Attempt(original, origin, standIn, auditId, isRepeatable));
     try {
       return super.sendToDeadLetterQueue(context, standIn, consumer, cause)
           || (sends.isOpen() && sendAfterAll(source.getDeadLetterStrategy(), consumer));
@@ -102,7 +118,7 @@ public final class DeadLetterAddresses extends BrokerFilter {
   }
 
   /**
-   * Finds out why the broker has sent nothing, and sends the two kinds of message that it cannot.
+   * Finds out why the broker has sent nothing, and sends what it takes for a loop.
    *
    * @return false if the message is discarded on purpose
    * @throws IOException if the original must stay
@@ -121,12 +137,11 @@ public final class DeadLetterAddresses extends BrokerFilter {
     if (isThere && original.isExpired()) {
       return false; // the strategy's own expiration
     }
-    if (isThere ? !target.isQueue() : hasReadableProperties(original)) {
+    if (!isThere || !target.isQueue()) {
       throw new IOException(target + " did not take " + original.getMessageId());
     }
     // What a consumer of the dead-letter queue rejects goes to its end.
     letter.setMessageId(attempt.auditId());
-    letter.setExpiration(isThere ? original.getExpiration() : 0);
     BrokerSupport.resend(BrokerSupport.getConnectionContext(getRoot()), letter, target);
     return true;
   }
@@ -135,7 +150,7 @@ public final class DeadLetterAddresses extends BrokerFilter {
     try {
       message.getProperties();
       return true;
-    } catch (IOException unreadable) { // the broker has just logged it
+    } catch (IOException malformed) { // the dead letter keeps the bytes
       return false;
     }
   }
@@ -157,9 +172,7 @@ public final class DeadLetterAddresses extends BrokerFilter {
     Message original = attempt.original();
     attempt.standIn().setMessageId(original.getMessageId()); // for the advisory
     letter.setMessageId(original.getMessageId().copy());
-    if (!hasReadableProperties(letter)) {
-      return true;
-    }
+    keepPropertyBytes(letter, attempt);
     ActiveMQDestination target = letter.getDestination();
     letter.setDestination(original.getDestination());
     letter.setOriginalDestination(original.getOriginalDestination());
@@ -169,6 +182,33 @@ public final class DeadLetterAddresses extends BrokerFilter {
       copies.move(letter, attempt.origin(), target);
       return true;
     }
+    if (attempt.isRepeatable() && target.isQueue()) {
+      copies.assumeNoneIn(target); // the store looks anyway, and refuses an id that is taken
+    }
     return copies.deadLetter(letter, attempt.origin(), target);
+  }
+
+  /** The broker has encoded all properties anew to add its own, which damages some text. */
+  private static void keepPropertyBytes(Message letter, Attempt attempt) throws IOException {
+    ByteSequence bytes = attempt.original().getMarshalledProperties();
+    if (bytes == null) {
+      return;
+    }
+    Map<String, Object> before = attempt.standIn().getProperties();
+    Map<String, Object> after = letter.getProperties();
+    letter.clearProperties();
+    letter.setMarshalledProperties(bytes);
+    for (Map.Entry<String, Object> property : after.entrySet()) {
+      // Reading a text replaces its bytes by a string.
+      String old = Objects.toString(before.get(property.getKey()), null);
+      if (!Objects.equals(old, Objects.toString(property.getValue(), null))) {
+        RawProperties.set(letter, property.getKey(), property.getValue());
+      }
+    }
+    for (String name : before.keySet()) {
+      if (!after.containsKey(name)) { // a plug-in has removed it
+        RawProperties.set(letter, name, null);
+      }
+    }
   }
 }

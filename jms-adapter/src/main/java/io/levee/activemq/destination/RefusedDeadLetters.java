@@ -71,8 +71,11 @@ final class RefusedDeadLetters implements Runnable {
       Subscription consumer,
       Throwable cause) {
     Destination queue = (Destination) message.getRegionDestination();
-    waiting.add(
-        new Refused(source, queue, position, consumer, cause == null ? null : cause.toString()));
+    waiting.add(new Refused(source, queue, position, consumer, String.valueOf(cause)));
+  }
+
+  static boolean isRetry(Throwable cause) {
+    return cause instanceof Cause;
   }
 
   void stop() {
@@ -130,7 +133,7 @@ final class RefusedDeadLetters implements Runnable {
     }
     message.setRegionDestination(refused.queue());
     ConnectionContext context = BrokerSupport.getConnectionContext(broker.getRoot());
-    Throwable cause = refused.cause() == null ? null : new Cause(refused.cause());
+    Throwable cause = new Cause(refused.cause());
     MessageReference reference = new IndirectMessageReference(message);
     broker.getRoot().sendToDeadLetterQueue(context, reference, refused.consumer(), cause);
     source.removeMessage(context, new MessageAck(message, MessageAck.STANDARD_ACK_TYPE, 1));

@@ -21,6 +21,7 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -299,6 +300,47 @@ final class DeadLetterCopiesTest extends PowerCutCase {
     }
 
     assertThat(drain()).containsExactly("m0");
+  }
+
+  /** As when two bridges or an import have brought one message into two queues. */
+  @Test
+  void unrelatedCopiesWithOneIdBothExpire() throws Exception {
+    begin();
+    ActiveMQMessage twin = (ActiveMQMessage) session.createTextMessage("m0");
+    session.createProducer(null).send(A, twin, DeliveryMode.PERSISTENT, 4, SHORT_MILLIS);
+    session.commit();
+    twin.setTransactionId(null);
+    twin.setProducerId(twin.getMessageId().getProducerId());
+    twin.setDestination(B);
+    twin.getConnection().syncSendPacket(twin);
+    firstWrite = writes();
+    awaitExpiry(SHORT_MILLIS);
+
+    assertThat(broker.getDestination(A).browse()).isEmpty();
+    assertThat(broker.getDestination(B).browse()).isEmpty();
+
+    until(() -> size(DLQ) == 2);
+    assertEachWriteKeeps(texts(1, 2));
+    assertThat(drain(broker, DLQ)).containsExactly("m0", "m0");
+  }
+
+  @Test
+  void aDeadLetterKeepsTheBytesOfItsProperties() throws Exception {
+    begin();
+    ActiveMQMessage sent = (ActiveMQMessage) session.createTextMessage("m0");
+    sent.setStringProperty("mood", "\uD83D\uDE00");
+    sent.beforeMarshall(null);
+    byte[] mood = sent.getMarshalledProperties().getData();
+    mood = Arrays.copyOfRange(mood, Integer.BYTES, sent.getMarshalledProperties().getLength());
+    session.createProducer(QUEUE).send(sent);
+    session.commit();
+
+    reject(session.createConsumer(QUEUE), 1);
+
+    ActiveMQMessage letter = (ActiveMQMessage) session().createConsumer(DLQ).receive(60_000);
+    assertThat(letter.getMarshalledProperties().getData()).containsSequence(mood);
+    assertThat(letter.getObjectProperty("originalExpiration")).isEqualTo(0L);
+    assertThat(letter.getStringProperty("dlqDeliveryFailureCause")).contains("exceeds redelivery");
   }
 
   @Test
