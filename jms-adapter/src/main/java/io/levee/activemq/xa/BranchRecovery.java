@@ -161,11 +161,17 @@ public final class BranchRecovery {
   private static List<BranchOperation> ownOperations(StoreGate gate, BranchId id)
       throws IOException {
     List<BranchOperation> all = new ArrayList<>();
-    Page<BranchOperation> page = new Page<>(List.of(), true);
-    while (page.more()) {
-      int after = all.isEmpty() ? -1 : all.get(all.size() - 1).ordinal();
-      page = gate.call(store -> store.dtx().operations(id, after, PAGE));
-      all.addAll(page.items());
+    int after = -1;
+    for (boolean more = true; more; ) {
+      int from = after;
+      try {
+        Page<BranchOperation> page = gate.call(store -> store.dtx().operations(id, from, PAGE));
+        all.addAll(page.items());
+        more = page.more();
+        after = more ? all.get(all.size() - 1).ordinal() : after;
+      } catch (DamagedMessageException reported) { // the branch can still be rolled back
+        after = reported.operation().orElseThrow();
+      }
     }
     return all;
   }
