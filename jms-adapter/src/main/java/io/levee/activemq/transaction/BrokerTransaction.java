@@ -5,7 +5,6 @@ import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.scheduler.NewJob;
 import io.levee.activemq.schema.BranchParts;
 import io.levee.activemq.xa.BranchWork;
-import io.levee.activemq.xa.DurableAck;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
@@ -23,7 +22,6 @@ import io.levee.store.StoreTransaction.OnDuplicate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,7 +58,6 @@ public final class BrokerTransaction implements BranchWork {
   private final TransactionLimits limits;
   private final WriteAheadBodies messages;
   private final List<Addition> additions = new ArrayList<>();
-  private final Set<DurableAck> durableAcks = new HashSet<>();
   private final Set<Object> names = ConcurrentHashMap.newKeySet(); // locked against removal
 
   // Applied at the end, because a message changes when its body is written ahead.
@@ -161,16 +158,6 @@ public final class BrokerTransaction implements BranchWork {
   /** Does not wait for a running commit. */
   boolean uses(Destination storeDestination) {
     return names.contains(storeDestination);
-  }
-
-  /** Records which consumer acknowledged a message for a durable subscription. */
-  public synchronized void note(DurableAck ack) {
-    durableAcks.add(ack);
-  }
-
-  @Override
-  public synchronized Set<DurableAck> durableAcks() {
-    return durableAcks.isEmpty() ? Set.of() : Set.copyOf(durableAcks);
   }
 
   public synchronized void updateHeader(Position position, Bytes header) {

@@ -4,7 +4,6 @@ import io.levee.activemq.schema.BranchParts;
 import io.levee.store.BranchId;
 import io.levee.store.Receipt;
 import java.util.Optional;
-import java.util.Set;
 
 /** The sends and acknowledgements of a transaction that is being prepared. */
 public interface BranchWork {
@@ -24,7 +23,4 @@ public interface BranchWork {
    * @param part the number of the part that was committed, or 0 for the branch itself
    */
   void announce(Receipt receipt, int part);
-
-  /** The acknowledgements for durable subscriptions. */
-  Set<DurableAck> durableAcks();
 }

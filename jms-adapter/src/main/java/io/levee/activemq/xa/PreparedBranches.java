@@ -44,7 +44,6 @@ public final class PreparedBranches {
    * @param heldInQueues the messages that a rollback returns and no consumer has; empty unless the
    *     branch was recovered at the start
    * @param queues the ids of the queues that it changes; empty unless it was recovered at the start
-   * @param durableAcks its acknowledgements for durable subscriptions; empty for a recovered branch
    * @param hasParts whether {@link BranchParts} have to follow its outcome
    */
   private record Branch(
@@ -52,7 +51,6 @@ public final class PreparedBranches {
       ObjIntConsumer<Receipt> announcement,
       List<Position> heldInQueues,
       Set<Integer> queues,
-      Set<DurableAck> durableAcks,
       boolean hasParts) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(PreparedBranches.class);
@@ -92,13 +90,7 @@ public final class PreparedBranches {
   private void track(BranchId id, BranchWork work) {
     known.put(
         id,
-        new Branch(
-            work::beforeBranchCommit,
-            work::announce,
-            List.of(),
-            Set.of(),
-            work.durableAcks(),
-            work.hasParts()));
+        new Branch(work::beforeBranchCommit, work::announce, List.of(), Set.of(), work.hasParts()));
   }
 
   /**
@@ -125,7 +117,6 @@ public final class PreparedBranches {
             (receipt, part) -> appear(receipt, held),
             heldInQueues,
             queues,
-            Set.of(),
             hasParts));
   }
 
@@ -147,12 +138,6 @@ public final class PreparedBranches {
         .flatMap(outcome -> outcome.position().stream())
         .filter(position -> !held.contains(position))
         .forEach(cursors::appeared);
-  }
-
-  /** What a branch acknowledged for durable subscriptions since the broker started. */
-  Set<DurableAck> durableAcks(BranchId id) {
-    Branch branch = known.get(id);
-    return branch == null ? Set.of() : branch.durableAcks();
   }
 
   public boolean isEmpty() {

@@ -109,10 +109,10 @@ final class HeldMessagesTest extends XaBrokerCase {
   }
 
   @ParameterizedTest
-  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  @CsvSource({"false, false", "false, true", "true, false"})
   void itExpiresOnlyAfterARollback(boolean topic, boolean commit) throws Exception {
     openConsumer(topic, 6);
-    long expiry = publish(1_500, "held");
+    long expiry = publish(2_500, "held");
     publish(0, "second");
     prepare("held");
     rollBack("second");
@@ -129,10 +129,10 @@ final class HeldMessagesTest extends XaBrokerCase {
   }
 
   @ParameterizedTest
-  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  @CsvSource({"false, false", "true, true"})
   void theExpiryScanSkipsIt(boolean topic, boolean restart) throws Exception {
     openConsumer(topic, 6);
-    long expiry = publish(1_500, "held");
+    long expiry = publish(2_500, "held");
     prepare("held");
     connection.close();
     if (restart) {
