@@ -14,6 +14,7 @@ import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.activemq.transaction.ScheduledSends;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
+import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
 import java.io.IOException;
@@ -75,9 +76,17 @@ public final class RedeliveryJobs extends BrokerFilter {
         replaceBy(job);
       }
     } catch (IOException e) {
-      if (Refusals.find(e).filter(refusal -> refusal.code() == Code.VALUE_TOO_LARGE).isEmpty()) {
+      Optional<Code> refusal = Refusals.find(e).map(StoreException::code);
+      if (refusal
+          .filter(code -> code == Code.VALUE_TOO_LARGE || !failed.isPersistent())
+          .isEmpty()) {
         throw e;
       }
+      // No later attempt can store this job, and the message must not keep its consumer's prefetch.
+      LOG.warn(
+          "Cannot schedule the redelivery of {}, so the dead-letter strategy gets it: {}",
+          failed.getMessageId(),
+          e.getMessage());
       super.sendToDeadLetterQueue(producer.getConnectionContext(), failed, consumer, e);
     } finally {
       // The broker caches the usage, which it has just been given as 0.
