@@ -24,6 +24,14 @@ class ShortBrokerCampaignsTest {
 
   @Test
   @Tag("harnesses")
+  void eachCopyHasOneFate() throws Exception {
+    assertThat(runScript("dead-letters --rounds 2 --only jmx-retry,park-dispatched"))
+        .contains("2 good rounds", "interrupted: jmx-retry=1 park-dispatched=1")
+        .containsPattern("in queues: .* parked-from-consumer=[1-9].* retried=[1-9]");
+  }
+
+  @Test
+  @Tag("harnesses")
   void theClusterHealsAfterDiskFaults() throws Exception {
     String faults = "hung-with-log,store-running,raft-meta-conf,raft-log-middle";
     // This seed draws raft-log-middle, the only one of them that always needs a heal.

@@ -17,6 +17,7 @@ import io.levee.faults.history.Finding;
 import io.levee.system.TestBroker;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -43,7 +44,7 @@ public enum LetterFault implements Fault<Brokers> {
   /** {@code levee move} from a queue with consumers, which takes their messages too. */
   PARK_DISPATCHED,
   RETRY,
-  /** A JMX move from a queue with a consumer. */
+  /** A JMX move from a queue with a consumer, which keeps its messages. */
   JMX_PARK,
   RETRY_PARKED;
 
@@ -53,9 +54,11 @@ public enum LetterFault implements Fault<Brokers> {
   public Heal inject(Round<? extends Brokers> round) throws Exception {
     Run run = round.run();
     Brokers brokers = round.topology();
+    Letters letters = run.workload(Letters.class);
+    letters.slowQueue = this == PARK_DISPATCHED ? BILLING : "";
     for (int tried = 0; tried < MAX_TRIES; tried++) {
       // A longer operation is easier to hit.
-      run.workload(Letters.class).addBacklog(1 + tried);
+      letters.addBacklog(1 + tried);
       if (this == RETRY_PARKED) {
         PARK.complete(run, brokers);
       }
@@ -63,7 +66,11 @@ public enum LetterFault implements Fault<Brokers> {
       run.count(hit ? "interrupted" : "ended first", Fault.label(this));
       brokers.recover();
       if (hit) {
-        return this == DEAD_LETTER ? Heal.NONE : () -> complete(run, brokers);
+        if (this != DEAD_LETTER) {
+          complete(run, brokers);
+        }
+        letters.slowQueue = "";
+        return Heal.NONE;
       }
     }
     throw Finding.FAILED.failure(this + " ended before its kill " + MAX_TRIES + " times");
@@ -151,13 +158,15 @@ public enum LetterFault implements Fault<Brokers> {
     return task;
   }
 
-  /** The connection ends with the broker's process, which the round kills. */
+  /** The connection ends with the broker's process, which the round kills, so it has no pings. */
   @SuppressWarnings("BanJNDI") // the address is that of the campaign's own broker
   private static MBeanServerConnection connect(TestBroker broker)
       throws IOException, AttachNotSupportedException {
     VirtualMachine jvm = VirtualMachine.attach(Long.toString(broker.handle().pid()));
     try {
-      return JMXConnectorFactory.connect(new JMXServiceURL(jvm.startLocalManagementAgent()))
+      return JMXConnectorFactory.connect(
+              new JMXServiceURL(jvm.startLocalManagementAgent()),
+              Map.of("jmx.remote.x.client.connection.check.period", 0L))
           .getMBeanServerConnection();
     } finally {
       jvm.detach();

@@ -9,6 +9,7 @@ import io.levee.faults.history.Body;
 import io.levee.faults.history.Event;
 import io.levee.faults.history.Finding;
 import io.levee.faults.history.Item;
+import io.levee.leveldb.edit.Edit;
 import io.levee.system.Setups;
 import io.levee.system.TestBroker;
 import io.levee.testkit.process.ChildProcess;
@@ -19,6 +20,7 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,6 +55,7 @@ public final class Letters extends QueueClients {
   /** A parked message that expires would have the parking queue as its origin. */
   static final String LASTING = "JMSExpiration = 0";
 
+  private static final String TAKEN = "parked-from-consumer";
   private static final String OFFLINE = "offline";
   private static final String NEWS = "topic://news";
   private static final String RECEIPTS = "receipts";
@@ -65,18 +68,28 @@ public final class Letters extends QueueClients {
   /** A copy's stay in its target. A move or retry begins a new one, whose delivery is a first. */
   private record Stay(Item copy, long since, long brokerSequence) {}
 
+  /** What a receipt proves, if it arrives. */
+  private record Receipt(String fate, int copies) {}
+
   private final Run run;
   private final Brokers brokers;
   private final Map<Item, Integer> attempts = new ConcurrentHashMap<>();
-  private final AtomicLong receipts = new AtomicLong();
+  private final AtomicLong receiptNumbers = new AtomicLong();
+  private final Map<Item, Receipt> receipts = new ConcurrentHashMap<>();
   private final Set<String> seen = ConcurrentHashMap.newKeySet();
+  private final Set<Item> held = ConcurrentHashMap.newKeySet();
   private final Set<Item> unmarked = ConcurrentHashMap.newKeySet();
 
   /** The number of kills before each stay's latest delivery. */
   private final Map<Stay, Integer> delivered = new ConcurrentHashMap<>();
 
   final AtomicInteger kills = new AtomicInteger();
+
+  /** Its consumers fall behind, so that the command still finds messages when it has started. */
+  volatile String slowQueue = "";
+
   private volatile boolean ending;
+  private volatile String fate = "consumed";
 
   public static Brokers brokers(Run run) {
     Shape inTurn = run.number() % 2 == 0 ? Shape.SINGLE : Shape.CLUSTER;
@@ -122,7 +135,8 @@ public final class Letters extends QueueClients {
   @Override
   protected Event process(String client, String transaction, Session session, List<Item> items)
       throws JMSException, InterruptedException {
-    Item receipt = new Item(RECEIPTS, client, receipts.incrementAndGet());
+    Item receipt = new Item(RECEIPTS, client, receiptNumbers.incrementAndGet());
+    receipts.put(receipt, new Receipt(fate, items.size()));
     history.write(client, transaction, Event.SEND, List.of(receipt));
     BytesMessage message = session.createBytesMessage();
     message.writeBytes(Body.of(receipt, 0));
@@ -135,12 +149,13 @@ public final class Letters extends QueueClients {
       session.rollback(); // a failover has interrupted the transaction
       return Event.ROLLED_BACK;
     }
-    Thread.sleep(10); // so that a kill finds delivered messages
+    boolean slow = items.get(0).queue().equals(slowQueue);
+    held.addAll(slow ? items : List.of());
+    Thread.sleep(slow ? 500 : 10); // so that a kill or a move finds delivered messages
     if (!ending && items.stream().anyMatch(this::fails)) {
       session.rollback();
       return Event.ROLLED_BACK;
     }
-    run.tally().add("copies", ending ? "pending" : "consumed", items.size());
     return commit(session);
   }
 
@@ -167,6 +182,11 @@ public final class Letters extends QueueClients {
     } else if (before == null && (source.equals(DEAD_LETTERS) || origin.equals(DEAD_LETTERS))) {
       String cause = message.getStringProperty(ActiveMQMessage.DLQ_DELIVERY_FAILURE_CAUSE_PROPERTY);
       saw(String.valueOf(cause).contains("Expired") ? "expired" : "given-up", copy);
+    } else if (before == null && (source.equals(PARKED) || origin.equals(PARKED))) {
+      saw(held.remove(copy) ? TAKEN : "parked", copy);
+    }
+    if (before == null && (origin.equals(DEAD_LETTERS) || origin.equals(PARKED))) {
+      saw("retried", copy);
     }
     return copy;
   }
@@ -225,7 +245,14 @@ public final class Letters extends QueueClients {
       String output = Files.readString(run.directory().resolve("command.log"));
       String report = "%s ended with status %d: %s".formatted(words, command.join(), output);
       history.note(report);
-      Finding.FAILED.unless(command.join() == 0, report);
+      // A consumer may be quicker than the command.
+      List<String> left = output.lines().filter(line -> line.startsWith("Left ")).toList();
+      boolean overtaken =
+          words.contains(slowQueue)
+              && output.startsWith("Moved ")
+              && left.size() == 1
+              && left.get(0).contains(Edit.GONE);
+      Finding.FAILED.unless(command.join() == 0 || overtaken, report);
       return output;
     }
   }
@@ -243,11 +270,14 @@ public final class Letters extends QueueClients {
     stopReceivers();
     levee(brokers.active(), List.of("check", "DIR"));
     ending = true;
+    slowQueue = "";
+    fate = "pending";
     receive(targets());
     endReceivers(url(), DESTINATIONS);
     // The stop completes the dead letters of the copies that expired just now.
     brokers.active().terminate();
     brokers.recover();
+    fate = DEAD_LETTERS;
     // Only a retry shows for which subscription a dead letter stands.
     List<String> retry = List.of("dlq", "retry", "DIR", "--selector", SEQUENCE + " % 3 = 2");
     levee(brokers.active(), retry, "--online", "--yes");
@@ -256,15 +286,20 @@ public final class Letters extends QueueClients {
     for (String queue : List.of(DEAD_LETTERS, PARKED, RECEIPTS)) {
       List<Item> items = drain(brokers.cluster(), queue);
       history.consumed(queue, items);
-      run.tally().add("at the end", queue, items.size());
-    }
-    history.report(Finding.UNMARKED, "delivered again without JMSRedelivered", unmarked);
-    for (String event : List.of("given-up", "expired", "redelivered-after-kill")) {
-      for (String kind : List.of(" in queues", " in subscriptions")) {
-        if (!seen.contains(event + kind)) {
-          history.report(Finding.FAILED, "The run had no copy " + event + kind);
-        }
+      for (Item item : items) {
+        Receipt found = receipts.getOrDefault(item, new Receipt(queue, 1));
+        run.tally().add("copies at the end", found.fate(), found.copies());
       }
     }
+    history.report(Finding.UNMARKED, "delivered again without JMSRedelivered", unmarked);
+    List<String> expected = new ArrayList<>();
+    for (String event : List.of("given-up", "expired", "redelivered-after-kill")) {
+      expected.addAll(List.of(event + " in queues", event + " in subscriptions"));
+    }
+    if (run.faults().contains(LetterFault.PARK_DISPATCHED)) {
+      expected.add(TAKEN + " in queues");
+    }
+    expected.removeAll(seen);
+    history.report(Finding.FAILED, "events that never happened", expected);
   }
 }
