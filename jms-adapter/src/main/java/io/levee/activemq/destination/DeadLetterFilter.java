@@ -28,8 +28,6 @@ import org.apache.activemq.broker.region.virtual.VirtualTopicInterceptor;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
-import org.apache.activemq.store.MessageStore;
-import org.apache.activemq.store.ProxyTopicMessageStore;
 import org.slf4j.Logger;
 
 /**
@@ -74,7 +72,7 @@ public final class DeadLetterFilter extends BrokerFilter {
     if (message.isDropped() && message.getRegionDestination() instanceof BudgetedQueue) {
       return false; // it has met its fate while a consumer still had it
     }
-    DestinationStore source = storeOf(message);
+    DestinationStore source = DestinationStore.of(message);
     try {
       if (source != null && isHeldCopy(message, consumer)) {
         Optional<Position> position = source.locate(message.getMessageId());
@@ -154,18 +152,6 @@ public final class DeadLetterFilter extends BrokerFilter {
     return topic.getDurableTopicSubs().isEmpty()
         && getDestinationMap(name).get(name) instanceof DestinationFilter filter
         && filter.getAdaptor(VirtualTopicInterceptor.class) != null;
-  }
-
-  /** Returns null for a message that no store of the adapter can have. */
-  private static DestinationStore storeOf(MessageReference message) {
-    MessageStore store =
-        message.isPersistent() && message.getRegionDestination() instanceof Destination region
-            ? region.getMessageStore()
-            : null;
-    if (store instanceof ProxyTopicMessageStore logged) {
-      store = logged.getDelegate();
-    }
-    return store instanceof DestinationStore own ? own : null;
   }
 
   @Override

@@ -1,19 +1,33 @@
 package io.levee.conformance.differential;
 
+import java.lang.reflect.Field;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.activemq.broker.BrokerPluginSupport;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.DestinationFilter;
+import org.apache.activemq.broker.region.MessageReference;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ConnectionInfo;
 import org.apache.activemq.command.MessageDispatch;
+import org.apache.activemq.store.MessageStore;
 
-/** A plug-in that tracks which clients are connected and which were sent a message. */
+/**
+ * A plug-in that tracks which clients are connected and which were sent a message, and awaits dead
+ * letters.
+ */
 final class BrokerProbe extends BrokerPluginSupport {
 
+  private record DeadLetter(MessageStore source, Destination target) {}
+
+  private final AtomicReference<DeadLetter> lastDeadLetter = new AtomicReference<>();
   private final Set<String> connected = ConcurrentHashMap.newKeySet();
   private final Set<String> dispatchedTo = ConcurrentHashMap.newKeySet();
 
@@ -42,6 +56,42 @@ final class BrokerProbe extends BrokerPluginSupport {
     Set<Destination> sorted = new TreeSet<>(Comparator.comparing(Destination::getName));
     sorted.addAll(super.getDestinations(pattern));
     return sorted;
+  }
+
+  /** Levee commits dead letters later, and keeps their order only for each source. */
+  @Override
+  public boolean sendToDeadLetterQueue(
+      ConnectionContext context, MessageReference message, Subscription consumer, Throwable cause) {
+    try {
+      awaitDeadLetter();
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    }
+    boolean sent = super.sendToDeadLetterQueue(context, message, consumer, cause);
+    Destination source = (Destination) message.getRegionDestination();
+    if (sent && source.getMessageStore() != null) {
+      ActiveMQDestination name =
+          source.getDeadLetterStrategy().getDeadLetterQueueFor(message.getMessage(), consumer);
+      lastDeadLetter.set(new DeadLetter(source.getMessageStore(), getDestinationMap().get(name)));
+    }
+    return sent;
+  }
+
+  /** Waits until the last dead letter is in its queue. */
+  void awaitDeadLetter() throws Exception {
+    DeadLetter last = lastDeadLetter.getAndSet(null);
+    if (last != null) {
+      last.source().getMessageCount(); // submits the commit
+      Destination target = last.target();
+      while (target instanceof DestinationFilter filter) {
+        target = filter.getNext();
+      }
+      Field sends = Queue.class.getDeclaredField("pendingSends");
+      sends.setAccessible(true);
+      AtomicInteger pending = (AtomicInteger) sends.get(target);
+      Await.until(() -> pending.get() == 0);
+      target.wakeup(); // the thread that has added the message may be slower
+    }
   }
 
   boolean isConnected(String clientId) {

@@ -65,7 +65,7 @@ record Payload(int number, int priority, int size, boolean persistent) {
     fields.computeIfPresent(
         "dlqDeliveryFailureCause",
         (name, cause) -> cause.toString().replaceAll("^\\S+ ([A-Za-z ]*).*", "$1"));
-    fields.remove("levee_position"); // a logged topic adds it, as documented
+    fields.keySet().removeIf(name -> name.startsWith("levee_")); // a position or an origin
     fields.put("correlation", message.getJMSCorrelationID());
     fields.put("group", message.getGroupID());
     fields.put("replyTo", message.getJMSReplyTo());

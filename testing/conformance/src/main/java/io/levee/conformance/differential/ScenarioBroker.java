@@ -104,6 +104,7 @@ final class ScenarioBroker {
   /** Returns whether any queue had work to do. */
   boolean dispatch() throws Exception {
     network.pause();
+    probe.awaitDeadLetter();
     return dispatch.runPending();
   }
 

@@ -32,6 +32,7 @@ interface StoreSetup {
     store.setConcurrentStoreAndDispatchQueues(isConcurrent(settings));
     broker.setPersistenceAdapter(store);
     addPlugin(broker, new PreparedReplayFilter());
+    addPlugin(broker, new SeparateDeadLetterFilter());
     addPlugin(broker, new VisibleRedeliveryFilter());
     addPlugin(
         broker,
