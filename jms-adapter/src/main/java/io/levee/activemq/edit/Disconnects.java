@@ -1,18 +1,24 @@
 package io.levee.activemq.edit;
 
 import io.levee.activemq.destination.RedeliveryFilter;
+import io.levee.activemq.failover.DeliveryAlias;
+import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.reflect.PrivateMembers;
 import io.levee.activemq.replay.WeakIdentitySet;
 import io.levee.leveldb.edit.Edit;
+import jakarta.jms.JMSException;
+import jakarta.jms.TransactionRolledBackException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -20,13 +26,21 @@ import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.Connection;
 import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.ConsumerBrokerExchange;
+import org.apache.activemq.broker.TransportConnection;
 import org.apache.activemq.broker.region.AbstractRegion;
 import org.apache.activemq.broker.region.PrefetchSubscription;
 import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.broker.region.Subscription;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.ConnectionInfo;
+import org.apache.activemq.command.ConsumerId;
 import org.apache.activemq.command.ConsumerInfo;
+import org.apache.activemq.command.LocalTransactionId;
 import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageDispatch;
+import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.RemoveInfo;
 import org.apache.activemq.util.SubscriptionKey;
 
@@ -43,6 +57,18 @@ public final class Disconnects extends BrokerFilter {
   private static final int MAX_NAME_CHARS = 120;
 
   private final Set<Connection> closing = ConcurrentHashMap.newKeySet();
+
+  /**
+   * By connection id. A {@code failover:} client can take a message that it had only prefetched for
+   * a duplicate, and would dead-letter it. So it gets those under other ids.
+   */
+  private final Map<String, DeliveryAlias> aliases = new ConcurrentHashMap<>();
+
+  /**
+   * The prefetch sizes of their consumers, from a disconnect until they acknowledge a new message.
+   */
+  private final Map<ConsumerId, Integer> mayHaveCopy = new ConcurrentHashMap<>();
+
   private final Map<SubscriptionKey, Integer> keptOut = new ConcurrentHashMap<>();
   private final WeakIdentitySet<Message> returned = new WeakIdentitySet<>();
 
@@ -98,17 +124,17 @@ public final class Disconnects extends BrokerFilter {
    * their messages back. The caller keeps those from being dispatched again.
    */
   void disconnect(Collection<? extends Subscription> consumers, Edit edit) throws Exception {
-    List<FutureTask<Void>> stops = new ArrayList<>();
+    List<Future<?>> stops = new ArrayList<>();
     list(consumers, edit);
     consumers.stream()
         .filter(Disconnects::canDisconnect)
         .map(consumer -> consumer.getContext().getConnection())
         .distinct()
-        .forEach(connection -> stops.add(new FutureTask<>(() -> stop(connection))));
-    stops.forEach(getBrokerService().getTaskRunnerFactory()::execute);
+        .forEach(
+            connection -> stops.add(stop(connection, "an operator is taking a message from it")));
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS);
     try {
-      for (FutureTask<Void> stop : stops) {
+      for (Future<?> stop : stops) {
         stop.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
       }
     } catch (TimeoutException | ExecutionException e) {
@@ -119,17 +145,22 @@ public final class Disconnects extends BrokerFilter {
     }
   }
 
-  /** The broker stops a connection on another thread, and waits for that without a limit. */
-  private Void stop(Connection connection) throws Exception {
+  /** The client gets no further reply. The rest runs on another thread, for an unlimited time. */
+  private Future<?> stop(Connection connection, String cause) {
     closing.add(connection);
-    try {
-      connection.serviceException(
-          new IOException("an operator has disconnected it, to take a message from its consumer"));
-      connection.stop();
-      return null;
-    } finally {
-      closing.remove(connection);
-    }
+    connection.serviceException(new IOException(cause));
+    FutureTask<Void> stopped =
+        new FutureTask<>(
+            () -> {
+              try {
+                connection.stop();
+                return null;
+              } finally {
+                closing.remove(connection);
+              }
+            });
+    getBrokerService().getTaskRunnerFactory().execute(stopped);
+    return stopped;
   }
 
   /** Runs {@code edit} while no client can resume {@code subscriptions}, which have no pause. */
@@ -156,17 +187,83 @@ public final class Disconnects extends BrokerFilter {
 
   @Override
   public void removeConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
+    mayHaveCopy.remove(info.getConsumerId());
     if (context.getConnection() != null
         && closing.contains(context.getConnection())
+        && !info.isBrowser()
         && info.getLastDeliveredSequenceId() == RemoveInfo.LAST_DELIVERED_UNKNOWN
-        && getAdaptor(RegionBroker.class) instanceof RegionBroker regions
-        && regions.getRegion(info.getDestination()) instanceof AbstractRegion region
-        && region.getSubscriptions().get(info.getConsumerId()) instanceof PrefetchSubscription own
-        && !own.isBrowser()) {
+        && find(info.getDestination(), info.getConsumerId()) instanceof PrefetchSubscription own) {
       PrivateMembers.dispatched(own).forEach(each -> returned.add(each.getMessage()));
       info.setLastDeliveredSequenceId(RemoveInfo.LAST_DELIVERED_UNSET);
+      if (context.isFaultTolerant()
+          && context.getConnection() instanceof TransportConnection client
+          && client.getProtocolVersion() >= DeliveryAlias.FIRST_VERSION) {
+        aliases.put(info.getConsumerId().getConnectionId(), new DeliveryAlias());
+        mayHaveCopy.put(info.getConsumerId(), own.getPrefetchSize());
+      }
     }
     next.removeConsumer(context, info);
+  }
+
+  @Override
+  public void removeConnection(ConnectionContext context, ConnectionInfo info, Throwable error)
+      throws Exception {
+    if (error == null && !context.getStopping().get()) { // the client has closed it
+      aliases.remove(info.getConnectionId().getValue());
+    }
+    next.removeConnection(context, info, error);
+  }
+
+  @Override
+  public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
+    DeliveryAlias alias = alias(ack.getConsumerId());
+    if (alias != null) {
+      Optional.ofNullable(ack.getFirstMessageId())
+          .flatMap(alias::resolve)
+          .ifPresent(ack::setFirstMessageId);
+      Optional<MessageId> last =
+          Optional.ofNullable(ack.getLastMessageId()).flatMap(alias::resolve);
+      if (last.isPresent()) {
+        ack.setLastMessageId(last.get());
+      } else if (isOldCopy(ack)) {
+        ConnectionContext context = consumer.getConnectionContext();
+        String cause = "it retries an old copy of a message";
+        BrokerTransactions.get(next, context, ack.getTransactionId())
+            .setRollbackOnly(new TransactionRolledBackException(cause));
+        Future<?> unused = stop(context.getConnection(), cause);
+        return;
+      }
+    }
+    next.acknowledge(consumer, ack);
+  }
+
+  private DeliveryAlias alias(ConsumerId consumer) {
+    return aliases.isEmpty() || consumer == null ? null : aliases.get(consumer.getConnectionId());
+  }
+
+  /**
+   * A client that reconnects during its redelivery delay keeps its copy, and may retry it for ever.
+   * It drops the copy if the connection fails while it waits for the end of the transaction.
+   */
+  private boolean isOldCopy(MessageAck ack) throws JMSException {
+    Integer prefetch = mayHaveCopy.get(ack.getConsumerId());
+    if (prefetch == null
+        || !(ack.getTransactionId() instanceof LocalTransactionId)
+        || !(ack.isStandardAck() || ack.isIndividualAck())
+        || !(find(ack.getDestination(), ack.getConsumerId()) instanceof PrefetchSubscription own)
+        // The client is still recovering. After a second failure it would never prefetch again.
+        || (own.getPrefetchSize() == 0 && prefetch > 0)) {
+      return false;
+    }
+    mayHaveCopy.remove(ack.getConsumerId());
+    return PrivateMembers.dispatched(own).stream()
+        .filter(each -> each.getMessageId().equals(ack.getLastMessageId()))
+        .allMatch(each -> returned.contains(each.getMessage()));
+  }
+
+  private Subscription find(ActiveMQDestination source, ConsumerId consumer) throws JMSException {
+    RegionBroker regions = (RegionBroker) getAdaptor(RegionBroker.class);
+    return ((AbstractRegion) regions.getRegion(source)).getSubscriptions().get(consumer);
   }
 
   @Override
@@ -175,6 +272,10 @@ public final class Disconnects extends BrokerFilter {
     next.preProcessDispatch(dispatch);
     if (mark) {
       RedeliveryFilter.markRedelivered(dispatch);
+      DeliveryAlias alias = alias(dispatch.getConsumerId());
+      if (alias != null) {
+        dispatch.setMessage(alias.apply(dispatch.getMessage()));
+      }
     }
   }
 }

@@ -11,12 +11,15 @@ import org.apache.activemq.command.ProducerId;
  * matches messages by producer and sequence number, and shows the application the id's text, which
  * stays the same.
  */
-final class DeliveryAlias {
+public final class DeliveryAlias {
+
+  /** Before this version of OpenWire, an id has no text of its own. */
+  public static final int FIRST_VERSION = 10;
 
   private final String suffix = "~" + Long.toHexString(ThreadLocalRandom.current().nextLong());
 
   /** A copy of {@code message} under its alias. The original is shared with the store. */
-  Message apply(Message message) {
+  public Message apply(Message message) {
     MessageId id = message.getMessageId();
     Message copy = message.copy();
     copy.setMessageId(withConnection(id, id.getProducerId().getConnectionId() + suffix));
@@ -24,7 +27,7 @@ final class DeliveryAlias {
   }
 
   /** The id that {@code alias} stands for; empty if it is not of this alias. */
-  Optional<MessageId> resolve(MessageId alias) {
+  public Optional<MessageId> resolve(MessageId alias) {
     String connection = alias.getProducerId().getConnectionId();
     return connection.endsWith(suffix)
         ? Optional.of(

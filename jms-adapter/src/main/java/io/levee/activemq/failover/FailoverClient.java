@@ -29,9 +29,6 @@ final class FailoverClient implements TransportListener {
   /** What a lost connection knew of a transaction: its begin, and the first number to check. */
   record Seen(int begin, int firstUnchecked) {}
 
-  /** The first OpenWire version whose message ids have a text of their own. */
-  private static final int ALIAS_VERSION = 10;
-
   final ReplayFence fence;
 
   private final TransportConnection connection;
@@ -201,7 +198,7 @@ final class FailoverClient implements TransportListener {
    * interrupted branch, after which it cannot start another.
    */
   boolean supportsAliases() {
-    return connection.getProtocolVersion() >= ALIAS_VERSION;
+    return connection.getProtocolVersion() >= DeliveryAlias.FIRST_VERSION;
   }
 
   /** Whether its consumers get their messages under a {@link DeliveryAlias}. */

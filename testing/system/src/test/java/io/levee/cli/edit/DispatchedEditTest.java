@@ -63,8 +63,8 @@ final class DispatchedEditTest {
   private static final long WAIT_MILLIS = 60_000;
   private static final String PARK = "move,orders,--to,parked,--selector,n = 0";
   private static final String RETRIES_FOR_EVER =
-      "jms.redeliveryPolicy.maximumRedeliveries=-1&jms.redeliveryPolicy.initialRedeliveryDelay=5"
-          + "&jms.redeliveryPolicy.redeliveryDelay=5";
+      "jms.redeliveryPolicy.maximumRedeliveries=-1&jms.redeliveryPolicy.initialRedeliveryDelay=50"
+          + "&jms.redeliveryPolicy.redeliveryDelay=50";
 
   @TempDir private Path directory;
   private final List<AutoCloseable> clients = new ArrayList<>();
@@ -145,7 +145,7 @@ final class DispatchedEditTest {
     worker.subscribe("/queue/orders", "client-individual");
     String id = worker.receive().getHeaders().get("message-id");
     worker.begin("open");
-    worker.sendFrame("ACK\ntransaction:open\nreceipt:1\nmessage-id:" + id + "\n\n");
+    worker.sendFrame("ACK\ntransaction:open\nreceipt:1\nmessage-id:" + id + "\n\n\0");
     until(() -> worker.receive().getAction().equals("RECEIPT"));
 
     assertThat(edit(PARK + ",--dispatched,--yes", Exit.DONE)).contains("Moved 1 ");
@@ -197,7 +197,8 @@ final class DispatchedEditTest {
         .containsOnlyOnce("Disconnected");
 
     until(() -> committed.size() == COUNT - 1);
-    assertThat(workers == 1 ? committed : committed.stream().sorted().toList()).isEqualTo(others());
+    // During a redelivery, the client itself can reorder what it has prefetched.
+    assertThat(committed).containsExactlyInAnyOrderElementsOf(others());
     assertThat(List.of(size(ORDERS), size(PARKED), deadLetters())).containsExactly(0L, 1L, 0L);
   }
 
@@ -219,7 +220,7 @@ final class DispatchedEditTest {
         .doesNotContain("of client other");
 
     until(() -> committed.size() == COUNT - 1);
-    assertThat(committed).isEqualTo(others());
+    assertThat(committed).containsExactlyInAnyOrderElementsOf(others());
     assertThat(number(other.receive(WAIT_MILLIS))).isZero();
     assertThat(deadLetters()).isZero();
   }
