@@ -110,7 +110,7 @@
         <!-- <property name="scrubIntervalMillis" value="7d"/> -->
         <!-- <property name="scrubRate" value="4mb"/> -->
 
-        <!-- Skip and log unreadable messages instead of stopping the broker. They stay in the store.
+        <!-- Skip and log unreadable messages instead of pausing their destination. They stay in the store.
              Also repair a damaged manifest or table footer at startup: see levee/docs/repair.md. -->
         <!-- <property name="skipDamagedMessages" value="false"/> -->
 

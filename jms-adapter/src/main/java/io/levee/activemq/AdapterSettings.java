@@ -328,7 +328,7 @@ abstract class AdapterSettings extends ArchiveSettings {
 
   /**
    * Sets whether the broker skips stored messages that cannot be read. Each is logged and stays in
-   * the store. By default the broker stops at such a message.
+   * the store. By default such a message pauses its destination.
    */
   public void setSkipDamagedMessages(boolean skip) {
     options = options.withSkipDamagedMessages(skip);

@@ -1,6 +1,8 @@
 package io.levee.activemq.offline;
 
 import io.levee.activemq.cursor.LaneScan;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
 import io.levee.store.StoredMessage;
@@ -17,6 +19,11 @@ public final class MessageScan {
 
   public MessageScan(MessageStore store, DestinationInfo destination) throws IOException {
     this.destination = destination;
+    // Not for a topic, whose subscriptions are exported by their counts.
+    if (destination.destination().kind() == Destination.Kind.QUEUE
+        && store instanceof LevelDbMessageStore own) {
+      read = own.damagedRecords().setAsideIn(destination.id()).size();
+    }
     for (int lane = 0; lane < destination.options().lanes(); lane++) {
       LaneScan scan =
           new LaneScan(request -> store.browse(destination.destination(), request), lane, 0);

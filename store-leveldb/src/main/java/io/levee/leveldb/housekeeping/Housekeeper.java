@@ -1,10 +1,13 @@
 package io.levee.leveldb.housekeeping;
 
 import io.levee.engine.EngineException;
+import io.levee.leveldb.damage.DamagedMessages;
 import io.levee.leveldb.damage.FirstFailure;
 import io.levee.leveldb.measure.StoreLog;
 import io.levee.store.StoreException;
 import io.levee.store.worker.OomSafeLoop;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -34,6 +37,8 @@ public final class Housekeeper {
   /** The time limit of one chore per interval. */
   private static final long MAX_WORK_NANOS = 5_000_000_000L;
 
+  private static final int MAX_LOGGED_DAMAGE = 1_000;
+
   private static final Logger log = LoggerFactory.getLogger(StoreLog.NAME);
 
   private final long intervalMillis;
@@ -43,6 +48,7 @@ public final class Housekeeper {
   private final Condition stopRequested = lock.newCondition();
   private final ReentrantLock working = new ReentrantLock();
   private final Thread thread;
+  private final Set<String> loggedDamage = new HashSet<>(); // only on the thread
   private volatile boolean stopping;
   private volatile boolean idle;
 
@@ -117,11 +123,18 @@ public final class Housekeeper {
           log.info("Housekeeping has ended: {}", e.getMessage());
           return;
         }
-        if (!mustStop()) {
+        if (!mustStop() && !repeatsDamage(e)) {
           log.warn("Housekeeping failed and will be retried at the next interval.", e);
         }
       }
     }
+  }
+
+  /** Damage lasts until a repair, and would otherwise be logged at every interval. */
+  private boolean repeatsDamage(Throwable failure) {
+    return failure instanceof RuntimeException e
+        && DamagedMessages.isDamage(e)
+        && (loggedDamage.size() >= MAX_LOGGED_DAMAGE || !loggedDamage.add(e.getMessage()));
   }
 
   private static boolean isTakenOver(Throwable failure) {

@@ -1,6 +1,7 @@
 package io.levee.leveldb.housekeeping;
 
 import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.damage.FirstFailure;
@@ -69,18 +70,22 @@ public final class SweepChore implements Housekeeper.Chore {
     long[] last = {lane.tail()};
     long first = Math.max(topic.counters().sweepFrom(), lane.low());
     if (first <= lane.tail()) {
-      engine.scan(
-          Keys.entries(topic.id(), 0, first, lane.tail()),
-          (key, value) -> {
-            long sequence = Keys.sequenceOf(key);
-            if (sequence <= settledByAll
-                || subscriptions.stream().allMatch(each -> each.image().isSettled(sequence))) {
-              candidates.add(sequence);
-            }
-            boolean full = ++looked[0] == BATCH_MESSAGES;
-            last[0] = full ? sequence : lane.tail();
-            return !full && sequence < lane.tail();
-          });
+      try {
+        engine.scan(
+            Keys.entries(topic.id(), 0, first, lane.tail()),
+            (key, value) -> {
+              long sequence = Keys.sequenceOf(key);
+              if (sequence <= settledByAll
+                  || subscriptions.stream().allMatch(each -> each.image().isSettled(sequence))) {
+                candidates.add(sequence);
+              }
+              boolean full = ++looked[0] == BATCH_MESSAGES;
+              last[0] = full ? sequence : lane.tail();
+              return !full && sequence < lane.tail();
+            });
+      } catch (EngineException e) { // an unreadable message stays, and the next batch follows it
+        last[0] = Keys.sequenceOf(e.key().orElseThrow(() -> e));
+      }
     }
     long next = last[0] < lane.tail() ? last[0] + 1 : 0;
     gateway.execute(new Intent.Sweep(topic.id(), candidates, next, topic.sweepGeneration()));

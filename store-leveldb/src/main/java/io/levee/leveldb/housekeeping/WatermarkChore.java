@@ -1,6 +1,7 @@
 package io.levee.leveldb.housekeeping;
 
 import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.housekeeping.Housekeeper.Stop;
@@ -61,12 +62,16 @@ public final class WatermarkChore implements Housekeeper.Chore {
 
   private void raise(LaneOf place, Lane lane) {
     long[] first = {lane.low()};
-    engine.scan(
-        Keys.entries(place.destinationId(), place.lane(), lane.low(), lane.tail()),
-        (key, value) -> {
-          first[0] = Keys.sequenceOf(key);
-          return false;
-        });
+    try {
+      engine.scan(
+          Keys.entries(place.destinationId(), place.lane(), lane.low(), lane.tail()),
+          (key, value) -> {
+            first[0] = Keys.sequenceOf(key);
+            return false;
+          });
+    } catch (EngineException e) { // an unreadable message is live too, and its readers report it
+      first[0] = Keys.sequenceOf(e.key().orElseThrow(() -> e));
+    }
     if (first[0] > lane.low()) {
       gateway.execute(new Intent.RaiseLow(place.destinationId(), place.lane(), first[0]));
     }

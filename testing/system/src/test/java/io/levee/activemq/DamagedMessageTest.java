@@ -44,6 +44,7 @@ import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.region.DurableTopicSubscription;
+import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.policy.VMPendingQueueMessageStoragePolicy;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -155,12 +156,19 @@ final class DamagedMessageTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"chunk", "header"})
+  @ValueSource(strings = {"chunk", "header", "chunk of a branch"})
   void aMessageWithAnIntactRecordMovesToAChannel(String damage) throws Exception {
     bodyChars = damage.equals("chunk") ? 300_000 : 400;
     broker.start();
-    send(ORDERS, 0, 3);
-    if (damage.equals("chunk")) {
+    if (damage.endsWith("branch")) {
+      Xid xid = prepare(session -> send(session, ORDERS, 0, 3));
+      try (XAConnection connection = xaConnection()) {
+        connection.createXASession().getXAResource().commit(xid, false);
+      }
+    } else {
+      send(ORDERS, 0, 3);
+    }
+    if (damage.startsWith("chunk")) {
       restartWithDamage(1);
     } else {
       broker.stop();
@@ -243,6 +251,47 @@ final class DamagedMessageTest {
     return broker.service().getDestination(NEWS).getConsumers().stream()
         .map(each -> ((DurableTopicSubscription) each).getPendingQueueSize())
         .toList();
+  }
+
+  @Test
+  void aPurgedMessageStopsNoBackgroundWorkAndIsLoggedOnce() throws Exception {
+    broker.start();
+    send(ORDERS, 0, 2);
+    send(OTHER, 2, 3);
+    broker.stop();
+    assertThat(flip(0, "number")).isOne();
+
+    StoreOptions busy = StoreOptions.DEFAULT.withHousekeepingIntervalMillis(1);
+    try (MessageStore store = LevelDbMessageStore.open(store(), busy)) {
+      store.purge(Destination.queue("orders"));
+      await().until(() -> log.has("Housekeeping failed"));
+      store.reclaimSpace();
+      assertThat(store.scrubber().orElseThrow().startPass().get().findings()).isNotEmpty();
+    }
+
+    assertThat(log.lines()).filteredOn(line -> line.contains("Housekeeping failed")).hasSize(1);
+    broker.start();
+    assertThat(drain(OTHER)).containsExactly(2);
+  }
+
+  @Test
+  void lowerPrioritiesWaitAndAJmxOperationNamesTheCommand() throws Exception {
+    broker.with(service -> Setups.defaultPolicy(service).setPrioritizedMessages(true)).start();
+    Session session = session();
+    int number = 0;
+    for (int priority : new int[] {1, 4, 4, 4, 9}) {
+      Message message = message(session, number++);
+      session.createProducer(ORDERS).send(message, DeliveryMode.PERSISTENT, priority, 0);
+    }
+    restartWithDamage(2);
+
+    assertThat(drain(ORDERS)).containsExactly(4, 1);
+    Queue queue = (Queue) broker.service().getRegionBroker().getDestinationMap().get(ORDERS);
+    assertThatThrownBy(() -> queue.removeMatchingMessages("number = 3"))
+        .hasMessageContaining("levee skip");
+    runLoggedCommand();
+
+    assertThat(drain(ORDERS)).containsExactly(3, 0);
   }
 
   @Test
@@ -421,15 +470,20 @@ final class DamagedMessageTest {
   private void send(ActiveMQDestination target, int from, int until) throws JMSException {
     boolean many = until - from > 10;
     try (Session session = broker.connect("").createSession(many, Session.AUTO_ACKNOWLEDGE)) {
-      MessageProducer producer = session.createProducer(target);
-      for (int number = from; number < until; number++) {
-        Message message = message(session, number);
-        producer.send(message, DeliveryMode.PERSISTENT, 4, 3_600_000);
-        ids.add(message.getJMSMessageID());
-      }
+      send(session, target, from, until);
       if (many) {
         session.commit();
       }
+    }
+  }
+
+  private void send(Session session, ActiveMQDestination target, int from, int until)
+      throws JMSException {
+    MessageProducer producer = session.createProducer(target);
+    for (int number = from; number < until; number++) {
+      Message message = message(session, number);
+      producer.send(message, DeliveryMode.PERSISTENT, 4, 3_600_000);
+      ids.add(message.getJMSMessageID());
     }
   }
 
