@@ -214,7 +214,6 @@ public final class MessageCopies {
       leave(message, source, Kind.SENT);
     }
     message.setDestination(source.destination());
-    message.setOriginalDestination(source.destination());
     restrictTo(message, source.subscription());
     mark(message, Kind.MOVED);
   }
@@ -431,9 +430,10 @@ public final class MessageCopies {
     return Optional.ofNullable(RawProperties.get(message, SUBSCRIPTION)).map(Bytes::utf8);
   }
 
-  /** A retry must not become the topic's retained message, which new subscribers get. */
   private static void restrictTo(Message message, Optional<Bytes> subscription) throws IOException {
     setSubscription(message, subscription);
+    message.setOriginalDestination(message.getDestination()); // a selector's JMSDestination
+    // New subscribers would get it as the topic's retained message.
     RawProperties.set(message, RetainedMessageSubscriptionRecoveryPolicy.RETAIN_PROPERTY, null);
   }
 

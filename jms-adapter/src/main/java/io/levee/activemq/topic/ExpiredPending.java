@@ -1,6 +1,7 @@
 package io.levee.activemq.topic;
 
 import io.levee.activemq.destination.DestinationStore;
+import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
@@ -45,8 +46,13 @@ final class ExpiredPending {
     }
     Optional<Message> message = source.toJms(stored);
     if (message.isPresent()) {
+      // After a crash, other subscriptions can still wait for a retry that is not theirs.
+      Optional<Bytes> recipient = MessageCopies.recipient(message.get());
+      recipient.ifPresent(only -> waiting.removeIf(key -> !name(key).equals(only)));
       waiting.forEach(key -> expiredOf(key).add(message.get()));
-      listener.recoverMessage(message.get());
+      if (!waiting.isEmpty()) {
+        listener.recoverMessage(message.get());
+      }
     }
   }
 
@@ -61,11 +67,14 @@ final class ExpiredPending {
   private List<SubscriptionKey> waitingFor(Subscriptions stored, long sequence) {
     List<SubscriptionKey> waiting = new ArrayList<>();
     for (SubscriptionKey key : subscriptions) {
-      Bytes name = JmsSubscriptions.name(key.getClientId(), key.getSubscriptionName());
-      if (stored.isPending(topic, name, sequence)) {
+      if (stored.isPending(topic, name(key), sequence)) {
         waiting.add(key);
       }
     }
     return waiting;
+  }
+
+  private static Bytes name(SubscriptionKey key) {
+    return JmsSubscriptions.name(key.getClientId(), key.getSubscriptionName());
   }
 }

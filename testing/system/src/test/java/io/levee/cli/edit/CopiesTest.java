@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.BrokerSetups;
+import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.Origin;
 import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.cli.Levee;
 import io.levee.cli.console.Exit;
+import io.levee.store.Bytes;
 import io.levee.system.TestBroker;
 import io.levee.system.TestBroker.Setup;
 import io.levee.system.TestBroker.Store;
@@ -40,6 +42,8 @@ import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.region.TopicSubscription;
+import org.apache.activemq.broker.region.policy.PolicyEntry;
+import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.broker.region.virtual.CompositeQueue;
 import org.apache.activemq.broker.region.virtual.VirtualDestination;
 import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
@@ -240,6 +244,49 @@ final class CopiesTest {
     until(() -> region(EVENTS).getMessageStore().getMessageCount() == 0);
   }
 
+  @Test
+  void suchARetryExpiresOnlyForItsSubscription() throws Exception {
+    start();
+    subscriber("failing").close();
+    subscriber("other").close();
+    ActiveMQMessage retry = message(EVENTS);
+    retry.setExpiration(1);
+    Bytes failing = JmsSubscriptions.name("app", "failing");
+    MessageCopies.retryLater(retry, new Origin(EVENTS, Optional.of(failing)));
+    store(EVENTS, retry);
+    PolicyEntry policy = new PolicyEntry();
+    policy.setExpireMessagesPeriod(50);
+    PolicyMap policies = new PolicyMap();
+    policies.setDefaultEntry(policy);
+    setUps.add(service -> service.setDestinationPolicy(policies));
+    start();
+
+    until(() -> pending("failing") == 0);
+    String end = send(EVENTS);
+
+    assertThat(receive(subscriber("other"), 1)).containsExactly(end);
+    until(() -> region(EVENTS).getMessageStore().getMessageCount() == 1);
+    assertThat(ids(DLQ)).hasSize(1);
+  }
+
+  @Test
+  void aCopyThatIsGivenUpTwiceIsOneDeadLetter() throws Exception {
+    start();
+    for (ActiveMQQueue queue : List.of(BILLING, SHIPPING, BILLING, SHIPPING)) {
+      ActiveMQMessage copy = message(queue);
+      copy.setOriginalDestination(VIRTUAL);
+      MessageCopies copies =
+          new MessageCopies(((DestinationStore) region(queue).getMessageStore()).gate());
+      if (copies.deadLetter(copy, Origin.of(queue), DLQ)) {
+        store(DLQ, copy);
+      }
+    }
+    start();
+
+    assertThat(Stream.of(region(DLQ).browse()).map(each -> each.getOriginalDestination()))
+        .containsExactly(BILLING, SHIPPING);
+  }
+
   @ParameterizedTest
   @EnumSource
   void aDeadLetterStaysIfARetryCannotReachOnlyWhatFailed(Tool tool) throws Exception {
@@ -428,7 +475,8 @@ final class CopiesTest {
   }
 
   private MessageConsumer subscriber(String name) throws JMSException {
-    return session.createDurableSubscriber(EVENTS, name);
+    return session.createDurableSubscriber(
+        EVENTS, name, name.equals("failing") ? "JMSDestination = 'topic://events'" : null, false);
   }
 
   private List<String> receive(MessageConsumer consumer, int count) throws JMSException {
