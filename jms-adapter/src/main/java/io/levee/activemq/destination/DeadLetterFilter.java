@@ -125,7 +125,7 @@ public final class DeadLetterFilter extends BrokerFilter {
       sends.ended(e);
       throw e;
     }
-    DeadLetterSends.expectRemoval(original);
+    sends.expectRemoval();
     return sent;
   }
 

@@ -30,8 +30,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.SuppressReplyException;
@@ -94,6 +97,7 @@ public final class SendPath {
   private final Set<MessageId> beingSent = ConcurrentHashMap.newKeySet();
   private final AtomicLong pipelinedBytes = new AtomicLong();
   private final AtomicBoolean updateScheduled = new AtomicBoolean();
+  private final Lock updating = new ReentrantLock();
   private ProducerId lastProducer; // guarded by the topic's lock, like the next field
   private int sendsInARow;
 
@@ -342,6 +346,22 @@ public final class SendPath {
       }
     }
 
+    /** Gives up after a second, because the caller holds locks of its own queue. */
+    @Override
+    public void awaitVisible() {
+      try {
+        if (updating.tryLock(1, TimeUnit.SECONDS)) {
+          try {
+            updateCursor(queue);
+          } finally {
+            updating.unlock();
+          }
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+
     private void discard(Content body) {
       try {
         store.gate().run(open -> open.discardAll(List.of(body)));
@@ -507,11 +527,14 @@ public final class SendPath {
   }
 
   private void updateCursor(Queue queue) {
-    updateScheduled.set(false);
+    updating.lock();
     try {
+      updateScheduled.set(false);
       PrivateMembers.updateCursor(queue);
     } catch (ReflectiveOperationException e) {
       LOG.warn("Cannot add stored messages to the cursor of {}", queue.getActiveMQDestination(), e);
+    } finally {
+      updating.unlock();
     }
   }
 

@@ -11,6 +11,7 @@ import io.levee.store.StoreTransaction;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageId;
 
@@ -89,15 +90,25 @@ final class StoredOriginal implements DeadLetterSends.Original {
     refusal.complete(gone ? null : failure);
   }
 
-  /** Only a client that waits hears of a refusal. Any other goes on with its next message. */
+  /**
+   * Only a client that waits hears of a refusal. Any other goes on with its next message. The last
+   * message of a queue waits too: the queue must not look empty before its dead letters have
+   * arrived.
+   */
   @Override
-  public void acknowledged(MessageAck ack) throws IOException {
-    if (ack == null || !ack.isResponseRequired()) {
+  public boolean acknowledged(MessageAck ack) throws IOException {
+    boolean clientWaits = ack != null && ack.isResponseRequired();
+    if (!clientWaits) {
       CompletableFuture<?> unused = refusal.thenAccept(this::retryIfRefused);
-      return;
+      if (!isLastInQueue()) {
+        return false;
+      }
     }
     source.acks().writeDropped();
     Throwable failure = refusal.join();
+    if (!clientWaits) {
+      return failure == null;
+    }
     if (failure != null) {
       source.gate().reportIfFailed();
       throw new IOException(
@@ -106,6 +117,12 @@ final class StoredOriginal implements DeadLetterSends.Original {
           failure);
     }
     source.gate().run(MessageStore::flush);
+    return true;
+  }
+
+  private boolean isLastInQueue() {
+    return source.getIndexListener() instanceof Queue queue
+        && queue.getDestinationStatistics().getMessages().getCount() == 1;
   }
 
   /** A subscription finds the message again by itself, when it is scanned or activated. */

@@ -14,4 +14,7 @@ public interface CommitPart {
    * @param failure null if the commit is written
    */
   void ended(Throwable failure);
+
+  /** After the commit, waits until the broker shows what it has added. */
+  default void awaitVisible() {}
 }

@@ -30,13 +30,14 @@ public final class DeadLetterSends implements CommitPart {
     /**
      * Takes the place of the broker's own removal.
      *
+     * @return whether it has waited for the commit, and that is written
      * @throws IOException if the original stays, and a client waits for the removal
      */
-    void acknowledged(MessageAck ack) throws IOException;
+    boolean acknowledged(MessageAck ack) throws IOException;
   }
 
   private static final ThreadLocal<DeadLetterSends> CURRENT = new ThreadLocal<>();
-  private static final ThreadLocal<Original> UNACKNOWLEDGED = new ThreadLocal<>();
+  private static final ThreadLocal<DeadLetterSends> UNACKNOWLEDGED = new ThreadLocal<>();
 
   private final MessageReference message;
   private final Subscription subscription;
@@ -156,9 +157,14 @@ public final class DeadLetterSends implements CommitPart {
     original.ended(failure);
   }
 
-  /** Makes {@link #stays} true for this thread's next removal of {@code original}. */
-  public static void expectRemoval(Original original) {
-    UNACKNOWLEDGED.set(original);
+  @Override
+  public void awaitVisible() {
+    parts.forEach(CommitPart::awaitVisible);
+  }
+
+  /** Makes {@link #stays} true for this thread's next removal of the original. */
+  public void expectRemoval() {
+    UNACKNOWLEDGED.set(this);
   }
 
   /**
@@ -168,12 +174,14 @@ public final class DeadLetterSends implements CommitPart {
    */
   public static boolean stays(ActiveMQDestination destination, MessageId id, MessageAck ack)
       throws IOException {
-    Original original = UNACKNOWLEDGED.get();
-    if (original == null || !original.key().equals(new MessageKey(destination, id))) {
+    DeadLetterSends sends = UNACKNOWLEDGED.get();
+    if (sends == null || !sends.original.key().equals(new MessageKey(destination, id))) {
       return false;
     }
     UNACKNOWLEDGED.set(null);
-    original.acknowledged(ack);
+    if (sends.original.acknowledged(ack)) {
+      sends.awaitVisible();
+    }
     return true;
   }
 }

@@ -232,7 +232,7 @@ final class DeadLetterCopiesTest extends PowerCutCase {
 
     assertThat(queue.browse()).isEmpty();
 
-    until(() -> size(DLQ) == 300);
+    assertThat(size(DLQ)).as("when the queue is empty").isEqualTo(300);
     assertThat(writes() - firstWrite).isLessThan(150);
     assertThat(drain(broker, DLQ)).isEqualTo(texts(300, 1));
   }
