@@ -123,11 +123,11 @@ groups:
           summary: The disk cannot keep up with the producers.
           description: Use a faster disk, or send less.
       - alert: LeveeDestinationPaused
-        expr: levee_paused == 1
+        expr: levee_paused_destinations > 0
         labels: {severity: critical}
         annotations:
-          summary: "A damaged message has paused {{ $labels.address }}."
-          description: Check the disk, and run the levee skip command in the broker's log.
+          summary: A damaged message has paused a destination.
+          description: levee_paused names it. Check the disk, and run the levee skip command in the log.
       - alert: LeveeLiveDataDamaged
         expr: levee_scrub_damaged_files{data="live"} > 0 or levee_replica_scrub_damaged_files{data="live"} > 0
         labels: {severity: critical}

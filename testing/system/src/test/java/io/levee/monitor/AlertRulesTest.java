@@ -160,7 +160,7 @@ final class AlertRulesTest {
         .has("levee_stalled{cause='disk_reserve'}", 1)
         .has("levee_producers_blocked{reason='store_limit'}", 1)
         .has("levee_producers_blocked{reason='memory_limit'}", 0)
-        .has("levee_paused{address='queue://q'}", 1)
+        .has("levee_paused_destinations", 1)
         .has("levee_producers_blocked{reason='store_quota'}", 1)
         .has("levee_quota_used_bytes{quota='queue://q'}", 81)
         .has("levee_quota_limit_bytes{quota='queue://q'}", 100)
@@ -180,7 +180,7 @@ final class AlertRulesTest {
         "alertname='LeveeNoLeader',namespace='a',instance='1'",
         "alertname='LeveeDiskFull',namespace='a',instance='1'",
         "alertname='LeveeProducersBlocked',namespace='a',instance='1',reason='store_limit'",
-        "alertname='LeveeDestinationPaused',namespace='a',instance='1',address='queue://q'",
+        "alertname='LeveeDestinationPaused',namespace='a',instance='1'",
         "alertname='LeveeQuotaNearlyReached',namespace='a',instance='1'",
         "alertname='LeveeBacklogsOmitted',namespace='a',instance='1'",
         "alertname='LeveeDiskFull',namespace='b',instance='1'",
