@@ -13,6 +13,7 @@ import io.levee.faults.cluster.Brokers;
 import io.levee.faults.harness.Fault;
 import io.levee.faults.harness.Round;
 import io.levee.faults.harness.Run;
+import io.levee.faults.harness.Workload.Pace;
 import io.levee.faults.history.Finding;
 import io.levee.system.TestBroker;
 import java.io.IOException;
@@ -93,9 +94,14 @@ public enum LetterFault implements Fault<Brokers> {
     if (this != JMX_PARK && this != JMX_RETRY) {
       run.await(this + " to begin", () -> counter.call() > before || operation.isDone());
     }
+    run.setPace(Pace.FULL); // the kill also leaves sends to repeat
     Thread.sleep(delayMillis);
-    if (!operation.isDone()) {
+    boolean kills = !operation.isDone();
+    if (kills) {
       active.kill();
+    }
+    run.setPace(Pace.LIGHT);
+    if (kills) {
       run.workload(Letters.class).kills.incrementAndGet();
       run.count("kills", Fault.label(brokers.shape()));
       if (brokers.shape() == Brokers.Shape.CLUSTER) {

@@ -88,6 +88,7 @@ public final class Letters extends QueueClients {
   /** Its consumers fall behind, so that the command still finds messages when it has started. */
   volatile String slowQueue = "";
 
+  private volatile Pace pace = Pace.LIGHT;
   private volatile boolean ending;
   private volatile String fate = "consumed";
 
@@ -223,14 +224,21 @@ public final class Letters extends QueueClients {
     stopReceivers();
     receive(targets().filter(target -> !target.equals(IDLE) && !target.equals(OFFLINE)));
     startReceiver("competitor", url(), BILLING, 1);
-    for (int transactionSize : List.of(0, 3)) {
+    for (int transactionSize : List.of(0, 0, 3)) {
       Gate slowly =
           () -> {
-            Thread.sleep(100);
+            for (int i = 0; i < 30 && pace != Pace.FULL; i++) {
+              Thread.sleep(5);
+            }
             return true;
           };
       startSender(url(), DESTINATIONS, transactionSize, slowly);
     }
+  }
+
+  @Override
+  public void setPace(Pace chosen) {
+    pace = chosen;
   }
 
   /** Gives each target more than its consumers have prefetched. */
@@ -249,7 +257,7 @@ public final class Letters extends QueueClients {
       List<String> left = output.lines().filter(line -> line.startsWith("Left ")).toList();
       boolean overtaken =
           words.contains(slowQueue)
-              && output.startsWith("Moved ")
+              && !output.contains("levee move:")
               && left.size() == 1
               && left.get(0).contains(Edit.GONE);
       Finding.FAILED.unless(command.join() == 0 || overtaken, report);
