@@ -127,7 +127,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: A damaged message has paused a destination.
-          description: levee_paused names it. Check the disk, and run the levee skip command in the log.
+          description: The log names it. Check the disk, and run the levee skip command from there.
       - alert: LeveeLiveDataDamaged
         expr: levee_scrub_damaged_files{data="live"} > 0 or levee_replica_scrub_damaged_files{data="live"} > 0
         labels: {severity: critical}
