@@ -82,7 +82,9 @@ final class IncidentsDocumentTest {
 
   private void run(String heading) throws IOException {
     String section =
-        Checkout.page("operate/incidents.md").split("## " + heading + "\\R")[1].split("\\R## ")[0];
+        Checkout.page("operate/incidents.md")
+            .split("## " + heading + "\\R", 2)[1]
+            .split("\\R## ", 2)[0];
     List<String> examples =
         BLOCK
             .matcher(section)

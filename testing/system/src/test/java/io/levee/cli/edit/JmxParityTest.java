@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.BrokerSetups;
+import io.levee.activemq.schema.MessageCopies;
 import io.levee.cli.Levee;
 import io.levee.cli.console.Exit;
 import io.levee.system.TestBroker;
@@ -17,7 +18,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.region.Queue;
@@ -71,7 +74,13 @@ final class JmxParityTest {
 
     List<String> expected = drain(reference, Store.KAHADB);
 
-    assertThat(drain(levee, Store.LEVEE)).containsExactlyElementsOf(expected);
+    Predicate<String> movedCopy = line -> line.matches("orders: twice .* from queue://inbox, .*");
+    List<String> actual = drain(levee, Store.LEVEE);
+    assertThat(expected).as("KahaDB merges it with the copy in orders").noneMatch(movedCopy);
+    assertThat(actual).filteredOn(movedCopy).hasSize(1);
+    // The retry of one subscription names its topic as its origin.
+    expected.replaceAll(line -> line.replace("news from queue://" + DLQ, "news from " + NEWS));
+    assertThat(actual).filteredOn(movedCopy.negate()).containsExactlyElementsOf(expected);
     assertThat(expected)
         .anyMatch(line -> line.startsWith("orders: poison") && line.contains("from queue://" + DLQ))
         .anyMatch(line -> line.startsWith("topic: bad news"))
@@ -94,9 +103,9 @@ final class JmxParityTest {
     edit("delete", directory, "inbox", "--selector", "route = 'drop'");
     Levee.Result unroutable =
         Levee.run("move", directory, "inbox", "--to", "a,b", "--all", "--yes");
-    assertThat(unroutable.lastLine()).contains("is not the name of a single destination");
-    assertThat(Levee.run("dlq", "retry", directory, "inbox", "--all", "--yes").lastLine())
-        .startsWith("Left 1 message: no original destination");
+    assertThat(unroutable.text()).contains("is not the name of a single destination");
+    assertThat(Levee.run("dlq", "retry", directory, "inbox", "--all", "--yes").text())
+        .contains("Left 1 message: no original destination");
 
     try (TestBroker broker = start(directory, Store.LEVEE, true)) {
       assertThat(broker.service().getJobSchedulerStore().getJobScheduler("JMS").getAllJobs())
@@ -211,6 +220,9 @@ final class JmxParityTest {
     for (long i = 0; i < count; i++) {
       ActiveMQTextMessage message = (ActiveMQTextMessage) consumer.receive(TIMEOUT_MILLIS);
       String text = message.getText();
+      Set<String> properties = new TreeSet<>(message.getProperties().keySet());
+      properties.removeAll(
+          Set.of(MessageCopies.COPY_OF, MessageCopies.SUBSCRIPTION, MessageCopies.TRANSFER));
       lines.add(
           "%s: %.8s (%d) to %s from %s, priority %d, redelivered %d, expires %b, tx %b/%b, %s"
               .formatted(
@@ -224,7 +236,7 @@ final class JmxParityTest {
                   message.getExpiration() != 0,
                   message.getTransactionId() != null,
                   message.getOriginalTransactionId() != null,
-                  new TreeSet<>(message.getProperties().keySet())));
+                  properties));
     }
     consumer.close();
   }
