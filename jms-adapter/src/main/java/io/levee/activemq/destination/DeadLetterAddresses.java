@@ -9,6 +9,7 @@ import io.levee.activemq.schema.codec.RawProperties;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
@@ -22,6 +23,8 @@ import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.ProducerId;
+import org.apache.activemq.command.TransactionId;
+import org.apache.activemq.transaction.Transaction;
 import org.apache.activemq.util.BrokerSupport;
 import org.apache.activemq.util.ByteSequence;
 
@@ -40,34 +43,76 @@ public final class DeadLetterAddresses extends BrokerFilter {
    */
   static final class Context extends DerivedContext {
     final DeadLetterSends sends;
+    private final Transaction transaction;
 
-    Context(ConnectionContext broker, DeadLetterSends sends) {
+    Context(ConnectionContext broker, DeadLetterSends sends, Transaction transaction) {
       super(broker, null);
       this.sends = sends;
+      this.transaction = transaction;
       setProducerFlowControl(false);
     }
 
     @Override
     public ConnectionContext copy() {
-      return new Context(original(), sends);
+      return new Context(original(), sends, transaction);
+    }
+
+    /** The broker clears the inherited field, because the letter names no transaction yet. */
+    @Override
+    public Transaction getTransaction() {
+      return transaction != null ? transaction : super.getTransaction();
+    }
+
+    /** The producer's transaction, if the letter is part of it. */
+    Optional<TransactionId> joined() {
+      return Optional.ofNullable(transaction).map(Transaction::getTransactionId);
     }
   }
 
   /**
    * @param isRepeatable whether {@link RefusedDeadLetters} would try again unnoticed
+   * @param transaction the open one that has sent the original, or null
    */
   private record Attempt(
-      Message original, Origin origin, Message standIn, MessageId auditId, boolean isRepeatable) {}
+      Message original,
+      Origin origin,
+      Message standIn,
+      MessageId auditId,
+      boolean isRepeatable,
+      Transaction transaction) {}
 
   private static final ProducerId AUDITED = new ProducerId("levee-dead-letter:0:0");
   private static final AtomicLong NUMBERS = new AtomicLong();
   private static final ThreadLocal<Attempt> CURRENT = new ThreadLocal<>();
+  private static final ThreadLocal<Transaction> SENDING = new ThreadLocal<>();
 
   private final StoreAccess store;
 
   public DeadLetterAddresses(Broker next, StoreAccess store) {
     super(next);
     this.store = store;
+  }
+
+  /**
+   * A message that arrives expired is not sent until its transaction commits, nor is its letter.
+   */
+  @Override
+  public void messageExpired(
+      ConnectionContext context, MessageReference message, Subscription consumer) {
+    Transaction transaction = context == null ? null : context.getTransaction();
+    boolean arrives =
+        transaction != null
+            && consumer == null
+            && message instanceof Message sent
+            && transaction.getTransactionId().equals(sent.getTransactionId())
+            && transaction.getState() < Transaction.PREPARED_STATE
+            && !transaction.isCommitted();
+    SENDING.set(arrives ? transaction : null);
+    try {
+      super.messageExpired(context, message, consumer);
+    } finally {
+      SENDING.set(null);
+    }
   }
 
   @Override
@@ -79,7 +124,11 @@ public final class DeadLetterAddresses extends BrokerFilter {
     }
     Message original = message.getMessage();
     Origin origin = Origin.of(source.getActiveMQDestination(), consumer);
-    MessageId auditId = auditId(original, origin, DeadLetterFilter.isHeldCopy(message, consumer));
+    Transaction transaction = SENDING.get();
+    SENDING.set(null);
+    // The audit would not hear of a rollback, and drop the transaction's replay.
+    boolean held = transaction != null || DeadLetterFilter.isHeldCopy(message, consumer);
+    MessageId auditId = auditId(original, origin, held);
     Message standIn = original.copy();
     standIn.setRegionDestination(source);
     standIn.setMessageId(auditId);
@@ -92,7 +141,7 @@ public final class DeadLetterAddresses extends BrokerFilter {
             && original.isExpired()
             && !RefusedDeadLetters.isRetry(cause);
     Attempt outer = CURRENT.get();
-    CURRENT.set(new Attempt(original, origin, standIn, auditId, isRepeatable));
+    CURRENT.set(new Attempt(original, origin, standIn, auditId, isRepeatable, transaction));
     try {
       return super.sendToDeadLetterQueue(context, standIn, consumer, cause)
           || (sends.isOpen() && sendAfterAll(source.getDeadLetterStrategy(), consumer));
@@ -162,7 +211,10 @@ public final class DeadLetterAddresses extends BrokerFilter {
       super.send(producer, message);
     } else if (address(message, attempt)) {
       producer.setConnectionContext(
-          new Context(producer.getConnectionContext(), DeadLetterSends.current().orElseThrow()));
+          new Context(
+              producer.getConnectionContext(),
+              DeadLetterSends.current().orElseThrow(),
+              message.getDestination().isQueue() ? attempt.transaction() : null));
       super.send(producer, message);
     }
   }

@@ -270,7 +270,10 @@ public final class SendPath {
       throws IOException {
     DeadLetterSends sends = context.sends;
     forgetEarlierVisit(letter);
-    if (!sends.isOpen()) {
+    if (context.joined().isPresent()) {
+      letter.setTransactionId(context.joined().get());
+      store(letter.getTransactionId(), requested(letter), context, letter, also);
+    } else if (!sends.isOpen()) {
       Consumer<BrokerTransaction> reserve = tx -> tx.join(StoreTransaction::useReserve);
       store(null, requested(letter), context, letter, also.andThen(reserve));
     } else if (store.getIndexListener() instanceof Queue queue) {

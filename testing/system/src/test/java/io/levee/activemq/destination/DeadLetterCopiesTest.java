@@ -151,6 +151,36 @@ final class DeadLetterCopiesTest extends PowerCutCase {
   }
 
   @Test
+  void aMessageThatArrivesExpiredIsADeadLetterOnlyIfItsTransactionCommits() throws Exception {
+    broker.setPlugins(
+        new BrokerPlugin[] {
+          new BrokerPluginSupport() {
+            @Override
+            public void send(
+                ProducerBrokerExchange producer, org.apache.activemq.command.Message message)
+                throws Exception {
+              if (VIRTUAL.equals(message.getDestination())) {
+                message.setExpiration(1);
+              }
+              super.send(producer, message);
+            }
+          }
+        });
+    begin();
+    close(consumers());
+    MessageProducer producer = session.createProducer(VIRTUAL);
+    producer.send(session.createTextMessage("rolled back"));
+    session.rollback();
+    producer.send(session.createTextMessage("committed"));
+    session.commit();
+
+    assertThat(size(DLQ)).isEqualTo(2);
+    afterEachWrite(
+        1, store -> assertThat(copies(store)).isIn(List.of(), List.of("committed", "committed")));
+    assertThat(cutPower()).containsEntry(DLQ.getQueueName(), 2L);
+  }
+
+  @Test
   void aMessageThatFailsAgainAfterARetryIsADeadLetterAgain() throws Exception {
     begin();
     sendAll(QUEUE, 1, 0);
