@@ -180,14 +180,16 @@ public final class Letters extends QueueClients {
       unmarked.add(copy);
     } else if (before != null && before < kills.get()) {
       saw("redelivered-after-kill", copy);
-    } else if (before == null && (source.equals(DEAD_LETTERS) || origin.equals(DEAD_LETTERS))) {
+    } else if (before == null) {
       String cause = message.getStringProperty(ActiveMQMessage.DLQ_DELIVERY_FAILURE_CAUSE_PROPERTY);
-      saw(String.valueOf(cause).contains("Expired") ? "expired" : "given-up", copy);
-    } else if (before == null && (source.equals(PARKED) || origin.equals(PARKED))) {
-      saw(held.remove(copy) ? TAKEN : "parked", copy);
-    }
-    if (before == null && (origin.equals(DEAD_LETTERS) || origin.equals(PARKED))) {
-      saw("retried", copy);
+      if (source.equals(PARKED) || origin.equals(PARKED)) {
+        saw(held.remove(copy) ? TAKEN : "parked", copy);
+      } else if (cause != null) {
+        saw(cause.contains("Expired") ? "expired" : "given-up", copy);
+      }
+      if (!setAside && (cause != null || origin.equals(PARKED))) {
+        saw("retried", copy);
+      }
     }
     return copy;
   }
