@@ -98,6 +98,7 @@ public final class HeldMessages {
 
     private final PrefetchSubscription subscription;
     private final IdentityHashMap<MessageReference, Hold> holds = new IdentityHashMap<>();
+    private boolean removed; // only a durable one, whose subscription outlives it
 
     Consumer(PrefetchSubscription subscription) {
       this.subscription = subscription;
@@ -164,17 +165,10 @@ public final class HeldMessages {
         return;
       }
       next.removeConsumer(context, info); // counts the deliveries, and refills the cursor
-      List<MessageReference> prepared = new ArrayList<>();
       synchronized (this) {
-        holds.forEach(
-            (message, hold) -> {
-              hold.aside.add(message);
-              if (hold.branch.isPrepared()) {
-                prepared.add(message);
-              }
-            });
+        removed = true;
+        holds.forEach((message, hold) -> hold.evictIfPrepared(message));
       }
-      reread(prepared);
     }
 
     private synchronized void setAllAside(ConsumerInfo info) {
@@ -252,16 +246,22 @@ public final class HeldMessages {
         this.branch = branch;
       }
 
-      /** Runs after the prepare. A cursor may have read the messages again before that. */
+      /** Also runs after the prepare, which can follow the consumer's removal. */
       @Override
-      public void beforeCommit() throws IOException {
-        if (subscription instanceof DurableTopicSubscription && branch.isPrepared()) {
-          List<MessageReference> held;
-          synchronized (Consumer.this) {
-            held = List.copyOf(aside);
+      public void beforeCommit() {
+        synchronized (Consumer.this) {
+          if (removed) {
+            messages.forEach(this::evictIfPrepared);
           }
-          if (!held.isEmpty()) {
-            reread(held);
+        }
+      }
+
+      /** A durable subscription's cursor reads no page while it has a message in memory. */
+      void evictIfPrepared(MessageReference message) {
+        if (branch.isPrepared() && message.getRegionDestination() instanceof Topic topic) {
+          aside.add(message);
+          synchronized (CursorMembers.pendingLock(subscription)) {
+            PrivateMembers.persistent(subscription, topic).ifPresent(at -> at.remove(message));
           }
         }
       }
