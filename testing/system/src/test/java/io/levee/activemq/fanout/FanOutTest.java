@@ -1,5 +1,6 @@
 package io.levee.activemq.fanout;
 
+import static io.levee.activemq.AdapterInternals.handle;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.levee.activemq.PowerCutCase;
 import io.levee.activemq.TopicLogPlugin;
 import io.levee.activemq.TopicLogPolicy;
+import io.levee.activemq.schema.BrokerCollections;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -228,6 +230,8 @@ final class FanOutTest extends PowerCutCase {
     startOnSimulatedDisk();
     Session session = session();
     session.createDurableSubscriber(new ActiveMQTopic("VirtualTopic.Mirror.orders"), "audit");
+    // A store's first dispatch would declare this, with a sync.
+    handle(adapter).call(store -> store.collections().declare(BrokerCollections.DELIVERED));
     long before = syncs();
 
     publish(session, QUEUE, SENDS);

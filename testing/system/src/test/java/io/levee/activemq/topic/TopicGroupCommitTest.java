@@ -1,11 +1,13 @@
 package io.levee.activemq.topic;
 
+import static io.levee.activemq.AdapterInternals.handle;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.levee.activemq.PowerCutCase;
+import io.levee.activemq.schema.BrokerCollections;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.ResourceAllocationException;
@@ -69,6 +71,8 @@ final class TopicGroupCommitTest extends PowerCutCase {
   void producersShareASyncAndNobodyIsAheadOfIt() throws Exception {
     startOnSimulatedDisk();
     MessageConsumer subscriber = subscribe(Session.CLIENT_ACKNOWLEDGE);
+    // A store's first dispatch would declare this, with a sync.
+    handle(adapter).call(store -> store.collections().declare(BrokerCollections.DELIVERED));
     long before = syncs();
     stallSyncs();
 
