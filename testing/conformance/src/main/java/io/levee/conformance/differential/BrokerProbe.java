@@ -13,6 +13,7 @@ import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.DestinationFilter;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.QueueMessageReference;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ConnectionInfo;
@@ -25,7 +26,7 @@ import org.apache.activemq.store.MessageStore;
  */
 final class BrokerProbe extends BrokerPluginSupport {
 
-  private record DeadLetter(MessageStore source, Destination target) {}
+  private record DeadLetter(MessageStore source, Destination target, long enqueues) {}
 
   private final AtomicReference<DeadLetter> lastDeadLetter = new AtomicReference<>();
   private final Set<String> connected = ConcurrentHashMap.newKeySet();
@@ -69,10 +70,12 @@ final class BrokerProbe extends BrokerPluginSupport {
     }
     boolean sent = super.sendToDeadLetterQueue(context, message, consumer, cause);
     Destination source = (Destination) message.getRegionDestination();
-    if (sent && source.getMessageStore() != null) {
+    boolean batched = message instanceof QueueMessageReference || consumer != null;
+    if (sent && batched && source.getMessageStore() != null) {
       ActiveMQDestination name =
           source.getDeadLetterStrategy().getDeadLetterQueueFor(message.getMessage(), consumer);
-      lastDeadLetter.set(new DeadLetter(source.getMessageStore(), getDestinationMap().get(name)));
+      Destination target = getDestinationMap().get(name);
+      lastDeadLetter.set(new DeadLetter(source.getMessageStore(), target, enqueues(target)));
     }
     return sent;
   }
@@ -89,9 +92,14 @@ final class BrokerProbe extends BrokerPluginSupport {
       Field sends = Queue.class.getDeclaredField("pendingSends");
       sends.setAccessible(true);
       AtomicInteger pending = (AtomicInteger) sends.get(target);
-      Await.until(() -> pending.get() == 0);
+      // An open transaction can have a pending send too.
+      Await.until(() -> pending.get() == 0 || enqueues(last.target()) > last.enqueues());
       target.wakeup(); // the thread that has added the message may be slower
     }
+  }
+
+  private static long enqueues(Destination queue) {
+    return queue.getDestinationStatistics().getEnqueues().getCount();
   }
 
   boolean isConnected(String clientId) {

@@ -13,6 +13,8 @@ import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
+import org.apache.activemq.transaction.Synchronization;
+import org.apache.activemq.transaction.Transaction;
 
 /**
  * Corrects a fault of the reference broker, which keeps one dead letter for all copies of a message
@@ -30,9 +32,29 @@ final class SeparateDeadLetterFilter extends BrokerPluginSupport {
     if (source instanceof Topic topic && consumer == null && hasOtherCopies(topic, message)) {
       return false;
     }
+    Transaction sending = context.getTransaction();
+    if (consumer == null
+        && message instanceof Message
+        && sending != null
+        && sending.getState() < Transaction.PREPARED_STATE) { // it has arrived expired
+      sending.addSynchronization(
+          new Synchronization() {
+            @Override
+            public void afterCommit() {
+              sendCopy(context, message, null, cause);
+            }
+          });
+      return false;
+    }
     if (!(source instanceof Queue || consumer instanceof DurableTopicSubscription)) {
       return super.sendToDeadLetterQueue(context, message, consumer, cause);
     }
+    return sendCopy(context, message, consumer, cause);
+  }
+
+  private boolean sendCopy(
+      ConnectionContext context, MessageReference message, Subscription consumer, Throwable cause) {
+    Destination source = (Destination) message.getRegionDestination();
     Message copy = message.getMessage().copy();
     copy.setRegionDestination(source);
     copy.setMessageId(new MessageId("ID:" + UUID.randomUUID() + ":1:1", 1));
