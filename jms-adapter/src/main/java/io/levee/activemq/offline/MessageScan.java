@@ -15,9 +15,17 @@ public final class MessageScan {
 
   private final List<LaneScan> lanes = new ArrayList<>();
   private final DestinationInfo destination;
+  private final boolean byLane;
   private long read;
 
   public MessageScan(MessageStore store, DestinationInfo destination) throws IOException {
+    this(store, destination, false);
+  }
+
+  /** With {@code byLane}, it reads one lane after the other instead, as a queue dispatches. */
+  public MessageScan(MessageStore store, DestinationInfo destination, boolean byLane)
+      throws IOException {
+    this.byLane = byLane;
     this.destination = destination;
     // Not for a topic, whose subscriptions are exported by their counts.
     if (destination.destination().kind() == Destination.Kind.QUEUE
@@ -45,7 +53,8 @@ public final class MessageScan {
   public StoredMessage next() throws IOException {
     LaneScan oldest = lanes.get(0);
     for (LaneScan lane : lanes) {
-      if (lane.current().position().sequence() < oldest.current().position().sequence()) {
+      if (!byLane
+          && lane.current().position().sequence() < oldest.current().position().sequence()) {
         oldest = lane;
       }
     }

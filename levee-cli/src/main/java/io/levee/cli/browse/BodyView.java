@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.levee.cli.message.BodyStream;
 import io.levee.cli.message.FoundMessage;
 import io.levee.cli.message.RawBody;
+import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,6 +39,10 @@ record BodyView(String format, Object value, boolean truncated, String error) {
     Optional<RawBody> stored = BodyStream.stored(message);
     if (stored.isEmpty()) {
       return Optional.empty();
+    }
+    Optional<byte[]> payload = hex ? Optional.empty() : BodyStream.amqpPayload(message, limit + 1);
+    if (payload.isPresent()) {
+      return Optional.of(bytes(new ByteArrayInputStream(payload.get()), limit, false));
     }
     try (InputStream in = BodyStream.open(message)) {
       return Optional.of(

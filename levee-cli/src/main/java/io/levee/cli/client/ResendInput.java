@@ -167,13 +167,16 @@ final class ResendInput implements Closeable {
   long forEach(long firstLine, LongConsumer progress, Visitor visitor)
       throws IOException, JMSException {
     JmsFields codec = new JmsFields();
-    search = selection.search();
+    if (search == null) {
+      search = selection.search();
+      findOwnIds();
+    }
+    search.restart();
     foreign = 0;
     long room = selection.limit().map(Integer::longValue).orElse(Long.MAX_VALUE);
     boolean filtered = selection.isRestricted() || selection.limit().isPresent();
     long lastLine = 0;
-    InputStream in = Channels.newInputStream(file.position(0));
-    try (RecordSequence lines = new RecordSequence(new RecordReader(in, temporary), new Totals())) {
+    try (RecordSequence lines = lines()) {
       for (Optional<Line> line = lines.next(); line.isPresent(); line = lines.next()) {
         lastLine = line.get().number();
         // Also before the first line, because the interrupted run has sent those messages.
@@ -201,6 +204,34 @@ final class ResendInput implements Closeable {
       search.stop();
     }
     return lastLine;
+  }
+
+  private RecordSequence lines() throws IOException {
+    InputStream in = Channels.newInputStream(file.position(0));
+    return new RecordSequence(new RecordReader(in, temporary), new Totals());
+  }
+
+  /** A pass of its own, because a copy can precede the message that has kept its ID. */
+  private void findOwnIds() throws IOException {
+    if (!search.hasIds()) {
+      return;
+    }
+    try (RecordSequence lines = lines()) {
+      for (Optional<Line> line = lines.next(); line.isPresent(); line = lines.next()) {
+        Fields fields = line.get().fields();
+        try {
+          if (line.get().type() == RecordType.MESSAGE && fields.has("id")) {
+            search.noteOwnId(source(fields).toString(), fields.text("id"));
+          }
+        } catch (IllegalArgumentException e) {
+          throw new InvalidLine(line.get().number(), e);
+        }
+      }
+    }
+  }
+
+  private static Address source(Fields fields) {
+    return fields.address(Address.Kind.QUEUE, Address.Kind.TOPIC, Address.Kind.LOG);
   }
 
   /** The filters' last pass. */
@@ -250,7 +281,7 @@ final class ResendInput implements Closeable {
         throw new IllegalArgumentException(
             "The record is no JMS message of a queue or topic. Filter it out, or use 'levee import'.");
       }
-      Address address = fields.address(Address.Kind.QUEUE, Address.Kind.TOPIC, Address.Kind.LOG);
+      Address address = source(fields);
       Map<String, Object> origin = new LinkedHashMap<>();
       boolean hasId = fields.has("id");
       boolean hasTime = fields.has("timestamp");

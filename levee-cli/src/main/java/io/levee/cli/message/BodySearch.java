@@ -92,8 +92,7 @@ final class BodySearch implements BodyValues.Sink {
         new BodyValues(in, this).map();
       } else if (type == BodyStream.Type.STREAM) {
         new BodyValues(in, this).stream();
-      } else if (type == BodyStream.Type.BYTES
-          && BodyValues.isAmqp(message.jms().orElseThrow().headers())) {
+      } else if (BodyValues.isAmqp(message)) {
         new BodyValues(in, this).amqp();
       } else {
         scan(in, Long.MAX_VALUE);

@@ -73,6 +73,23 @@ public final class BodyStream {
     }
   }
 
+  /**
+   * The first {@code limit} bytes of the text or binary in a message that holds a whole AMQP
+   * message. Empty for any other, and for one that is malformed, which is then shown as stored.
+   */
+  public static Optional<byte[]> amqpPayload(FoundMessage message, int limit) {
+    try {
+      if (!BodyValues.isAmqp(message)) {
+        return Optional.empty();
+      }
+      try (InputStream in = open(message)) {
+        return new BodyValues(in, null).amqpPayload(limit);
+      }
+    } catch (IOException malformed) {
+      return Optional.empty();
+    }
+  }
+
   private static int readLength(InputStream in) throws IOException {
     return Math.max(0, new DataInputStream(in).readInt());
   }

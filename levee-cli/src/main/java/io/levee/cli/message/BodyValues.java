@@ -6,6 +6,7 @@ import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.apache.activemq.command.Message;
@@ -41,15 +42,23 @@ final class BodyValues {
       Set.of(
           0x75L, 0x76L, 0x77L, "amqp:data:binary", "amqp:amqp-sequence:list", "amqp:amqp-value:*");
 
+  /** The format codes of binaries and strings. */
+  private static final Set<Integer> AMQP_PAYLOADS = Set.of(0xa0, 0xa1, 0xb0, 0xb1);
+
   private final DataInputStream in;
   private final Sink sink;
 
+  /** {@link #amqpPayload} needs no sink. */
   BodyValues(InputStream body, Sink sink) {
     this.in = new DataInputStream(new BufferedInputStream(body, BUFFER_BYTES));
     this.sink = sink;
   }
 
-  static boolean isAmqp(Message message) throws IOException {
+  static boolean isAmqp(FoundMessage found) throws IOException {
+    if (BodyStream.type(found) != BodyStream.Type.BYTES) {
+      return false;
+    }
+    Message message = found.jms().orElseThrow().headers();
     ByteSequence properties = message.getMarshalledProperties();
     // Other messages must be searchable even if their properties cannot be decoded.
     return properties != null
@@ -101,19 +110,41 @@ final class BodyValues {
   void amqp() throws IOException {
     int marker;
     while (!sink.isDone() && (marker = in.read()) >= 0) {
-      if (marker != 0) {
-        throw unknown(marker);
+      amqpValue(startsAmqpBody(marker), 0);
+    }
+  }
+
+  /** Up to {@code limit} bytes of an AMQP body; empty unless it is one string or binary. */
+  Optional<byte[]> amqpPayload(int limit) throws IOException {
+    byte[] payload = null;
+    int marker;
+    while ((payload == null || payload.length < limit) && (marker = in.read()) >= 0) {
+      if (!startsAmqpBody(marker)) {
+        amqpValue(false, 0);
+        continue;
       }
       int code = in.readUnsignedByte();
-      Object section =
-          switch (code) {
-            case 0x53 -> Long.valueOf(in.readUnsignedByte());
-            case 0x80 -> Long.valueOf(in.readLong());
-            case 0xa3 -> new String(in.readNBytes(in.readUnsignedByte()), ISO_8859_1);
-            default -> throw unknown(code);
-          };
-      amqpValue(AMQP_BODY.contains(section), 0);
+      if (payload != null || !AMQP_PAYLOADS.contains(code)) {
+        return Optional.empty();
+      }
+      payload = in.readNBytes((int) Math.min(limit, amqpSize(code)));
     }
+    return Optional.ofNullable(payload);
+  }
+
+  /** Reads the descriptor of a section. */
+  private boolean startsAmqpBody(int marker) throws IOException {
+    if (marker != 0) {
+      throw unknown(marker);
+    }
+    int code = in.readUnsignedByte();
+    return AMQP_BODY.contains(
+        switch (code) {
+          case 0x53 -> Long.valueOf(in.readUnsignedByte());
+          case 0x80 -> Long.valueOf(in.readLong());
+          case 0xa3 -> new String(in.readNBytes(in.readUnsignedByte()), ISO_8859_1);
+          default -> throw unknown(code);
+        });
   }
 
   /** The format codes are those of AMQP 1.0, part 1, section 1.6. */

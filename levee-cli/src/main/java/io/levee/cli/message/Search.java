@@ -41,8 +41,10 @@ public final class Search {
   private final Set<String> missing;
   private final Map<String, Long> undecided = new LinkedHashMap<>();
 
-  /** The IDs that an index led to. They name that message alone, and none of its copies. */
-  private final Set<String> exact = new HashSet<>();
+  /** An ID that a message of the source has. There it names none of that message's copies. */
+  private record OwnId(String source, String id) {}
+
+  private final Set<OwnId> ownIds = new HashSet<>();
 
   /** Empty if any ID will do. */
   private Set<String> wanted;
@@ -53,6 +55,31 @@ public final class Search {
     this.body = texts.isEmpty() ? Optional.empty() : Optional.of(new BodySearch(texts));
     this.missing = new LinkedHashSet<>(ids);
     this.wanted = Set.copyOf(ids);
+  }
+
+  /** Whether IDs were given. */
+  public boolean hasIds() {
+    return !wanted.isEmpty();
+  }
+
+  /** Call before {@link #accepts} sees a message of {@code source}. */
+  public void findOwnIds(MessageSource source) {
+    wanted.stream()
+        .filter(id -> source.lookUp(id).isPresent())
+        .forEach(id -> noteOwnId(source.name(), id));
+  }
+
+  /** The same for one message of a source that has no index. */
+  public void noteOwnId(String source, String id) {
+    if (wanted.contains(id)) {
+      ownIds.add(new OwnId(source, id));
+    }
+  }
+
+  /** Prepares for reading the same messages again. */
+  public void restart() {
+    missing.addAll(wanted);
+    undecided.clear();
   }
 
   /** False if {@code message} need not be decoded. An ID must be found even if it is not chosen. */
@@ -121,7 +148,7 @@ public final class Search {
         if (message.isPresent()) {
           found.put(message.get().position(), message.get());
           left.remove(id);
-          exact.add(id);
+          noteOwnId(part.name(), id);
         }
       }
       all.addAll(found.values());
@@ -170,7 +197,7 @@ public final class Search {
         || visitor.visit(message);
   }
 
-  private boolean isNamed(FoundMessage message) throws IOException {
+  private boolean isNamed(String source, FoundMessage message) throws IOException {
     if (wanted.isEmpty()) {
       return true;
     }
@@ -183,7 +210,9 @@ public final class Search {
     if (message.fields().get(FoundMessage.JOB_ID) instanceof String job) {
       names.add(job);
     }
-    producersId(message).filter(id -> !exact.contains(id)).ifPresent(names::add);
+    producersId(message)
+        .filter(id -> !ownIds.contains(new OwnId(source, id)))
+        .ifPresent(names::add);
     names.retainAll(wanted);
     names.forEach(missing::remove);
     return !names.isEmpty();
@@ -202,7 +231,7 @@ public final class Search {
    */
   public boolean accepts(String source, FoundMessage message) {
     try {
-      return isNamed(message)
+      return isNamed(source, message)
           && (!times.filters() || times.includes(arrival(message)))
           && (selector.isEmpty() || selector.get().matches(message))
           && (body.isEmpty() || body.get().matches(message));

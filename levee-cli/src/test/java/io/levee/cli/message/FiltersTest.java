@@ -133,6 +133,24 @@ final class FiltersTest {
   }
 
   @Test
+  void aLimitedExportHasWhatTheSameDeletionTakes() throws IOException {
+    Files.writeString(
+        root.resolve("mixed.jsonl"),
+        """
+        {"destination": "q", "body": "low", "priority": 1, "prioritized": true}
+        {"destination": "q", "body": "usual"}
+        {"destination": "q", "body": "urgent", "priority": 9, "prioritized": true}
+        """);
+    succeed("import /mixed.jsonl /broker --create");
+
+    succeed("export /broker /part.jsonl --destination q --contains u --limit 1");
+    succeed("delete /broker q --yes --contains u --limit 1");
+    succeed("import /part.jsonl /broker");
+
+    assertThat(browse("/broker q", "/body/value")).containsExactly("urgent", "usual", "low");
+  }
+
+  @Test
   void aPartialExportSaysSoAndKeepsTheLogsPositions() throws IOException {
     assertThat(succeed("export /data /part.jsonl --contains red").text()).contains("is partial");
 

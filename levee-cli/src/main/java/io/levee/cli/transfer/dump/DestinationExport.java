@@ -123,7 +123,9 @@ final class DestinationExport {
     long left = info.messageCount();
     DestinationSource view = new DestinationSource(store, info);
     String name = view.name();
-    for (MessageScan scan = new MessageScan(store, info);
+    filter.search().findOwnIds(view);
+    // A limit must end at the same message as in a browse or an edit.
+    for (MessageScan scan = new MessageScan(store, info, queue && filter.isLimited());
         filter.hasRoom() && scan.hasNext();
         left--) {
       StoredMessage message = scan.next();

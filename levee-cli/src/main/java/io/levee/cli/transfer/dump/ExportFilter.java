@@ -12,12 +12,14 @@ public final class ExportFilter {
   private final Search search;
   private final DelayFilter delays;
   private final boolean partial;
+  private final boolean limited;
   private long room;
 
   public ExportFilter(Selection selection, DelayFilter delays) {
     this.search = selection.search();
     this.delays = delays;
-    this.partial = selection.isRestricted() || selection.limit().isPresent() || delays.isGiven();
+    this.limited = selection.limit().isPresent();
+    this.partial = selection.isRestricted() || limited || delays.isGiven();
     this.room = selection.limit().map(Integer::longValue).orElse(Long.MAX_VALUE);
   }
 
@@ -29,6 +31,11 @@ public final class ExportFilter {
   /** Has what the filters did not find, or could not judge. */
   public Search search() {
     return search;
+  }
+
+  /** Whether the order of reading decides what it takes. */
+  boolean isLimited() {
+    return limited;
   }
 
   /** False once the limit is reached. */

@@ -327,6 +327,39 @@ final class BrokerFiltersTest {
     assertThat(browse(data, "both", "--id", copies.get(1))).hasSize(1);
   }
 
+  @Test
+  void anIdThatAMessageHasNamesNoneOfItsCopies() throws Exception {
+    Message message = session.createTextMessage("twin");
+    send(session, "twins,spare", message);
+    succeed("move", data, "spare", "--to=twins", "--all", "--online", "--yes");
+    String id = "--id=" + message.getJMSMessageID();
+    Path file = Files.writeString(root.resolve("twins.jsonl"), export(data, "--destination=twins"));
+
+    succeed("resend", file, "--queue=single", "--url", broker.url(), id);
+
+    assertThat(browse(data, "twins")).hasSize(2);
+    assertThat(browse(data, "twins", id)).hasSize(1);
+    assertThat(export(data, "--destination=twins", id)).containsOnlyOnce("\"twin\"");
+    assertThat(Archiving.drainTexts(broker, "single")).containsExactly("twin");
+  }
+
+  @Test
+  void browseShowsTheBodyOfAnAmqpMessage() throws Exception {
+    try (Connection connection =
+        new JmsConnectionFactory("amqp://127.0.0.1:" + port("amqp")).createConnection()) {
+      Session own = connection.createSession();
+      BytesMessage bytes = own.createBytesMessage();
+      bytes.writeBytes(new byte[] {1, 2});
+      for (Message message :
+          List.of(own.createTextMessage(WANTED), own.createTextMessage("x".repeat(3_000)), bytes)) {
+        send(own, "shown", message);
+      }
+    }
+
+    assertThat(browse(data, "shown")).containsExactly(WANTED, "x".repeat(2_048), "0102");
+    assertThat(browse(data, "shown", "--hex")).allMatch(whole -> whole.startsWith("0053"));
+  }
+
   private static void schedule(String destination, String text) throws JMSException {
     Message message = session.createTextMessage(text);
     message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 86_400_000);
