@@ -53,6 +53,8 @@ final class DeliveryMark {
   private int block; // the sum of the consumers' shares
   private long numbersFrom;
   private long numbersTo;
+  private long numbersKey; // the dispatch at which that block began
+  private long numbersUsed; // dispatches since then
   private int pruneAt = PRUNE_AFTER_RANGES;
 
   private RangeSet record; // as last submitted
@@ -156,7 +158,7 @@ final class DeliveryMark {
     synchronized (this) {
       dispatch.isRedelivery = isRedelivery(position, dispatch.id);
       note(dispatch, key);
-      if (needsBlock(key)) {
+      if (needsBlock(key, blockSize())) {
         int priority = Math.floorMod(message.getPriority(), PRIORITIES);
         consumer.from[priority] = key;
         consumer.to[priority] = key + blockSize();
@@ -176,16 +178,28 @@ final class DeliveryMark {
     CompletableFuture<?> awaited;
     synchronized (this) {
       unstored.add(dispatch);
-      if (needsBlock(key)) {
-        // The threads of several consumers arrive a little out of order.
-        numbersFrom = key - blockSize() / 4;
-        numbersTo = numbersFrom + blockSize();
+      numbersUsed++;
+      if (needsBlock(key, numbersTo - numbersFrom)) {
+        beginNumbers(key);
         write();
       }
       awaited = commitOf(key);
     }
     marks.await(awaited);
     return dispatch;
+  }
+
+  /**
+   * All destinations share the broker's numbers, so the block grows with the gaps between this
+   * queue's, unless no block would span them.
+   */
+  private void beginNumbers(long key) {
+    long gap = Math.max(1, (key - numbersKey) / numbersUsed);
+    long size = gap > MAX_BLOCK / 3 ? blockSize() : Math.min(gap * blockSize(), MAX_BLOCK);
+    numbersKey = key;
+    numbersUsed = 0;
+    numbersFrom = key - size / 4; // the threads of several consumers arrive a little out of order
+    numbersTo = numbersFrom + size;
   }
 
   private int blockSize() {
@@ -198,8 +212,8 @@ final class DeliveryMark {
     dispatched.add(key, key + 1);
   }
 
-  private boolean needsBlock(long key) {
-    return !isRecordKnown() || !record.contains(key) || !record.contains(key + blockSize() / 3);
+  private boolean needsBlock(long key, long size) {
+    return !isRecordKnown() || !record.contains(key) || !record.contains(key + size / 3);
   }
 
   /** A refused commit changes nothing, and a reopened store may have lost one. */

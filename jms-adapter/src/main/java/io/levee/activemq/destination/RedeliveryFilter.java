@@ -3,6 +3,7 @@ package io.levee.activemq.destination;
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.destination.DeliveryMark.Dispatch;
+import io.levee.activemq.limit.Protocols;
 import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.store.Bytes;
 import io.levee.store.Position;
@@ -95,7 +96,12 @@ public final class RedeliveryFilter extends BrokerFilter {
     if (receiver != null
         && receiver.context.equals(context)
         && receivers.remove(info.getConsumerId(), receiver)) {
-      receiver.close(info.getLastDeliveredSequenceId()); // before the broker dispatches them again
+      // Before the broker dispatches them again. The AMQP connector reports the last message that
+      // was settled, and the application may have had any later one.
+      receiver.close(
+          Protocols.isAmqp(context)
+              ? RemoveInfo.LAST_DELIVERED_UNKNOWN
+              : info.getLastDeliveredSequenceId());
     }
     next.removeConsumer(context, info);
   }

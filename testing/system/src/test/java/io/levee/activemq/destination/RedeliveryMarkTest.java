@@ -42,6 +42,7 @@ import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.XATransactionId;
+import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -390,6 +391,46 @@ final class RedeliveryMarkTest {
     ((Queue) broker.service().getDestination(OTHER)).purge();
     restart();
     await().until(this::records, count -> count == 0);
+  }
+
+  @Test
+  void anAmqpReceiverThatClosesItsLinkLeavesItsMessagesMarked() throws Exception {
+    broker.with(service -> service.addConnector("amqp://127.0.0.1:0").setName("amqp")).start();
+    send(QUEUE, 0, 3);
+    int port = broker.service().getConnectorByName("amqp").getConnectUri().getPort();
+    try (Connection client =
+        new JmsConnectionFactory("amqp://127.0.0.1:" + port).createConnection()) {
+      client.start();
+      try (MessageConsumer consumer =
+          client.createSession(Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE)) {
+        receive(consumer, 3);
+      }
+    }
+    restart();
+
+    assertThat(drainMarked(null, QUEUE, 3)).containsExactly(0, 1, 2);
+  }
+
+  @Test
+  void theSendsToOtherQueuesDoNotUseUpABlock() throws Exception {
+    broker.start();
+    Session session = connect(null, 1).createSession(Session.CLIENT_ACKNOWLEDGE);
+    Session others = connect(null, 1).createSession();
+    MessageProducer noise = others.createProducer(OTHER);
+    noise.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+    MessageConsumer waiting = session.createConsumer(QUEUE);
+    MessageProducer producer = others.createProducer(QUEUE);
+    long before = transactions();
+    for (int n = 0; n < 100; n++) {
+      for (int i = 0; i < 30; i++) {
+        noise.send(others.createMessage());
+      }
+      producer.send(numbered(others, n));
+      receive(waiting, 1).get(0).acknowledge();
+    }
+
+    // Each message has a send and at most an acknowledgement.
+    assertThat(transactions() - before).isBetween(100L, 230L);
   }
 
   @Test
