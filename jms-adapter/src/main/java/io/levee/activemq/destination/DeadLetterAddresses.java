@@ -15,7 +15,7 @@ import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
-import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.BaseDestination;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.region.policy.DeadLetterStrategy;
@@ -119,7 +119,7 @@ public final class DeadLetterAddresses extends BrokerFilter {
   public boolean sendToDeadLetterQueue(
       ConnectionContext context, MessageReference message, Subscription consumer, Throwable cause) {
     DeadLetterSends sends = DeadLetterSends.current().orElse(null);
-    if (sends == null || !(message.getRegionDestination() instanceof Destination source)) {
+    if (sends == null || !(message.getRegionDestination() instanceof BaseDestination source)) {
       return super.sendToDeadLetterQueue(context, message, consumer, cause);
     }
     Message original = message.getMessage();
@@ -143,8 +143,9 @@ public final class DeadLetterAddresses extends BrokerFilter {
     Attempt outer = CURRENT.get();
     CURRENT.set(new Attempt(original, origin, standIn, auditId, isRepeatable, transaction));
     try {
-      return super.sendToDeadLetterQueue(context, standIn, consumer, cause)
-          || (sends.isOpen() && sendAfterAll(source.getDeadLetterStrategy(), consumer));
+      // The broker's shared context bypasses all filters once an inactive destination was removed.
+      return super.sendToDeadLetterQueue(source.createConnectionContext(), standIn, consumer, cause)
+          || (sends.isOpen() && sendAfterAll(source, consumer, cause));
     } catch (Exception e) {
       sends.ended(e);
       return false;
@@ -172,8 +173,9 @@ public final class DeadLetterAddresses extends BrokerFilter {
    * @return false if the message is discarded on purpose
    * @throws IOException if the original must stay
    */
-  private boolean sendAfterAll(DeadLetterStrategy strategy, Subscription consumer)
+  private boolean sendAfterAll(BaseDestination source, Subscription consumer, Throwable cause)
       throws Exception {
+    DeadLetterStrategy strategy = source.getDeadLetterStrategy();
     Attempt attempt = CURRENT.get();
     Message original = attempt.original();
     Message letter = attempt.standIn();
@@ -190,8 +192,11 @@ public final class DeadLetterAddresses extends BrokerFilter {
       throw new IOException(target + " did not take " + original.getMessageId());
     }
     // What a consumer of the dead-letter queue rejects goes to its end.
+    if (!RefusedDeadLetters.isRetry(cause)) {
+      throw new RefusedDeadLetters.Postponed();
+    }
     letter.setMessageId(attempt.auditId());
-    BrokerSupport.resend(BrokerSupport.getConnectionContext(getRoot()), letter, target);
+    BrokerSupport.resend(source.createConnectionContext(), letter, target);
     return true;
   }
 

@@ -13,6 +13,7 @@ import io.levee.store.Position;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
@@ -98,7 +99,7 @@ public final class DeadLetterFilter extends BrokerFilter {
       BooleanSupplier send) {
     MessageId id = message.getMessageId();
     Optional<Bytes> subscription = Origin.of(source.getDestination(), consumer).subscription();
-    Runnable retry = () -> refused.add(source, position, message, consumer, cause);
+    Consumer<Throwable> retry = why -> refused.add(source, position, message, consumer, cause, why);
     StoredOriginal original = new StoredOriginal(source, id, position, subscription, retry);
     DeadLetterSends sends = new DeadLetterSends(message, consumer, original);
     boolean sent = false;

@@ -4,18 +4,18 @@ import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
 import io.levee.store.Position;
 import io.levee.store.StoredMessage;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.ConnectionContext;
-import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.BaseDestination;
 import org.apache.activemq.broker.region.IndirectMessageReference;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
-import org.apache.activemq.util.BrokerSupport;
 import org.slf4j.Logger;
 
 /**
@@ -29,7 +29,7 @@ final class RefusedDeadLetters implements Runnable {
   /** Holds neither the message nor a stack trace, because a whole backlog can expire. */
   private record Refused(
       DestinationStore source,
-      Destination queue,
+      BaseDestination queue,
       Position position,
       Subscription consumer,
       String cause) {}
@@ -49,12 +49,22 @@ final class RefusedDeadLetters implements Runnable {
     }
   }
 
+  /**
+   * Keeps a message that goes to the end of its own queue until the next period. The rejecting
+   * thread holds its consumer's lock, under which that queue's locks must not be taken. The delay
+   * also slows a consumer down that rejects everything.
+   */
+  static final class Postponed extends IOException {
+    private static final long serialVersionUID = 1L;
+  }
+
   private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
   private static final int MAX_PAUSE_PERIODS = 30;
   private static final int MAX_AT_ONCE = 256;
 
   private final Broker broker;
   private final Queue<Refused> waiting = new LinkedBlockingQueue<>();
+  private final Queue<Refused> postponed = new LinkedBlockingQueue<>();
   private volatile boolean stopped;
   private int failedRounds; // only the broker's timer uses this and the next field
   private int pausePeriods;
@@ -69,9 +79,11 @@ final class RefusedDeadLetters implements Runnable {
       Position position,
       MessageReference message,
       Subscription consumer,
-      Throwable cause) {
-    Destination queue = (Destination) message.getRegionDestination();
-    waiting.add(new Refused(source, queue, position, consumer, String.valueOf(cause)));
+      Throwable cause,
+      Throwable refusal) {
+    BaseDestination queue = (BaseDestination) message.getRegionDestination();
+    (refusal instanceof Postponed ? postponed : waiting)
+        .add(new Refused(source, queue, position, consumer, String.valueOf(cause)));
   }
 
   static boolean isRetry(Throwable cause) {
@@ -85,6 +97,9 @@ final class RefusedDeadLetters implements Runnable {
   /** Begins with one message, and goes on with more as long as none is refused again. */
   @Override
   public void run() {
+    for (int left = postponed.size(); left > 0 && !stopped; left--) {
+      retry(postponed.remove(), false);
+    }
     if (pausePeriods > 0) {
       pausePeriods--;
       return;
@@ -105,23 +120,29 @@ final class RefusedDeadLetters implements Runnable {
   private boolean retry(int count) {
     int left = waiting.size();
     for (int i = Math.min(count, left); i > 0; i--, left--) {
-      Refused next = waiting.remove();
-      try {
-        retry(next);
-        if (i == 1) {
-          next.source().read(store -> store); // waits for the outcome
-        }
-      } catch (Exception e) {
-        LOG.warn("Cannot dead-letter a message of {}", next.source().getDestination(), e);
-        waiting.add(next);
+      if (!retry(waiting.remove(), i == 1)) {
         return false;
       }
     }
     return waiting.size() <= left;
   }
 
+  private boolean retry(Refused next, boolean awaitOutcome) {
+    try {
+      send(next);
+      if (awaitOutcome) {
+        next.source().read(store -> store);
+      }
+      return true;
+    } catch (Exception e) {
+      LOG.warn("Cannot dead-letter a message of {}", next.source().getDestination(), e);
+      waiting.add(next);
+      return false;
+    }
+  }
+
   /** Takes the same two steps as the queue. */
-  private void retry(Refused refused) throws Exception {
+  private void send(Refused refused) throws Exception {
     DestinationStore source = refused.source();
     Optional<StoredMessage> stored =
         source.isRemoved()
@@ -132,7 +153,7 @@ final class RefusedDeadLetters implements Runnable {
       return;
     }
     message.setRegionDestination(refused.queue());
-    ConnectionContext context = BrokerSupport.getConnectionContext(broker.getRoot());
+    ConnectionContext context = refused.queue().createConnectionContext();
     Throwable cause = new Cause(refused.cause());
     MessageReference reference = new IndirectMessageReference(message);
     broker.getRoot().sendToDeadLetterQueue(context, reference, refused.consumer(), cause);

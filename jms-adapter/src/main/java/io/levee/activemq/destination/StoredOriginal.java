@@ -11,6 +11,7 @@ import io.levee.store.StoreTransaction;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageId;
@@ -25,7 +26,7 @@ final class StoredOriginal implements DeadLetterSends.Original {
   private final MessageKey key;
   private final Position position;
   private final Pending pending; // null in a queue
-  private final Runnable whenRefused;
+  private final Consumer<Throwable> whenRefused;
   private final CompletableFuture<Throwable> refusal = new CompletableFuture<>(); // null: none
   private boolean claimed;
 
@@ -37,7 +38,7 @@ final class StoredOriginal implements DeadLetterSends.Original {
       MessageId id,
       Position position,
       Optional<Bytes> subscription,
-      Runnable whenRefused) {
+      Consumer<Throwable> whenRefused) {
     this.source = source;
     this.key = new MessageKey(source.getDestination(), id);
     this.position = position;
@@ -97,7 +98,10 @@ final class StoredOriginal implements DeadLetterSends.Original {
    */
   @Override
   public boolean acknowledged(MessageAck ack) throws IOException {
-    boolean clientWaits = ack != null && ack.isResponseRequired();
+    boolean clientWaits =
+        ack != null
+            && ack.isResponseRequired()
+            && !(refusal.getNow(null) instanceof RefusedDeadLetters.Postponed);
     if (!clientWaits) {
       CompletableFuture<?> unused = refusal.thenAccept(this::retryIfRefused);
       if (!isLastInQueue()) {
@@ -128,7 +132,7 @@ final class StoredOriginal implements DeadLetterSends.Original {
   /** A subscription finds the message again by itself, when it is scanned or activated. */
   private void retryIfRefused(Throwable failure) {
     if (failure != null && pending == null) {
-      whenRefused.run();
+      whenRefused.accept(failure);
     }
   }
 }

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQMessageConsumer;
@@ -41,6 +42,7 @@ import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.MessageAck;
+import org.apache.activemq.command.MessageId;
 import org.apache.activemq.plugin.DiscardingDLQBrokerPlugin;
 import org.apache.activemq.util.ByteSequenceData;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,6 +71,7 @@ final class DeadLetterCopiesTest extends PowerCutCase {
   private final List<PolicyEntry> policies =
       List.of(policy(new ActiveMQQueue(">")), policy(new ActiveMQTopic(">")));
   private volatile boolean refusing;
+  private volatile Callable<?> beforeDeadLetter = () -> null;
   private Session session;
   private int firstWrite;
 
@@ -218,6 +221,56 @@ final class DeadLetterCopiesTest extends PowerCutCase {
     assertThat(broker.getDestination(DLQ).browse())
         .allMatch(letter -> QUEUE.equals(letter.getOriginalDestination()));
     assertThat(drain(broker, DLQ)).containsExactly("m1", "m0");
+  }
+
+  /** The close hands the other consumer's message to the one that is rejecting. */
+  @Test
+  void aConsumerOfTheDeadLetterQueueClosesWhileAnotherRejects() throws Exception {
+    broker.setPlugins(new BrokerPlugin[] {new RefusingPlugin()});
+    begin();
+    sendAll(DLQ, 2, 0);
+    Session other = connect().createSession(Session.CLIENT_ACKNOWLEDGE);
+    MessageConsumer closing =
+        other.createConsumer(new ActiveMQQueue("ActiveMQ.DLQ?consumer.prefetchSize=0"));
+    assertThat(closing.receive(60_000).getBody(String.class)).isEqualTo("m0");
+    beforeDeadLetter =
+        () -> {
+          closing.close();
+          return other.createConsumer(QUEUE); // waits for the broker
+        };
+    MessageConsumer rejecting = session.createConsumer(DLQ);
+
+    reject(rejecting, 1);
+
+    assertThat(List.of(rejecting.receive(60_000), rejecting.receive(60_000)))
+        .map(message -> message.getBody(String.class))
+        .containsExactlyInAnyOrder("m0", "m1");
+  }
+
+  /** The sweep leaves the broker's shared context without its filters. */
+  @Test
+  void deadLettersAndRetriesWorkAfterAnInactiveQueueWasRemoved() throws Exception {
+    ActiveMQQueue idle = new ActiveMQQueue("idle");
+    policies.get(0).setGcInactiveDestinations(true);
+    policies.get(0).setInactiveTimeoutBeforeGC(1);
+    broker.setSchedulePeriodForDestinationPurge(10);
+    begin();
+    broker.getDestination(idle);
+    policies.get(0).setGcInactiveDestinations(false);
+    until(() -> !broker.getRegionBroker().getDestinationMap().containsKey(idle));
+    sendAll(QUEUE, 1, 0);
+    MessageConsumer consumer = session.createConsumer(QUEUE);
+    MessageId sent = ((ActiveMQMessage) consumer.receive(60_000)).getMessageId();
+
+    session.rollback();
+
+    until(() -> size(DLQ) == 1);
+    Queue dead = (Queue) broker.getDestination(DLQ);
+    assertThat(dead.browse()[0].getMessageId().getProducerId()).isEqualTo(sent.getProducerId());
+    assertThat(dead.retryMessages(broker.getAdminConnectionContext(), 1)).isEqualTo(1);
+    assertThat(size(QUEUE)).isEqualTo(1);
+    assertThat(consumer.receive(60_000).getBody(String.class)).isEqualTo("m0");
+    assertEachWriteKeeps(texts(1, 1));
   }
 
   @ParameterizedTest
@@ -417,6 +470,9 @@ final class DeadLetterCopiesTest extends PowerCutCase {
     @Override
     public void send(ProducerBrokerExchange producer, org.apache.activemq.command.Message message)
         throws Exception {
+      if (DLQ.equals(message.getDestination())) {
+        beforeDeadLetter.call();
+      }
       if (refusing && DLQ.equals(message.getDestination())) {
         throw new SecurityException("Not authorized to write to " + DLQ);
       }
