@@ -95,6 +95,23 @@ final class ImportGuardsTest {
         .containsExactly("Skipped 1 record that the store already had.");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"activemq.delivered", "levee.skipped"})
+  void positionsThatAnOlderReleaseHasExportedAreLeftOut(String name) throws IOException {
+    Path file =
+        write(
+            root,
+            EXPORT,
+            MESSAGE.formatted("'body':'kept'"),
+            "{'type':'collection','destination':'collection://%s'}".formatted(name),
+            "{'type':'item','destination':'collection://%s','key':'k','body':'v'}".formatted(name),
+            END);
+
+    succeed("import", file, store());
+
+    assertThat(String.join("", records(store()))).contains("kept").doesNotContain(name);
+  }
+
   @Test
   void equalDeadLettersOfTwoQueuesAreBothStored() throws IOException {
     String letter =

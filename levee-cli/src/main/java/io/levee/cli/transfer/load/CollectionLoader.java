@@ -6,6 +6,7 @@ import io.levee.cli.transfer.format.Address;
 import io.levee.cli.transfer.format.Fields;
 import io.levee.cli.transfer.format.ToolCollections;
 import io.levee.cli.transfer.format.Totals;
+import io.levee.leveldb.damage.DamagedMessages;
 import io.levee.store.Bytes;
 import io.levee.store.Item;
 import io.levee.store.MessageStore;
@@ -14,9 +15,16 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Stores the items of collections. It never replaces a value. */
 final class CollectionLoader {
+
+  /**
+   * Release 1.2 exports these as an application's. They name positions, which an import changes.
+   */
+  private static final Set<String> LEFT_OUT =
+      Set.of(BrokerCollections.DELIVERED, DamagedMessages.SET_ASIDE);
 
   private final LoadContext context;
   private final MessageStore store;
@@ -33,12 +41,18 @@ final class CollectionLoader {
   }
 
   void declare(Fields in) throws IOException {
-    open(address(in));
+    Address collection = address(in);
+    if (!LEFT_OUT.contains(collection.name())) {
+      open(collection);
+    }
   }
 
   void item(Fields in) throws IOException {
     Address collection = address(in);
     Item item = new Item(in.required("key").bytes(), LoadContext.value(in.body()));
+    if (LEFT_OUT.contains(collection.name())) {
+      return;
+    }
     Optional<Bytes> existing = putIfAbsent(collection, item);
     if (existing.isPresent() && !existing.get().equals(item.value())) {
       throw new IllegalArgumentException(
@@ -60,7 +74,7 @@ final class CollectionLoader {
 
   private static Address address(Fields in) {
     Address collection = in.address(Address.Kind.COLLECTION);
-    if (ToolCollections.contains(collection.name())) {
+    if (ToolCollections.contains(collection.name()) && !LEFT_OUT.contains(collection.name())) {
       throw new IllegalArgumentException(collection + " is reserved for Levee. Use another name.");
     }
     return collection;
