@@ -9,6 +9,7 @@ import io.levee.store.Position;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,6 +30,9 @@ public final class AckPath {
   private final OneWayAcks oneWay;
   private final DroppedMessages dropped;
   private final Set<StoredOriginal.Pending> beingReplaced = ConcurrentHashMap.newKeySet();
+
+  /** Counted, because a refusal can come before the attempt that it ends is withdrawn. */
+  private final Map<Position, Integer> awaitingLetters = new ConcurrentHashMap<>();
 
   AckPath(DestinationStore store, CommitsInFlight inFlight) {
     this.store = store;
@@ -147,6 +151,15 @@ public final class AckPath {
   /** The copies in durable subscriptions whose dead letters are not committed yet. */
   Set<StoredOriginal.Pending> beingReplaced() {
     return beingReplaced;
+  }
+
+  /** Whether the queue has dropped a stored message, whose dead letter is still to be sent. */
+  public boolean awaitsLetter(Position position) {
+    return !awaitingLetters.isEmpty() && awaitingLetters.containsKey(position);
+  }
+
+  void countAwaitedLetter(Position position, int change) {
+    awaitingLetters.merge(position, change, (old, by) -> old + by == 0 ? null : old + by);
   }
 
   /** Submits the batch of messages that the broker has expired or purged. */

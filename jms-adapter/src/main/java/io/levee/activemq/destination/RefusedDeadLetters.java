@@ -82,6 +82,7 @@ final class RefusedDeadLetters implements Runnable {
       Throwable cause,
       Throwable refusal) {
     BaseDestination queue = (BaseDestination) message.getRegionDestination();
+    source.acks().countAwaitedLetter(position, 1);
     (refusal instanceof Postponed ? postponed : waiting)
         .add(new Refused(source, queue, position, consumer, String.valueOf(cause)));
   }
@@ -133,6 +134,7 @@ final class RefusedDeadLetters implements Runnable {
       if (awaitOutcome) {
         next.source().read(store -> store);
       }
+      next.source().acks().countAwaitedLetter(next.position(), -1);
       return true;
     } catch (Exception e) {
       LOG.warn("Cannot dead-letter a message of {}", next.source().getDestination(), e);

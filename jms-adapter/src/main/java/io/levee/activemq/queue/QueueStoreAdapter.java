@@ -319,6 +319,7 @@ public final class QueueStoreAdapter extends DestinationStore {
       boolean taken =
           !cursor.wasFound(stored.position())
               && !cursor.isClaimed(stored.position())
+              && !acks().awaitsLetter(stored.position())
               && handOut(stored, listener);
       delivered.raise(stored.position());
       cursor.advance(stored.position());

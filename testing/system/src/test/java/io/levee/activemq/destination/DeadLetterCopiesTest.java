@@ -366,6 +366,30 @@ final class DeadLetterCopiesTest extends PowerCutCase {
     assertThat(drain(broker, DLQ)).containsExactly("m0");
   }
 
+  /** A queue reads its store anew after a failed send, as on a full disk. */
+  @Test
+  void aMessageThatWaitsForItsDeadLetterIsNotPagedInAgain() throws Exception {
+    broker.setPlugins(new BrokerPlugin[] {new RefusingPlugin()});
+    begin();
+    sendAll(QUEUE, 1, 0);
+    refusing = true;
+    MessageConsumer consumer = session.createConsumer(QUEUE);
+    reject(consumer, 1);
+    consumer.close();
+    session.createProducer(QUEUE).send(session.createTextMessage("later"));
+    session.commit();
+
+    ((Queue) broker.getDestination(QUEUE)).getMessages().gc();
+
+    assertThat(session.createConsumer(QUEUE).receive(60_000).getBody(String.class))
+        .isEqualTo("later");
+    session.commit();
+    refusing = false;
+    until(() -> size(DLQ) == 1);
+    assertThat(size(QUEUE)).isZero();
+    assertThat(drain(broker, DLQ)).containsExactly("m0");
+  }
+
   @Test
   void aClientThatWaitsForItsRejectionHearsOfTheRefusal() throws Exception {
     broker.setPlugins(new BrokerPlugin[] {new RefusingPlugin()});
