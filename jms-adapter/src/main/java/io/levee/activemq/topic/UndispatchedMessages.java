@@ -70,6 +70,7 @@ final class UndispatchedMessages {
         && listener instanceof AbstractStoreCursor cursor
         && (cursor.isUseCache() || awaitedCount.containsKey(cursor))) {
       cursor.setUseCache(false);
+      cursor.setCacheEnabled(false); // a cursor whose count is too high pages with its cache on
       cursors.add(cursor);
       awaitedCount.merge(cursor, 1, Integer::sum);
     }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.FaultCase;
 import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
+import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
@@ -95,6 +97,28 @@ final class SubscriptionPagingTest extends FaultCase {
     }
   }
 
+  /** The cursor never counts that message, so it counts anew, and then pages with its cache on. */
+  @Test
+  void aMessageThatExpiredAtItsCommitDoublesNoLaterOne() throws Exception {
+    restartWith("backlog");
+    try (Connection connection = connect("subscriber")) {
+      MessageConsumer consumer = subscribe(connection);
+      publishExpiredAtCommit();
+      System.gc(); // until then it counts as a message that awaits its dispatch
+      expect(consumer, "backlog");
+      publish(Session.AUTO_ACKNOWLEDGE, "cached");
+      expect(consumer, "cached");
+
+      Future<Void> delayed = publishDelayed(Session.SESSION_TRANSACTED);
+      Message early = consumer.receive(500);
+      finish(delayed);
+      publish(Session.AUTO_ACKNOWLEDGE, "last");
+
+      expect(consumer, early == null ? new String[] {DELAYED, "last"} : new String[] {"last"});
+      assertThat(duplicates()).isZero();
+    }
+  }
+
   @Test
   void aResendDoesNotAcknowledgeItsOriginal() throws Exception {
     restartWith();
@@ -176,6 +200,18 @@ final class SubscriptionPagingTest extends FaultCase {
       }
     }
     return null;
+  }
+
+  private void publishExpiredAtCommit() throws JMSException, InterruptedException {
+    try (Connection connection = connect("producer")) {
+      Session session = connection.createSession(Session.SESSION_TRANSACTED);
+      TextMessage message = session.createTextMessage("expired");
+      session.createProducer(TOPIC).send(message, DeliveryMode.PERSISTENT, 4, 500);
+      while (System.currentTimeMillis() <= message.getJMSExpiration()) {
+        Thread.sleep(20);
+      }
+      session.commit();
+    }
   }
 
   /** Returns once the message is stored. */
