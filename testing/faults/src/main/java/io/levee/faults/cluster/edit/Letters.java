@@ -282,11 +282,11 @@ public final class Letters extends QueueClients {
     ending = true;
     slowQueue = "";
     fate = "pending";
-    receive(targets());
-    endReceivers(url(), DESTINATIONS);
-    // The stop completes the dead letters of the copies that expired just now.
+    // A subscription may not see a message that expired at its commit until the next start.
     brokers.active().terminate();
     brokers.recover();
+    receive(targets());
+    endReceivers(url(), DESTINATIONS);
     fate = DEAD_LETTERS;
     // Only a retry shows for which subscription a dead letter stands.
     List<String> retry = List.of("dlq", "retry", "DIR", "--selector", SEQUENCE + " % 3 = 2");
