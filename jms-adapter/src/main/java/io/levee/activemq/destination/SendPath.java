@@ -269,7 +269,7 @@ public final class SendPath {
       DeadLetterAddresses.Context context, Message letter, Consumer<BrokerTransaction> also)
       throws IOException {
     DeadLetterSends sends = context.sends;
-    forgetEarlierVisit(letter);
+    forgetEarlierVisit(letter.getRegionDestination(), letter.getMessageId());
     if (context.joined().isPresent()) {
       letter.setTransactionId(context.joined().get());
       store(letter.getTransactionId(), requested(letter), context, letter, also);
@@ -300,12 +300,11 @@ public final class SendPath {
     return session.messages().toStored(letter, store.laneOf(letter), streamedBytes);
   }
 
-  /** After a retry a message fails again under the same id, which a cursor's audit would drop. */
-  private static void forgetEarlierVisit(Message letter) {
-    MessageId id = letter.getMessageId();
-    if (letter.getRegionDestination() instanceof Queue queue) {
+  /** A retry or a dead letter can return under the same id, which a cursor's audit would drop. */
+  public static void forgetEarlierVisit(Message.MessageDestination target, MessageId id) {
+    if (target instanceof Queue queue) {
       queue.getMessages().rollback(id);
-    } else if (letter.getRegionDestination() instanceof Topic topic) {
+    } else if (target instanceof Topic topic) {
       topic.getDurableTopicSubs().values().forEach(each -> each.getPending().rollback(id));
     }
   }

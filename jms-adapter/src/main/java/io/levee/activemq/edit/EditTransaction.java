@@ -1,6 +1,7 @@
 package io.levee.activemq.edit;
 
 import io.levee.activemq.destination.DestinationStore;
+import io.levee.activemq.destination.SendPath;
 import io.levee.activemq.fanout.FanOutFilter;
 import io.levee.activemq.fanout.FanOutTransaction;
 import io.levee.activemq.reflect.PrivateMembers;
@@ -115,7 +116,7 @@ final class EditTransaction implements AutoCloseable {
     copy.setTransactionId(id);
     copy.setBrokerInTime(System.currentTimeMillis());
     if (target.region() instanceof Topic topic) {
-      forget(copy, topic);
+      SendPath.forgetEarlierVisit(topic, copy.getMessageId());
     }
     int steps = transaction.countCopies();
     int sends = transactions.countSends(id);
@@ -184,7 +185,7 @@ final class EditTransaction implements AutoCloseable {
     steps.forEach(step -> PrivateMembers.sentMessage(step).ifPresent(queued::add));
     for (Message each : queued) {
       Queue queue = (Queue) each.getRegionDestination();
-      forget(each, queue);
+      SendPath.forgetEarlierVisit(queue, each.getMessageId());
       guard(each, queue);
     }
     if (target.region() instanceof Topic topic && stored > queued.size()) {
@@ -228,24 +229,6 @@ final class EditTransaction implements AutoCloseable {
             }
           };
       transactions.perform(id, CommitDurability.SYNC, collected -> collected.join(check));
-    }
-  }
-
-  /** A destination that has had the message before would drop it, now or as a dead letter. */
-  private static void forget(Message copy, Queue target) {
-    target.getMessages().rollback(copy.getMessageId());
-    if (target.getDeadLetterStrategy() != null) {
-      target.getDeadLetterStrategy().rollback(copy);
-    }
-  }
-
-  private static void forget(Message copy, Topic target) {
-    target
-        .getDurableTopicSubs()
-        .values()
-        .forEach(subscription -> subscription.getPending().rollback(copy.getMessageId()));
-    if (target.getDeadLetterStrategy() != null) {
-      target.getDeadLetterStrategy().rollback(copy);
     }
   }
 
