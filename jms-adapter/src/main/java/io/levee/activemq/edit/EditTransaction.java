@@ -82,7 +82,7 @@ final class EditTransaction implements AutoCloseable {
     id = transaction.getTransactionId();
     copies = new MessageCopies(store.gate());
     context = caller.copy();
-    // The broker's shared context bypasses all filters once an inactive destination was removed.
+    // The broker's shared context loses its filters if an inactivity sweep comes meanwhile.
     context.setBroker(caller.getBroker().getRoot());
     context.setTransaction(null);
     context.setTransactions(new ConcurrentHashMap<>(Map.of(id, transaction)));

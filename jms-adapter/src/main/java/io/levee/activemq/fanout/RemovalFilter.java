@@ -48,6 +48,17 @@ final class RemovalFilter extends BrokerFilter {
     releaseBlockedSends(destination);
   }
 
+  /** The sweep leaves its mark on the shared context, with which JMX would then pass for it. */
+  @Override
+  public ConnectionContext getAdminConnectionContext() {
+    ConnectionContext context = super.getAdminConnectionContext();
+    if (context != null && context.getBroker() instanceof RegionBroker) {
+      context = context.copy();
+      context.setBroker(getRoot());
+    }
+    return context;
+  }
+
   /** Only the sweep's context has the region broker instead of the whole chain. */
   private static boolean isInactivitySweep(ConnectionContext context, Destination destination) {
     return context != null

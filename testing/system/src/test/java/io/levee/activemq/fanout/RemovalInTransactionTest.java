@@ -205,6 +205,22 @@ final class RemovalInTransactionTest extends RemovalCase {
     until(() -> !broker.getRegionBroker().getDestinationMap().containsKey(QUEUE));
   }
 
+  /** JMX removes a queue with the broker's shared context, which the sweep has changed. */
+  @Test
+  void anOperatorRemovesAFullQueueAfterAnInactivitySweep() throws Exception {
+    PolicyEntry collected = policy(new ActiveMQQueue(">"));
+    collected.setGcInactiveDestinations(true);
+    collected.setInactiveTimeoutBeforeGC(1);
+    broker.setSchedulePeriodForDestinationPurge(20);
+    startWithQueues();
+    send(session(), QUEUE, "unwanted");
+    until(() -> !broker.getRegionBroker().getDestinationMap().containsKey(OTHER));
+
+    broker.removeDestination(QUEUE);
+
+    assertThat(broker.getRegionBroker().getDestinationMap()).doesNotContainKey(QUEUE);
+  }
+
   /** The send has found its branch, and reaches the store after the rollback. */
   @Test
   void aSendThatAnotherConnectionsRollbackOvertakesLeavesNothingBehind() throws Exception {
