@@ -193,9 +193,13 @@ public final class JmsFields {
 
   /** Gives the message that was read last a new id, and keeps its old one as a property. */
   public void renewId(ActiveMQMessage message) throws IOException {
+    renewId(message, new MessageId(importer, sequence));
+  }
+
+  /** The same with a chosen {@code id}. */
+  public static void renewId(ActiveMQMessage message, MessageId id) throws IOException {
     String original = message.getJMSMessageID();
     editProperties(message, properties -> properties.put(ORIGINAL_ID, original));
-    MessageId id = new MessageId(importer, sequence);
     id.setBrokerSequenceId(message.getMessageId().getBrokerSequenceId());
     message.setMessageId(id);
   }

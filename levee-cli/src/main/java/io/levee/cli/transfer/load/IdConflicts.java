@@ -1,5 +1,7 @@
 package io.levee.cli.transfer.load;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.levee.activemq.offline.OfflineJobs;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.codec.JmsMessages;
@@ -19,7 +21,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.apache.activemq.command.ActiveMQMessage;
+import org.apache.activemq.command.MessageId;
+import org.apache.activemq.command.ProducerId;
 
 /**
  * Decides about a record whose id is taken. Equal content is a duplicate, and other content is
@@ -106,6 +111,20 @@ final class IdConflicts {
     boolean other = held.isPresent() && isOtherCopy(held.get().headers(), imported);
     renamed += other ? 1 : 0;
     return other;
+  }
+
+  /** Is the same in every import, so that a repeat of this copy is still a duplicate. */
+  static MessageId idOfCopy(ActiveMQMessage copy) throws IOException {
+    MessageId id = copy.getMessageId();
+    ProducerId producer = new ProducerId(id.getProducerId());
+    String name =
+        "%s %s %d"
+            .formatted(
+                producer.getConnectionId(),
+                copy.getOriginalDestination(),
+                MessageCopies.isFannedOut(copy) ? id.getBrokerSequenceId() : 0);
+    producer.setConnectionId("ID:levee-import-" + UUID.nameUUIDFromBytes(name.getBytes(UTF_8)));
+    return new MessageId(producer, id.getProducerSequenceId());
   }
 
   private static boolean isOtherCopy(ActiveMQMessage held, ActiveMQMessage imported)

@@ -9,6 +9,7 @@ import io.levee.cli.transfer.format.Address.Kind;
 import io.levee.cli.transfer.format.ContentDigest;
 import io.levee.cli.transfer.format.Fields;
 import io.levee.cli.transfer.format.JmsCodec;
+import io.levee.cli.transfer.format.JmsFields;
 import io.levee.cli.transfer.format.Totals.Unit;
 import io.levee.cli.transfer.format.Value;
 import io.levee.cli.transfer.load.SubscriptionLoader.Delivery;
@@ -71,8 +72,12 @@ final class MessageLoader {
     ActiveMQMessage headers = jms.headers();
     PriorityBand band =
         in.flag("prioritized") ? PriorityBand.of(headers.getPriority()) : PriorityBand.DEFAULT;
-    if (needsNewId(destination, identity(headers), () -> ContentDigest.of(jms))
-        || conflicts.holdsOtherCopy(destination, headers)) {
+    boolean taken = needsNewId(destination, identity(headers), () -> ContentDigest.of(jms));
+    if (!taken && conflicts.holdsOtherCopy(destination, headers)) {
+      JmsFields.renewId(headers, IdConflicts.idOfCopy(headers));
+      taken = needsNewId(destination, identity(headers), () -> ContentDigest.of(jms));
+    }
+    if (taken) {
       context.jms().renewId(headers);
     }
     Optional<Delivery> delivery = subscriptions.before(destination, in, identity(headers), true);

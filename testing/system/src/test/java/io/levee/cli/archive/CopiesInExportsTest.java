@@ -94,8 +94,10 @@ final class CopiesInExportsTest {
 
     succeed("import", files.get(0), data());
     succeed("import", files.get(1), data());
-    assertThat(succeed("import", files.get(0), data(), "--again").err())
-        .contains("Skipped 1 record that the store already had.");
+    for (Path file : files) {
+      assertThat(succeed("import", file, data(), "--again").err())
+          .contains("Skipped 1 record that the store already had.");
+    }
 
     try (TestBroker broker = start()) {
       assertThat(drainTexts(broker, "replay")).containsExactly("order", "order");
@@ -105,7 +107,7 @@ final class CopiesInExportsTest {
   @ParameterizedTest
   @ValueSource(strings = {"resend", "import"})
   void deadLettersWithOneIdDifferByTheirOrigin(String way) throws Exception {
-    Path file = letters(BILLING, SHIPPING, BILLING);
+    Path file = letters(BILLING, SHIPPING, BILLING, SHIPPING);
     if (way.equals("import")) {
       succeed("import", file, data().resolve("levee"), "--create");
     }
