@@ -108,9 +108,12 @@ final class IdConflicts {
         stored.isEmpty()
             ? Optional.empty()
             : context.codec().decode(stored.get().header(), RawBody.of(store, stored.get()));
-    boolean other = held.isPresent() && isOtherCopy(held.get().headers(), imported);
-    renamed += other ? 1 : 0;
-    return other;
+    return held.isPresent() && isOtherCopy(held.get().headers(), imported);
+  }
+
+  /** Counts a copy that has got {@code identity}, unless it is a duplicate under that too. */
+  void countCopy(Destination destination, MessageIdentity identity) {
+    renamed += store.locate(destination, identity).isEmpty() ? 1 : 0;
   }
 
   /** Is the same in every import, so that a repeat of this copy is still a duplicate. */

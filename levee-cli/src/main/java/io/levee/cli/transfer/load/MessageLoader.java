@@ -76,6 +76,7 @@ final class MessageLoader {
     if (!taken && conflicts.holdsOtherCopy(destination, headers)) {
       JmsFields.renewId(headers, IdConflicts.idOfCopy(headers));
       taken = needsNewId(destination, identity(headers), () -> ContentDigest.of(jms));
+      conflicts.countCopy(destination, identity(headers).orElseThrow());
     }
     if (taken) {
       context.jms().renewId(headers);

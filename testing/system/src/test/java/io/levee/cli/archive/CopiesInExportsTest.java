@@ -96,7 +96,8 @@ final class CopiesInExportsTest {
     succeed("import", files.get(1), data());
     for (Path file : files) {
       assertThat(succeed("import", file, data(), "--again").err())
-          .contains("Skipped 1 record that the store already had.");
+          .contains("Skipped 1 record that the store already had.")
+          .noneMatch(line -> line.contains("with a new id"));
     }
 
     try (TestBroker broker = start()) {
