@@ -1,10 +1,10 @@
 package io.levee.spring;
 
-import io.levee.micrometer.PauseMeters;
 import io.levee.activemq.BrokerSupervisor;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.micrometer.ArchiveMeters;
 import io.levee.micrometer.FlowControlMeters;
+import io.levee.micrometer.PauseMeters;
 import io.levee.micrometer.QuotaMeters;
 import io.levee.micrometer.ReplicaMeters;
 import io.levee.micrometer.StoreMeters;

@@ -169,7 +169,9 @@ public final class DamagedRecords {
         : damaged.intact() && engine.get(key).isPresent();
   }
 
-  /** The messages that a destination's counters include although they are set aside, if not held. */
+  /**
+   * The messages that a destination's counters include although they are set aside, if not held.
+   */
   public List<Position> setAsideIn(int destinationId) {
     return skipped.setAsideIn(KeyShapes.ownedBy(KeyFamily.ENTRY, destinationId)).stream()
         .filter(key -> owner(key).isPresent() && skipped.isUnreadable(key))
@@ -180,7 +182,8 @@ public final class DamagedRecords {
 
   /**
    * Returns the record under {@code key} and the damaged ones that directly follow it, because a
-   * bad sector holds several. Empty if it is readable, gone or set aside, or if a prepared branch keeps it from moving.
+   * bad sector holds several. Empty if it is readable, gone or set aside, or if a prepared branch
+   * keeps it from moving.
    */
   public List<Damaged> findFrom(Bytes key, Decoder decoder) {
     List<Damaged> found = new ArrayList<>();

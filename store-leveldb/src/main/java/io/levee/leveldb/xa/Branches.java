@@ -1,6 +1,5 @@
 package io.levee.leveldb.xa;
 
-import io.levee.leveldb.plan.draft.CorruptionErrors;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.change.BranchImage;
@@ -16,6 +15,7 @@ import io.levee.leveldb.key.HoldRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.PreparedRecord;
 import io.levee.leveldb.key.PromiseRecord;
+import io.levee.leveldb.plan.draft.CorruptionErrors;
 import io.levee.leveldb.transaction.BufferedTransaction;
 import io.levee.leveldb.visible.Visible;
 import io.levee.leveldb.visible.Visible.DestinationView;

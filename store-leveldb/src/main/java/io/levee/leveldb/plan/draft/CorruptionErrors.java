@@ -1,8 +1,8 @@
 package io.levee.leveldb.plan.draft;
 
-import io.levee.store.Bytes;
-import io.levee.leveldb.key.Keys;
 import io.levee.engine.EngineException;
+import io.levee.leveldb.key.Keys;
+import io.levee.store.Bytes;
 import io.levee.store.StoreException;
 import java.util.Optional;
 import java.util.function.Supplier;
