@@ -5,6 +5,7 @@ import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.destination.DeliveryMark.Dispatch;
 import io.levee.activemq.limit.Protocols;
 import io.levee.activemq.schema.codec.JmsSubscriptions;
+import io.levee.activemq.schema.codec.RawProperties;
 import io.levee.store.Bytes;
 import io.levee.store.Position;
 import java.io.IOException;
@@ -60,7 +61,7 @@ public final class RedeliveryFilter extends BrokerFilter {
     copy.setRedeliveryCounter(1); // STOMP and network bridges read this one
     try {
       if (copy.getProperty(RedeliveryPlugin.REDELIVERY_DELAY) == null) {
-        copy.setProperty(RedeliveryPlugin.REDELIVERY_DELAY, 0L);
+        RawProperties.set(copy, RedeliveryPlugin.REDELIVERY_DELAY, 0L);
       }
     } catch (IOException e) { // the client then skips its check too
       LOG.debug("Cannot read the properties of {}", copy.getMessageId(), e);

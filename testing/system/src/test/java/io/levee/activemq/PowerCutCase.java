@@ -206,7 +206,13 @@ public abstract class PowerCutCase extends FaultCase {
   final void disconnect() throws JMSException {
     resumeSyncs();
     for (Connection connection : connections) {
-      connection.close();
+      try {
+        connection.close();
+      } catch (JMSException e) {
+        if (!powerWasCut) { // after a cut, recording a late dispatch stops the broker
+          throw e;
+        }
+      }
     }
     if (powerWasCut) {
       try {

@@ -23,6 +23,7 @@ import jakarta.jms.XASession;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
@@ -39,9 +40,11 @@ import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.XATransactionId;
+import org.apache.activemq.util.ByteSequence;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -226,6 +229,26 @@ final class RedeliveryMarkTest {
     assertThat(drainMarked("idle", TOPIC, 30)).isEmpty();
     restart();
     assertThat(records()).isZero();
+  }
+
+  @Test
+  void aMarkKeepsTheBytesOfTheProperties() throws Exception {
+    broker.start();
+    Session session = connect(null, 1).createSession();
+    ActiveMQMessage sent = (ActiveMQMessage) session.createMessage();
+    sent.setStringProperty("mood", "\uD83D\uDE00");
+    sent.beforeMarshall(null);
+    ByteSequence properties = sent.getMarshalledProperties();
+    session.createProducer(QUEUE).send(sent);
+    receive(open("first", QUEUE, 1), 1);
+    restart();
+
+    ActiveMQMessage again = (ActiveMQMessage) receive(open("second", QUEUE, 1), 1).get(0);
+
+    assertThat(again.getJMSRedelivered()).isTrue();
+    assertThat(again.getMarshalledProperties().getData())
+        .containsSequence(
+            Arrays.copyOfRange(properties.getData(), Integer.BYTES, properties.getLength()));
   }
 
   private static Enumeration<?> browse(Connection client) throws JMSException {
