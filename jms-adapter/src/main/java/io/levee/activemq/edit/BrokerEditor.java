@@ -213,8 +213,9 @@ public final class BrokerEditor implements Editor {
 
   private void change(Topic topic, TopicStoreAdapter store, List<Edit> edits, Client client)
       throws Exception {
-    TopicEditor editor = new TopicEditor(topic, store, client);
+    TopicEditor editor = new TopicEditor(service.getBroker(), topic, store, client);
     Edit first = edits.get(0);
+    editor.prepareTargets(edits);
     if (first.operation().action() == Operation.Action.FIND_CONSUMERS) {
       Disconnects.list(editor.consumers(edits), first);
     } else if (client.takesDispatched()) {

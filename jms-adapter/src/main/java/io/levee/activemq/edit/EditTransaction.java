@@ -43,8 +43,8 @@ import org.apache.activemq.state.ProducerState;
 import org.apache.activemq.transaction.Synchronization;
 
 /**
- * Commits the copies of a queue's messages and the removal of the originals together. Closing it
- * rolls it back unless it has committed.
+ * Commits the copies of messages and the removal of the originals together. Closing it rolls it
+ * back unless it has committed.
  */
 final class EditTransaction implements AutoCloseable {
 
@@ -63,7 +63,7 @@ final class EditTransaction implements AutoCloseable {
    */
   private record Target(Destination region, ProducerBrokerExchange producer, boolean forwards) {}
 
-  private final Queue source;
+  private final Origin source;
   private final Route route;
   private final TransactionStoreAdapter transactions;
   private final FanOutTransaction transaction;
@@ -74,7 +74,7 @@ final class EditTransaction implements AutoCloseable {
   private final Set<DestinationStore> guarded = new HashSet<>();
   private boolean spoiled;
 
-  EditTransaction(Queue source, DestinationStore store, ConnectionContext caller, Route route) {
+  EditTransaction(Origin source, DestinationStore store, ConnectionContext caller, Route route) {
     this.source = source;
     this.route = route;
     transactions = store.session().transactions();
@@ -90,12 +90,27 @@ final class EditTransaction implements AutoCloseable {
     context.getStopping().set(true); // so that a full store fails a send instead of blocking it
   }
 
-  void remove(Message message) throws IOException {
-    message.setRegionDestination(source);
+  static void requireRoom(Broker broker) throws IOException {
+    if (broker.getBrokerService().getSystemUsage().getStoreUsage().isFull()) {
+      throw new IOException(
+          "The broker's store is full, so it cannot move messages. Delete some, or free disk space.");
+    }
+  }
+
+  void remove(Queue queue, Message message) throws IOException {
+    message.setRegionDestination(queue);
     MessageAck ack = new MessageAck(message, MessageAck.STANDARD_ACK_TYPE, 1);
-    ack.setDestination(source.getActiveMQDestination());
+    ack.setDestination(queue.getActiveMQDestination());
     ack.setTransactionId(id);
-    source.acknowledge(context, null, ack, message);
+    queue.acknowledge(context, null, ack, message);
+  }
+
+  /** Takes a message from the source's subscription. The caller updates the broker's cursor. */
+  void settle(TopicStoreAdapter topic, long sequence) throws IOException {
+    transactions.perform(
+        id,
+        CommitDurability.SYNC,
+        collected -> collected.settle(topic, source.subscription().orElseThrow(), sequence));
   }
 
   /** Sends a copy, or returns why it would not reach its reader. */
@@ -107,11 +122,10 @@ final class EditTransaction implements AutoCloseable {
     }
     Target target = target(name);
     Message copy = original.copy();
-    Origin origin = Origin.of(source.getActiveMQDestination());
     if (target.forwards()) { // to any queue, which may hold the id
-      copies.copy(copy, origin, name);
+      copies.copy(copy, source, name);
     } else {
-      copies.move(copy, origin, name);
+      copies.move(copy, source, name);
     }
     copy.setTransactionId(id);
     copy.setBrokerInTime(System.currentTimeMillis());

@@ -3,6 +3,7 @@ package io.levee.activemq.edit;
 import io.levee.activemq.edit.EditTransaction.Route;
 import io.levee.activemq.limit.ReportedSize;
 import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.activemq.schema.Origin;
 import io.levee.leveldb.edit.Editor;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -85,9 +86,10 @@ final class QueueBatch {
       throws Exception {
     requireRoom(items);
     QueueClaims claims = new QueueClaims(queue, store);
+    Origin source = Origin.of(queue.getActiveMQDestination());
     try {
       for (List<Item> rest = items; !rest.isEmpty(); ) {
-        try (EditTransaction transaction = new EditTransaction(queue, store, context, route)) {
+        try (EditTransaction transaction = new EditTransaction(source, store, context, route)) {
           List<Item> tried = rest;
           List<Item> sent = ReportedSize.withoutGrowth(() -> resend(tried, transaction));
           client.requireWaiting();
@@ -139,10 +141,8 @@ final class QueueBatch {
   }
 
   void requireRoom(Collection<Item> items) throws IOException {
-    if (items.stream().anyMatch(item -> item.target.isPresent() && item.message.isPersistent())
-        && context.getBroker().getBrokerService().getSystemUsage().getStoreUsage().isFull()) {
-      throw new IOException(
-          "The broker's store is full, so it cannot move messages. Delete some, or free disk space.");
+    if (items.stream().anyMatch(item -> item.target.isPresent() && item.message.isPersistent())) {
+      EditTransaction.requireRoom(context.getBroker());
     }
   }
 
@@ -171,7 +171,7 @@ final class QueueBatch {
       return;
     }
     for (Item item : items) {
-      transaction.remove(item.message);
+      transaction.remove(queue, item.message);
     }
     client.requireWaiting();
     transaction.commit(client);

@@ -33,6 +33,8 @@ import org.apache.activemq.util.BrokerSupport;
 /** Deletes and moves the messages of one running queue. */
 final class QueueEditor {
 
+  static final String EXPIRED = "expired, so the target would not accept it";
+
   private final Broker broker;
   private final Queue queue;
   private final QueueStoreAdapter store;
@@ -188,7 +190,7 @@ final class QueueEditor {
       Destination target = edit.operation().target().orElse(null);
       switch (item.outcome) {
         case DONE -> edit.count(1);
-        case EXPIRED -> edit.leave("expired, so the target would not accept it");
+        case EXPIRED -> edit.leave(EXPIRED);
         case DROPPED -> edit.leave(item.reason);
         case REFUSED ->
             edit.leave(target + " has refused it: " + BrokerEditor.reason(item.refusal));

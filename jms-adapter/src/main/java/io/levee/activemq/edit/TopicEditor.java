@@ -1,8 +1,11 @@
 package io.levee.activemq.edit;
 
 import io.levee.activemq.cursor.LaneScan;
+import io.levee.activemq.edit.EditTransaction.Route;
+import io.levee.activemq.limit.ReportedSize;
 import io.levee.activemq.reflect.CursorMembers;
 import io.levee.activemq.reflect.PrivateMembers;
+import io.levee.activemq.schema.Origin;
 import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.activemq.topic.TopicStoreAdapter;
@@ -10,36 +13,61 @@ import io.levee.leveldb.edit.Edit;
 import io.levee.leveldb.edit.Editor;
 import io.levee.leveldb.edit.Subject;
 import io.levee.store.Bytes;
+import io.levee.store.Destination;
 import io.levee.store.MessageIdentity;
 import io.levee.store.Position;
-import io.levee.store.StoreTransaction;
+import io.levee.store.StoredMessage;
 import io.levee.store.SubscriptionInfo;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.DurableTopicSubscription;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.util.BrokerSupport;
 
-/** Deletes messages of a running topic, for one durable subscription after the other. */
+/** Deletes and moves messages of a running topic, for one durable subscription after the other. */
 final class TopicEditor {
 
+  private final Broker broker;
   private final Topic topic;
   private final TopicStoreAdapter store;
   private final Editor.Client client;
 
-  TopicEditor(Topic topic, TopicStoreAdapter store, Editor.Client client) {
+  TopicEditor(Broker broker, Topic topic, TopicStoreAdapter store, Editor.Client client) {
+    this.broker = broker;
     this.topic = topic;
     this.store = store;
     this.client = client;
+  }
+
+  /** Refuses a move, or creates its queue, before a client is disconnected or a lock is taken. */
+  void prepareTargets(List<Edit> edits) throws Exception {
+    for (Destination target :
+        edits.stream().flatMap(edit -> edit.operation().target().stream()).distinct().toList()) {
+      ActiveMQDestination name = BrokerEditor.name(target);
+      // A send to a topic takes its subscriptions' locks, and the move holds one already.
+      if (target.kind() != Destination.Kind.QUEUE || name.isComposite()) {
+        throw new IOException(
+            "A subscription's messages can only move to one queue, not " + target);
+      }
+      EditTransaction.requireRoom(broker);
+      broker.addDestination(BrokerSupport.getConnectionContext(broker), name, false);
+    }
   }
 
   /** Each subject is a {@link Subject.Stored} of this topic. */
@@ -51,7 +79,7 @@ final class TopicEditor {
               .filter(edit -> stored(edit).subscription().map(each.name()::equals).orElse(true))
               .toList();
       if (!own.isEmpty()) {
-        delete(each.name(), own);
+        take(each.name(), own);
       }
     }
     for (Edit edit : edits) {
@@ -74,7 +102,7 @@ final class TopicEditor {
     return (Subject.Stored) edit.subject();
   }
 
-  private void delete(Bytes name, List<Edit> edits) throws IOException {
+  private void take(Bytes name, List<Edit> edits) throws IOException {
     Optional<DurableTopicSubscription> known =
         topic.getDurableTopicSubs().values().stream()
             .filter(subscription -> name.equals(nameOf(subscription)))
@@ -135,29 +163,68 @@ final class TopicEditor {
     return JmsMessages.identity(message.getMessageId());
   }
 
-  /** Acknowledges what the subscription waits for and has not dispatched, and returns that. */
+  /** Takes what the subscription waits for and has not dispatched, and returns that. */
   private Collection<MessageIdentity> settle(
       Bytes name, List<Edit> edits, Map<MessageIdentity, Subscription> dispatched)
       throws IOException {
-    Map<Edit, MessageIdentity> settled = new HashMap<>();
-    StoreTransaction transaction = store.gate().call(open -> client.labelled(open.begin()));
+    Map<Edit, MessageIdentity> settled = new LinkedHashMap<>();
+    Set<MessageIdentity> seen = new HashSet<>();
     for (Edit edit : edits) {
       Optional<MessageIdentity> identity = pending(name, edit);
       if (identity.filter(dispatched::containsKey).isPresent()) {
         edit.leave(Disconnects.refusal(dispatched.get(identity.get())));
-      } else if (identity.isPresent()) {
-        transaction.settle(store.storeDestination(), name, stored(edit).position().sequence());
+      } else if (identity.filter(seen::add).isPresent()) {
         settled.put(edit, identity.get());
       }
     }
-    if (!settled.isEmpty()) {
-      client.requireWaiting();
-      store.gate().call(open -> transaction.commit());
-      // At once, because this subscription needs an undo even if another fails or keeps the
-      // message.
-      settled.keySet().stream().filter(edit -> edit.changed() == 0).forEach(edit -> edit.count(1));
-    }
+    commit(name, settled.keySet());
+    // At once, because this subscription needs an undo even if another fails or keeps the message.
+    settled.keySet().stream().filter(edit -> edit.changed() == 0).forEach(edit -> edit.count(1));
     return settled.values();
+  }
+
+  /** Removes from {@code edits} the moves whose copies would not arrive, and commits the rest. */
+  private void commit(Bytes name, Set<Edit> edits) throws IOException {
+    Origin source = new Origin(topic.getActiveMQDestination(), Optional.of(name));
+    ConnectionContext context = BrokerSupport.getConnectionContext(broker);
+    while (!edits.isEmpty()) {
+      try (EditTransaction transaction =
+          new EditTransaction(source, store, context, Route.DIRECT)) {
+        for (Edit edit : List.copyOf(edits)) {
+          Optional<String> obstacle = resend(edit, transaction);
+          if (obstacle.isPresent()) {
+            edit.leave(obstacle.get());
+            edits.remove(edit);
+          } else {
+            transaction.settle(store, stored(edit).position().sequence());
+          }
+        }
+        if (!edits.isEmpty() && !transaction.isSpoiled()) {
+          client.requireWaiting();
+          transaction.commit(client);
+          return;
+        }
+      }
+    }
+  }
+
+  /** Sends the copy of a move, or returns why the message must stay. */
+  private Optional<String> resend(Edit edit, EditTransaction transaction) throws IOException {
+    Destination target = edit.operation().target().orElse(null);
+    if (target == null) {
+      return Optional.empty();
+    }
+    Optional<StoredMessage> stored = store.read(open -> open.read(stored(edit).position()));
+    Message message = stored.isPresent() ? store.toJms(stored.get()).orElse(null) : null;
+    if (message == null || message.isExpired()) {
+      return Optional.of(message == null ? Edit.GONE : QueueEditor.EXPIRED);
+    }
+    try {
+      return ReportedSize.withoutGrowth(
+          () -> transaction.resend(message, BrokerEditor.name(target)));
+    } catch (Exception e) {
+      return Optional.of(target + " has refused it: " + BrokerEditor.reason(e));
+    }
   }
 
   private void drop(PendingMessageCursor cursor, Set<MessageIdentity> gone) {

@@ -9,10 +9,12 @@ import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.cli.edit.Action.Change;
 import io.levee.cli.edit.Action.Leave;
 import io.levee.cli.edit.Action.Step;
+import io.levee.cli.message.DestinationSource;
 import io.levee.cli.message.FoundMessage;
 import io.levee.cli.message.JmsMessage;
 import io.levee.cli.message.RawBody;
 import io.levee.leveldb.edit.Operation;
+import io.levee.leveldb.edit.Subject;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
@@ -53,9 +55,9 @@ final class JmsMover {
   private StoreTransaction batch;
   private MessageCopies copies; // of that batch
 
-  JmsMover(MessageStore store, Destination queue, LanePolicy lanes) {
+  JmsMover(MessageStore store, DestinationSource source, LanePolicy lanes) {
     this.offline = new OfflineStore(store);
-    this.source = Origin.of(new ActiveMQQueue(queue.name()));
+    this.source = new Origin(name(source.info().destination()), source.subscription());
     this.store = store;
     this.lanes = lanes;
     this.codec = offline.newMessageCodec();
@@ -64,6 +66,13 @@ final class JmsMover {
   Step plan(FoundMessage found, Destination destination) throws IOException {
     Target target = target(destination);
     Message headers = found.jms().orElseThrow().headers();
+    // A crash can leave a retry pending for the subscriptions that it is not meant for.
+    Optional<Bytes> recipient = MessageCopies.recipient(headers);
+    if (source.subscription().isPresent()
+        && recipient.isPresent()
+        && !recipient.equals(source.subscription())) {
+      return new Leave("a retry for another subscription, which this one does not receive");
+    }
     Optional<String> obstacle = obstacle(destination, target);
     if (obstacle.isEmpty()) {
       obstacle = offline.newMessageCopies().whyNotMove(headers, target.name());
@@ -85,16 +94,16 @@ final class JmsMover {
     Target target = targets.get(destination);
     if (target == null) {
       Optional<DestinationInfo> info = store.find(destination);
-      target =
-          new Target(
-              destination.kind() == Destination.Kind.TOPIC
-                  ? new ActiveMQTopic(destination.name())
-                  : new ActiveMQQueue(destination.name()),
-              info,
-              TopicSubscribers.of(store, destination));
+      target = new Target(name(destination), info, TopicSubscribers.of(store, destination));
       targets.put(destination, target);
     }
     return target;
+  }
+
+  private static ActiveMQDestination name(Destination destination) {
+    return destination.kind() == Destination.Kind.TOPIC
+        ? new ActiveMQTopic(destination.name())
+        : new ActiveMQQueue(destination.name());
   }
 
   private Optional<String> obstacle(Destination destination, Target target) {
@@ -128,9 +137,17 @@ final class JmsMover {
               if (store.find(queue).isEmpty()) {
                 store.declare(queue, BrokerDestinations.QUEUE_OPTIONS);
               }
-              tx.consume(stored.position());
+              take((Subject.Stored) found.subject().orElseThrow(), tx);
               tx.enqueue(queue, copy(found, target, lane, tx));
             }));
+  }
+
+  private static void take(Subject.Stored original, StoreTransaction tx) {
+    original
+        .subscription()
+        .ifPresentOrElse(
+            name -> tx.settle(original.source(), name, original.position().sequence()),
+            () -> tx.consume(original.position()));
   }
 
   /** The broker would drop a message that it cannot store here. That loses it, so it is left. */

@@ -22,6 +22,7 @@ import picocli.CommandLine.TypeConversionException;
       "Examples:",
       "  levee move data/levee orders --to orders.parked --id 1/42 --yes",
       "  levee move data/levee orders --to orders.parked --id 1/42 --online --dispatched",
+      "  levee move data/levee events --subscription app:audit --to parked --id 131",
       "  levee move data/levee orders.parked --to orders --all --dry-run",
       "",
       EditCommand.EXIT_STATUS
@@ -31,8 +32,15 @@ public final class MoveCommand extends TransferCommand {
   @Parameters(
       paramLabel = "SOURCE",
       index = "1",
-      description = "A queue or dead-letter channel: NAME, queue://NAME or dlc://NAME.")
+      description =
+          "A queue or dead-letter channel: NAME, queue://NAME or dlc://NAME. With --subscription, topic://NAME.")
   private String sourceName;
+
+  @Option(
+      names = "--subscription",
+      paramLabel = "NAME",
+      description = "Move this durable subscription's messages (CLIENT_ID:NAME) to a queue.")
+  private Optional<String> subscription = Optional.empty();
 
   @Option(
       names = "--to",
@@ -74,7 +82,7 @@ public final class MoveCommand extends TransferCommand {
 
   @Override
   MessageSource source(MessageStore store) throws IOException {
-    return Sources.resolve(store, sourceName, Optional.empty());
+    return Sources.resolve(store, sourceName, subscription);
   }
 
   @Override
@@ -82,6 +90,10 @@ public final class MoveCommand extends TransferCommand {
     if (source.name().equals(target.toString())) {
       throw new IOException(
           PlainText.of(source.name()) + " is both source and target. Name another target.");
+    }
+    if (subscription.isPresent() && target.kind() != Destination.Kind.QUEUE) {
+      throw new IOException(
+          PlainText.of("Cannot move a subscription's messages to " + target + ". Name a queue."));
     }
     Mover mover = mover(store, source);
     return message -> mover.plan(message, target);

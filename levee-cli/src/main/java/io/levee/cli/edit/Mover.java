@@ -4,6 +4,7 @@ import io.levee.activemq.schema.MessageCopies;
 import io.levee.cli.edit.Action.Change;
 import io.levee.cli.edit.Action.Leave;
 import io.levee.cli.edit.Action.Step;
+import io.levee.cli.message.DestinationSource;
 import io.levee.cli.message.FoundMessage;
 import io.levee.leveldb.edit.Operation;
 import io.levee.leveldb.edit.Subject;
@@ -24,10 +25,10 @@ final class Mover {
   private final DestinationInfo source;
   private final JmsMover jms;
 
-  Mover(MessageStore store, DestinationInfo source, LanePolicy lanes) {
+  Mover(MessageStore store, DestinationSource source, LanePolicy lanes) {
     this.store = store;
-    this.source = source;
-    this.jms = new JmsMover(store, source.destination(), lanes);
+    this.source = source.info();
+    this.jms = new JmsMover(store, source, lanes);
   }
 
   Step plan(FoundMessage message, Destination target) throws IOException {
@@ -39,6 +40,9 @@ final class Mover {
     }
     if (message.jms().isPresent() && !isFromChannel()) {
       return jms.plan(message, target);
+    }
+    if (source.destination().kind() == Kind.TOPIC) {
+      return new Leave("not a JMS message, so it cannot move for one subscription alone");
     }
     if (target.kind() == Kind.TOPIC && store.find(target).isEmpty()) {
       return new Leave(target + " does not exist");

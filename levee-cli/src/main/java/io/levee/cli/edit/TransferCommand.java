@@ -48,11 +48,12 @@ abstract class TransferCommand extends EditCommand {
 
   final Mover mover(MessageStore store, MessageSource source) throws IOException {
     if (source instanceof DestinationSource destination
-        && destination.info().destination().kind() != Destination.Kind.TOPIC) {
-      return new Mover(store, destination.info(), lanes);
+        && (destination.info().destination().kind() != Destination.Kind.TOPIC
+            || destination.subscription().isPresent())) {
+      return new Mover(store, destination, lanes);
     }
     throw new IOException(
-        "Cannot take messages from %s. The source must be a queue or a dead-letter channel."
+        "Cannot take messages from %s. The source must be a queue or a dead-letter channel, or for 'levee move' a JMS topic with --subscription CLIENT_ID:NAME."
             .formatted(PlainText.of(source.name())));
   }
 }

@@ -60,6 +60,11 @@ public final class DestinationSource implements MessageSource {
     return info;
   }
 
+  /** The stored name of the subscription, if this is one. */
+  public Optional<Bytes> subscription() {
+    return subscription.map(SubscriptionInfo::name);
+  }
+
   @Override
   public String name() {
     return subscription

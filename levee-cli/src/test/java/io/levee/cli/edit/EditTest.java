@@ -107,7 +107,7 @@ final class EditTest {
     assertRefused("delete DIR orders --id 1 --id 9 --yes", Exit.FAILED, "No message 9 in");
     assertRefused("delete DIR log --id 1 --yes", Exit.FAILED, "append-only");
     assertRefused("move DIR orders --to orders --all --yes", Exit.FAILED, "source and target");
-    assertRefused("move DIR news --to orders --all --yes", Exit.FAILED, "must be a queue");
+    assertRefused("move DIR news --to orders --all --yes", Exit.FAILED, "with --subscription");
     assertRefused("dlq retry DIR ActiveMQ.DLQ --all --yes", Exit.FAILED, "has no ActiveMQ.DLQ");
 
     assertThat(FileTree.state(directory)).isEqualTo(before);

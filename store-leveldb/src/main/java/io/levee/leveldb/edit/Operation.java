@@ -34,8 +34,8 @@ public record Operation(Action action, Subject subject, Optional<Destination> ta
         case MOVE ->
             subject instanceof Subject.Job
                 || (subject instanceof Subject.Stored stored
-                    && stored.source().kind() != Destination.Kind.TOPIC
-                    && stored.subscription().isEmpty());
+                    && (stored.source().kind() == Destination.Kind.TOPIC)
+                        == stored.subscription().isPresent());
         case RUN_NOW ->
             List.of(Subject.Job.class, Subject.Retry.class, Subject.Append.class)
                 .contains(subject.getClass());

@@ -180,6 +180,11 @@ public final class StoreEditor implements Editor {
       return;
     }
     Subject.Stored stored = (Subject.Stored) subject;
+    if (stored.subscription().isPresent()) { // the other subscriptions would lose it too
+      throw new IllegalArgumentException(
+          "Only a broker can move messages of %s while the store runs. Stop the application, and run the command without --online."
+              .formatted(stored.location()));
+    }
     declare(target, stored.source());
     if (isChannel(target)) {
       transaction.deadLetter(stored.position(), target.name(), REASON);

@@ -52,12 +52,12 @@ final class TopicEditorTest {
             }
           };
 
+      TopicEditor editor = new TopicEditor(broker.service().getBroker(), topic, store, failing);
       Edit first = new Edit(delete);
-      assertThatThrownBy(() -> new TopicEditor(topic, store, failing).apply(List.of(first)))
-          .hasMessage("Interrupted.");
+      assertThatThrownBy(() -> editor.apply(List.of(first))).hasMessage("Interrupted.");
       List<SubscriptionInfo> between = store.read(open -> open.subscriptions().list(events));
       Edit second = new Edit(delete);
-      new TopicEditor(topic, store, failing).apply(List.of(second));
+      editor.apply(List.of(second));
       List<SubscriptionInfo> after = store.read(open -> open.subscriptions().list(events));
 
       assertThat(between).map(SubscriptionInfo::pendingCount).containsExactlyInAnyOrder(0L, 1L);

@@ -42,6 +42,7 @@ import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.XATransactionId;
+import org.apache.activemq.store.TopicMessageStore;
 import org.apache.activemq.transport.stomp.StompConnection;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -225,6 +226,116 @@ final class DispatchedEditTest {
     assertThat(deadLetters()).isZero();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aHungSubscribersMessageIsParkedAndReturnsToItAlone(boolean online) throws Exception {
+    Session work = connect(direct(), "worker").createSession(Session.SESSION_TRANSACTED);
+    MessageConsumer hung = work.createDurableSubscriber(EVENTS, "audit");
+    assertThat(drain("other", 0)).isEmpty();
+    send(EVENTS);
+    Message poison = hung.receive(WAIT_MILLIS);
+    String park = "move,events,--subscription,worker:audit,--selector,n = 0,--yes,--to,";
+
+    edit(park + "topic://elsewhere,--dispatched", Exit.FAILED);
+    assertThat(edit(park + "parked", Exit.BAD)).contains("of client worker at ", "--dispatched");
+    assertThat(editOrRestart(online, park + (online ? "parked,--dispatched" : "parked")))
+        .contains("Moved 1 message from subscription worker:audit of topic://events");
+
+    assertThatThrownBy(work::commit).isInstanceOf(JMSException.class);
+    assertThat(counts()).containsExactly(COUNT - 1, COUNT, 1);
+    assertThat(drain("worker", COUNT - 1)).map(DispatchedEditTest::number).isEqualTo(others());
+    restart();
+    assertThat(counts()).containsExactly(0, COUNT, 1);
+
+    assertThat(editOrRestart(online, "dlq retry,parked,--all,--yes")).contains("Retried 1 ");
+
+    // The retry is parked again while no consumer has it, and nothing else holds it.
+    assertThat(editOrRestart(online, park + "parked")).contains("Moved 1 ");
+    assertThat(drain("other", COUNT))
+        .map(DispatchedEditTest::number)
+        .isEqualTo(IntStream.range(0, COUNT).boxed().toList());
+    assertThat(editOrRestart(online, "dlq retry,parked,--all,--yes")).contains("Retried 1 ");
+    assertThat(drain("worker", 1))
+        .map(Message::getJMSMessageID)
+        .containsExactly(poison.getJMSMessageID());
+    restart();
+    assertThat(counts()).containsExactly(0, 0, 0);
+    assertThat(deadLetters()).isZero();
+  }
+
+  @Test
+  void aSubscriptionKeepsWhatAPreparedBranchHolds() throws Exception {
+    XASession work =
+        ((XAConnection) connect(new ActiveMQXAConnectionFactory(broker.url()), "worker"))
+            .createXASession();
+    MessageConsumer consumer = work.createDurableSubscriber(EVENTS, "audit");
+    send(EVENTS);
+    XATransactionId xid = new XATransactionId();
+    xid.setGlobalTransactionId(new byte[] {1});
+    xid.setBranchQualifier(new byte[] {1});
+    work.getXAResource().start(xid, XAResource.TMNOFLAGS);
+    assertThat(number(consumer.receive(WAIT_MILLIS))).isZero();
+    work.getXAResource().end(xid, XAResource.TMSUCCESS);
+    work.getXAResource().prepare(xid);
+
+    assertThat(
+            edit(
+                "move,events,--subscription,worker:audit,--to,parked,--all,--dispatched,--yes",
+                Exit.BAD))
+        .contains("Moved " + (COUNT - 1), "Left 1 message: held by the in-doubt XA branch");
+
+    MessageConsumer parked = session.createConsumer(PARKED);
+    for (int expected : others()) {
+      assertThat(number(parked.receive(WAIT_MILLIS))).isEqualTo(expected);
+    }
+    session.commit();
+    assertThat(size(PARKED)).isZero();
+  }
+
+  private ConnectionFactory direct() {
+    return new ActiveMQConnectionFactory(broker.url());
+  }
+
+  private List<Message> drain(String client, int count) throws JMSException {
+    List<Message> received = new ArrayList<>();
+    try (Connection connection = connect(direct(), client)) {
+      Session work = connection.createSession(Session.SESSION_TRANSACTED);
+      MessageConsumer consumer = work.createDurableSubscriber(EVENTS, "audit");
+      while (received.size() < count) {
+        received.add(consumer.receive(WAIT_MILLIS));
+      }
+      work.commit();
+    }
+    return received;
+  }
+
+  /** What waits for the worker and for the other subscriber, and what is parked. */
+  private List<Integer> counts() throws Exception {
+    TopicMessageStore topic =
+        (TopicMessageStore) broker.service().getDestination(EVENTS).getMessageStore();
+    return List.of(
+        topic.getMessageCount("worker", "audit"),
+        topic.getMessageCount("other", "audit"),
+        (int) size(PARKED));
+  }
+
+  private void restart() throws Exception {
+    broker.close();
+    start();
+  }
+
+  private String editOrRestart(boolean online, String command) throws Exception {
+    if (online) {
+      return edit(command, Exit.DONE);
+    }
+    broker.close();
+    Levee.Result result =
+        Levee.run(Stream.of(arguments(command)).filter(word -> !word.equals("--online")).toArray());
+    start();
+    assertThat(result.status()).as("%s: %s", command, result).isEqualTo(Exit.DONE);
+    return result.text();
+  }
+
   @Test
   void aContainerGoesOnWhileOneOfItsListenersHangs() throws Exception {
     CountDownLatch end = new CountDownLatch(1);
@@ -368,7 +479,11 @@ final class DispatchedEditTest {
   /** The words of {@code command} are separated by commas, and DIR follows the first. */
   private Object[] arguments(String command) {
     List<String> words = List.of(command.split(","));
-    return Stream.concat(Stream.of(words.get(0), directory, "--online"), words.stream().skip(1))
+    return Stream.of(
+            List.of(words.get(0).split(" ")),
+            List.of(directory, "--online"),
+            words.subList(1, words.size()))
+        .flatMap(List::stream)
         .toArray();
   }
 
