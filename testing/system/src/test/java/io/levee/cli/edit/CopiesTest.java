@@ -121,6 +121,22 @@ final class CopiesTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"ONLINE", "JMX"})
+  void aRetryCanBeMovedRightAfterItsExpiry(Tool tool) throws Exception {
+    start();
+    session.createProducer(PARKED).send(session.createMessage(), 2, 4, 1_000);
+    session.commit();
+    until(() -> ids(PARKED).isEmpty()); // a browse expires it
+    until(() -> ids(DLQ).size() == 1);
+    retry(tool, DLQ);
+    until(() -> ids(PARKED).size() == 1);
+
+    move(tool, PARKED, BILLING);
+
+    assertThat(receive(session.createConsumer(BILLING), 1)).hasSize(1);
+  }
+
+  @ParameterizedTest
   @EnumSource
   void parkedDeadLettersReturnToTheirOwnQueuesUnderTheirOwnIds(Tool tool) throws Exception {
     start();
