@@ -6,6 +6,7 @@ import io.levee.cli.edit.Action.Leave;
 import io.levee.cli.edit.Action.Step;
 import io.levee.cli.message.DestinationSource;
 import io.levee.cli.message.FoundMessage;
+import io.levee.leveldb.damage.DamagedRecords;
 import io.levee.leveldb.edit.Operation;
 import io.levee.leveldb.edit.Subject;
 import io.levee.store.Destination;
@@ -34,6 +35,10 @@ final class Mover {
   Step plan(FoundMessage message, Destination target) throws IOException {
     if (target.equals(source.destination())) {
       return new Leave("already in " + target);
+    }
+    if (source.destination().equals(DamagedRecords.CHANNEL)
+        && DamagedRecords.CHANNEL.name().equals(message.fields().get("reason"))) {
+      return new Leave("damaged, so it would pause its target; have its sender resend it");
     }
     if (message.delay().orElse(null) instanceof Subject.Job job) {
       return planJob(message, job, target);

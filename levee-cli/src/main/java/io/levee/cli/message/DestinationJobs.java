@@ -1,6 +1,7 @@
 package io.levee.cli.message;
 
 import io.levee.activemq.schema.BrokerCollections;
+import io.levee.leveldb.damage.DamagedMessages;
 import io.levee.store.CollectionInfo;
 import io.levee.store.MessageStore;
 import java.util.List;
@@ -16,7 +17,7 @@ public final class DestinationJobs implements MessageSource {
 
   private final JobSource all;
   private final String destination;
-  private final boolean cheap;
+  private boolean cheap;
   private long count = -1;
 
   private DestinationJobs(MessageStore store, CollectionInfo jobs, String destination) {
@@ -39,8 +40,18 @@ public final class DestinationJobs implements MessageSource {
     return all;
   }
 
-  /** Whether a command may count them just to mention them. */
+  /** Whether a command may count them just to mention them. A damaged job rules that out. */
   public boolean isCheap() {
+    try {
+      if (cheap) {
+        count();
+      }
+    } catch (RuntimeException e) {
+      if (!DamagedMessages.isDamage(e)) {
+        throw e;
+      }
+      cheap = false; // a command that asks for the jobs reports it
+    }
     return cheap;
   }
 

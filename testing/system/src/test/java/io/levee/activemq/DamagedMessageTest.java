@@ -184,6 +184,11 @@ final class DamagedMessageTest {
 
     assertThat(receive(consumer, 1)).containsExactly(2);
     await().until(() -> size(ORDERS) == 0);
+    Levee.Result retried =
+        Levee.run("dlq", "retry", store(), "dlc://damaged", "--all", "--online", "--yes");
+    // A branch's message cannot even be listed.
+    assertThat(retried.toString())
+        .contains(damage.endsWith("branch") ? "is damaged at byte" : "Left 1 message: damaged");
     Levee.Result purged = Levee.run("purge", store(), "dlc://damaged", "--online", "--yes");
     assertThat(purged.text()).as("%s", purged).contains("1 message");
   }
@@ -330,6 +335,12 @@ final class DamagedMessageTest {
 
     assertThat(receive(session.createConsumer(ORDERS), 1)).containsExactly(3);
     awaitPaused("scheduler://JMS");
+    send(OTHER, 4, 5);
+    Levee.Result listed = Levee.run("browse", store(), "other");
+    assertThat(listed.status()).as("%s", listed).isZero();
+    Levee.Result moved =
+        Levee.run("move", store(), "other", "--to", "parked", "--all", "--online", "--yes");
+    assertThat(moved.text()).as("%s", moved).contains("Moved 1 ");
     runLoggedCommand();
 
     awaitPaused();
