@@ -105,6 +105,9 @@ final class Listing implements ProgressListener, AutoCloseable {
               + Plural.of(jobs.get().scheduler().count(), "scheduled job")
               + ". To list those for this destination, add: --delayed");
     }
+    if (source instanceof DestinationJobs own) {
+      own.virtualTopicHint().ifPresent(out::println);
+    }
     if (truncated) {
       out.println("For whole bodies, raise --max-body or use --save-body.");
     }

@@ -29,8 +29,15 @@ interface Action {
    *
    * @param bytes about how much it adds to the transaction
    * @param offline does it in a stopped store, if a running one would need its broker for it
+   * @param recipient the only subscription of the target that gets it, as people read its name
    */
-  record Change(Operation operation, long bytes, Optional<Operations> offline) implements Step {
+  record Change(
+      Operation operation, long bytes, Optional<Operations> offline, Optional<String> recipient)
+      implements Step {
+
+    Change(Operation operation, long bytes, Optional<Operations> offline) {
+      this(operation, bytes, offline, Optional.empty());
+    }
 
     Change(Operation operation, long bytes) {
       this(operation, bytes, Optional.empty());

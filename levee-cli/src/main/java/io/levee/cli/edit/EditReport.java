@@ -14,6 +14,7 @@ import java.util.Map;
  * @param delayed how many of them were delayed jobs or messages
  * @param retries how many of them waited for a retry
  * @param targets how many of them went to each destination
+ * @param subscriptions how many of those went to one subscription alone, by topic and subscription
  * @param created the targets that did not exist before
  * @param left how many selected messages stayed in the source, by reason
  * @param disconnected the consumers that had selected messages, with {@code --dispatched}
@@ -28,6 +29,7 @@ record EditReport(
     long delayed,
     long retries,
     Map<String, Long> targets,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Map<String, Long>> subscriptions,
     List<String> created,
     Map<String, Long> left,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> disconnected,
@@ -39,7 +41,8 @@ record EditReport(
   /** The plan of a purge in one step. */
   static EditReport ofPurge(String source, long count, long delayed, long retries) {
     return new EditReport(
-        source, true, count, delayed, retries, Map.of(), List.of(), Map.of(), List.of(), 0, null);
+        source, true, count, delayed, retries, Map.of(), Map.of(), List.of(), Map.of(), List.of(),
+        0, null);
   }
 
   /** The same report, with the delayed messages that were not selected. */
@@ -51,6 +54,7 @@ record EditReport(
         delayed,
         retries,
         targets,
+        subscriptions,
         created,
         left,
         disconnected,
@@ -67,6 +71,7 @@ record EditReport(
         delayed,
         retries,
         targets,
+        subscriptions,
         created,
         left,
         disconnected,
@@ -82,6 +87,7 @@ record EditReport(
         delayed,
         retries,
         targets,
+        subscriptions,
         created,
         left,
         disconnected,
@@ -107,7 +113,18 @@ record EditReport(
     targets.forEach(
         (target, count) -> {
           String note = created.contains(target) ? " (new)" : "";
-          line(out, "  " + Plural.of(count, "message") + " to " + target + note);
+          long forAll = count;
+          for (Map.Entry<String, Long> each :
+              subscriptions.getOrDefault(target, Map.of()).entrySet()) {
+            line(
+                out,
+                "  %s to subscription %s of %s"
+                    .formatted(Plural.of(each.getValue(), "message"), each.getKey(), target));
+            forAll -= each.getValue();
+          }
+          if (forAll > 0) {
+            line(out, "  " + Plural.of(forAll, "message") + " to " + target + note);
+          }
         });
     String disconnect = dryRun ? "Would disconnect " : "Disconnected ";
     disconnected.stream().limit(MAX_CONSUMERS).forEach(each -> line(out, disconnect + each + "."));

@@ -44,6 +44,7 @@ final class EditRun {
   private final Plan plan;
   private final Optional<EditWriter> writer;
   private final Map<String, Long> targets = new TreeMap<>();
+  private final Map<String, Map<String, Long>> subscriptions = new TreeMap<>();
   private final Set<String> created = new TreeSet<>();
   private final Map<String, Long> left = new TreeMap<>();
   private final Map<Edit, Change> pending = new LinkedHashMap<>();
@@ -137,6 +138,12 @@ final class EditRun {
   private void count(Change done, Subject wait) {
     changed++;
     done.operation().target().ifPresent(target -> targets.merge(target.toString(), 1L, Long::sum));
+    if (done.recipient().isPresent()) {
+      subscriptions
+          .computeIfAbsent(
+              done.operation().target().orElseThrow().toString(), any -> new TreeMap<>())
+          .merge(done.recipient().get(), 1L, Long::sum);
+    }
     if (wait instanceof Subject.Retry) {
       retries++;
     } else if (wait != null) {
@@ -185,6 +192,7 @@ final class EditRun {
         delayed,
         retries,
         targets,
+        subscriptions,
         List.copyOf(created),
         left,
         List.copyOf(disconnected),

@@ -6,6 +6,7 @@ import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.Origin;
 import io.levee.activemq.schema.codec.DetachedContent;
 import io.levee.activemq.schema.codec.JmsMessages;
+import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.cli.edit.Action.Change;
 import io.levee.cli.edit.Action.Leave;
 import io.levee.cli.edit.Action.Step;
@@ -171,7 +172,8 @@ final class JmsMover {
             tx -> {
               tx.consume(stored.position());
               subscribers.publish(copy(found, target, 0, tx), unmatched, tx);
-            }));
+            }),
+        MessageCopies.recipient(preview).map(JmsSubscriptions::readable));
   }
 
   private static long bytes(StoredMessage message) {

@@ -4,8 +4,11 @@ import io.levee.activemq.schema.BrokerCollections;
 import io.levee.leveldb.damage.DamagedMessages;
 import io.levee.store.CollectionInfo;
 import io.levee.store.MessageStore;
+import io.levee.store.PlainText;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The broker's scheduled jobs that send to one queue or topic, alone or in a composite name. No
@@ -14,6 +17,10 @@ import java.util.Optional;
 public final class DestinationJobs implements MessageSource {
 
   private static final long CHEAP_BYTES = 4 << 20;
+
+  /** ActiveMQ's default naming rule. The store does not know the broker's own. */
+  private static final Pattern CONSUMER_QUEUE =
+      Pattern.compile("(?s)queue://Consumer\\.[^.]+\\.(VirtualTopic\\..+)");
 
   private final JobSource all;
   private final String destination;
@@ -53,6 +60,17 @@ public final class DestinationJobs implements MessageSource {
       cheap = false; // a command that asks for the jobs reports it
     }
     return cheap;
+  }
+
+  /** Points to the virtual topic that feeds this queue, if the scheduler has any jobs. */
+  public Optional<String> virtualTopicHint() {
+    Matcher queue = CONSUMER_QUEUE.matcher(destination);
+    return queue.matches() && all.count() > 0
+        ? Optional.of(
+            PlainText.of(
+                "This leaves out the jobs of topic://%s, which send to all its consumer queues. To list them, browse that topic with --delayed."
+                    .formatted(queue.group(1))))
+        : Optional.empty();
   }
 
   /** Whether one of these jobs also sends to another destination. */

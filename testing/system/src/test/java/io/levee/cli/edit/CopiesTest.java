@@ -11,6 +11,7 @@ import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.cli.Levee;
 import io.levee.cli.console.Exit;
 import io.levee.store.Bytes;
+import io.levee.system.Setups;
 import io.levee.system.TestBroker;
 import io.levee.system.TestBroker.Setup;
 import io.levee.system.TestBroker.Store;
@@ -118,6 +119,24 @@ final class CopiesTest {
       broker.close();
       broker = null;
     }
+  }
+
+  @Test
+  void aConsumerQueueNamesTheJobsOfItsVirtualTopicAndLeavesThem() throws Exception {
+    setUps.add(Setups.SCHEDULER);
+    start();
+    Message delayed = session.createMessage();
+    delayed.setLongProperty("AMQ_SCHEDULED_DELAY", 3_600_000);
+    session.createProducer(VIRTUAL).send(delayed);
+    session.commit();
+    String hint = "leaves out the jobs of topic://VirtualTopic.o,";
+
+    assertThat(Levee.run("browse", directory, BILLING, "--delayed").text()).contains(hint);
+    assertThat(Levee.run("purge", directory, BILLING, "--delayed", "--online", "--yes").text())
+        .contains("0 messages");
+
+    assertThat(Levee.run("browse", directory, VIRTUAL, "--delayed").text())
+        .contains("1 message shown");
   }
 
   @ParameterizedTest

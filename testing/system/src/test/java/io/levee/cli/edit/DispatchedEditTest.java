@@ -247,7 +247,9 @@ final class DispatchedEditTest {
     restart();
     assertThat(counts()).containsExactly(0, COUNT, 1);
 
-    assertThat(editOrRestart(online, "dlq retry,parked,--all,--yes")).contains("Retried 1 ");
+    assertThat(editOrRestart(online, "dlq retry,parked,--all,--yes"))
+        .contains("Retried 1 ", "1 message to subscription worker:audit of topic://events")
+        .doesNotContain(" to topic://");
 
     // The retry is parked again while no consumer has it, and nothing else holds it.
     assertThat(editOrRestart(online, park + "parked")).contains("Moved 1 ");
