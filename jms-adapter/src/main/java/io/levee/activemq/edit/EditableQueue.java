@@ -24,6 +24,7 @@ import org.apache.activemq.broker.region.IndirectMessageReference;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.MessageReferenceFilter;
 import org.apache.activemq.broker.region.QueueMessageReference;
+import org.apache.activemq.broker.region.cursors.PendingList;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
 import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
 import org.apache.activemq.command.ActiveMQDestination;
@@ -48,6 +49,26 @@ final class EditableQueue extends BudgetedQueue {
       throws Exception {
     super(broker, name, stored, all);
     this.stored = stored;
+  }
+
+  /**
+   * ActiveMQ leaves the messages that expire here in its dispatch list. A retry with the same id
+   * would then be paged in without joining that list, and never be dispatched.
+   */
+  @Override
+  public void doBrowse(List<Message> browsed, int max) {
+    super.doBrowse(browsed, max);
+    Lock lock = CursorMembers.dispatchLock(this);
+    lock.lock();
+    try {
+      PendingList undispatched = CursorMembers.undispatched(this);
+      undispatched.values().stream()
+          .filter(MessageReference::isDropped)
+          .toList()
+          .forEach(undispatched::remove);
+    } finally {
+      lock.unlock();
+    }
   }
 
   @Override

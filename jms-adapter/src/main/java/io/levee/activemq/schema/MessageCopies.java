@@ -54,6 +54,9 @@ public final class MessageCopies {
   /** The {@link Kind} of the last transfer, where the headers do not show it. */
   public static final String TRANSFER = "levee_transfer";
 
+  /** The origin that a dead letter had in the queue where it failed, for its return there. */
+  public static final String EARLIER_ORIGIN = "levee_earlier_origin";
+
   private static final String CAUSE = ActiveMQMessage.DLQ_DELIVERY_FAILURE_CAUSE_PROPERTY;
   private static final String TAG_START = "~copy-";
   private static final int HASH_DIGITS = 11;
@@ -99,7 +102,12 @@ public final class MessageCopies {
    */
   public boolean deadLetter(Message message, Origin source, ActiveMQDestination target)
       throws IOException {
-    leave(message, source, kind(message, source.destination()));
+    Kind kind = kind(message, source.destination());
+    boolean wasMoved = source.destination().isQueue() && (kind == Kind.MOVED || kind == Kind.DEAD);
+    setEarlierOrigin(
+        message,
+        origin(message).filter(earlier -> wasMoved && !earlier.destination().equals(target)));
+    leave(message, source, kind);
     boolean repeated = claim(message, source, target, true);
     address(message, source, target, Kind.DEAD);
     return !repeated;
@@ -130,7 +138,10 @@ public final class MessageCopies {
     if (parked) {
       address(message, origin.orElseThrow(), target, Kind.DEAD);
     } else {
-      address(message, source, target, restored ? Kind.FANNED_OUT : Kind.MOVED);
+      // A message that has expired while it was parked must still find its way back.
+      Origin from = retry && kind == Kind.DEAD ? earlierOrigin(message).orElse(source) : source;
+      setEarlierOrigin(message, Optional.empty());
+      address(message, from, target, restored ? Kind.FANNED_OUT : Kind.MOVED);
     }
     if (recipient.isPresent()) {
       restrictTo(message, recipient);
@@ -428,6 +439,35 @@ public final class MessageCopies {
 
   private static Optional<Bytes> subscription(Message message) throws IOException {
     return Optional.ofNullable(RawProperties.get(message, SUBSCRIPTION)).map(Bytes::utf8);
+  }
+
+  /** The value is a destination's qualified name, after a subscription's name and a comma. */
+  private static Optional<Origin> earlierOrigin(Message message) throws IOException {
+    String text = RawProperties.get(message, EARLIER_ORIGIN);
+    int comma = text == null ? -1 : text.lastIndexOf(',');
+    if (comma < 0 || comma == text.length() - 1) {
+      return Optional.empty();
+    }
+    ActiveMQDestination destination =
+        ActiveMQDestination.createDestination(
+            text.substring(comma + 1), ActiveMQDestination.QUEUE_TYPE);
+    Bytes subscription = Bytes.utf8(text.substring(0, comma));
+    return Optional.of(
+        new Origin(destination, Optional.of(subscription).filter(any -> destination.isTopic())));
+  }
+
+  private static void setEarlierOrigin(Message message, Optional<Origin> origin)
+      throws IOException {
+    RawProperties.set(
+        message,
+        EARLIER_ORIGIN,
+        origin
+            .map(
+                it ->
+                    it.subscription().map(Bytes::toUtf8).orElse("")
+                        + ","
+                        + it.destination().getQualifiedName())
+            .orElse(null));
   }
 
   private static void restrictTo(Message message, Optional<Bytes> subscription) throws IOException {

@@ -41,6 +41,7 @@ public final class ContentDigest {
           "originalDeliveryMode",
           "redeliveryDelay",
           MessageCopies.TRANSFER,
+          MessageCopies.EARLIER_ORIGIN,
           JmsFields.ORIGINAL_TIMESTAMP);
 
   private ContentDigest() {}
