@@ -200,7 +200,6 @@ final class EditTransaction implements AutoCloseable {
     for (Message each : queued) {
       Queue queue = (Queue) each.getRegionDestination();
       SendPath.forgetEarlierVisit(queue, each.getMessageId());
-      QueueClaims.forgetExpired(queue, each.getMessageId());
       guard(each, queue);
     }
     if (target.region() instanceof Topic topic && stored > queued.size()) {

@@ -135,21 +135,6 @@ final class QueueClaims {
     }
   }
 
-  /**
-   * An expired message stays in the list for dispatch until the next expiry scan. If it returned
-   * before that, the list would refuse it, and nothing would reach it until a restart.
-   */
-  static void forgetExpired(Queue queue, MessageId id) {
-    locked(
-        CursorMembers.dispatchLock(queue),
-        () -> {
-          PendingList waiting = CursorMembers.undispatched(queue);
-          if (waiting.get(id) instanceof QueueMessageReference old && old.isDropped()) {
-            waiting.remove(old);
-          }
-        });
-  }
-
   static Position position(Message stored) {
     return (Position) stored.getMessageId().getEntryLocator();
   }

@@ -35,13 +35,16 @@ public final class RawProperties {
     if (entry == null) {
       return null;
     }
-    byte[] data = marshalled.getData();
-    int from = entry.value() + 1;
     DataInputStream in =
-        new DataInputStream(new ByteArrayInputStream(data, from, entry.end() - from));
-    return switch (data[entry.value()]) {
+        new DataInputStream(
+            new ByteArrayInputStream(
+                marshalled.getData(), entry.value(), entry.end() - entry.value()));
+    return switch (in.readByte()) {
       case MarshallingSupport.STRING_TYPE -> in.readUTF();
-      case MarshallingSupport.BIG_STRING_TYPE -> MarshallingSupport.readUTF8(in);
+      case MarshallingSupport.BIG_STRING_TYPE -> {
+        in.reset(); // the method that reads only the text differs between ActiveMQ's versions
+        yield MarshallingSupport.unmarshalPrimitive(in).toString();
+      }
       default -> null;
     };
   }
