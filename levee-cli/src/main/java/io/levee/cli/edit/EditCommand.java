@@ -153,6 +153,9 @@ abstract class EditCommand implements Callable<Integer> {
       }
       plannedCommit = store.status().commitNumber();
       MessageSource source = source(store);
+      if (filter.narrow(source).orElse(source) instanceof DestinationJobs jobs) {
+        jobs.virtualTopicHint().ifPresent(output::warn);
+      }
       shortcut = planShortcut(source, inspection);
       plan = run(store, selection, Optional.empty());
       isFinal = verb.equals(Verb.DELETE) && store.archiveStatus().isEmpty();
