@@ -4,6 +4,7 @@ import io.levee.cli.client.Target;
 import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.PartialFailureException;
+import io.levee.cli.edit.SkipCommand;
 import io.levee.cli.option.DecodedArguments;
 import io.levee.store.PlainText;
 import jakarta.jms.JMSSecurityException;
@@ -95,6 +96,7 @@ class RootCommand implements Callable<Integer> {
       line += " To log in, set LEVEE_BROKER_USER and LEVEE_BROKER_PASSWORD.";
     }
     command.getErr().printf("%s: %s%n", name, Target.withoutPasswords(line));
+    SkipCommand.advice(e, command.getCommandSpec()).ifPresent(command.getErr()::println);
     if (verbose) {
       PlainText.trace(e).printStackTrace(command.getErr());
     }

@@ -5,6 +5,7 @@ import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.OnlineEditor;
 import io.levee.cli.admin.OnlineOption;
 import io.levee.cli.admin.StorePlace;
+import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
@@ -15,14 +16,17 @@ import io.levee.leveldb.damage.DamagedRecords.Damaged;
 import io.levee.leveldb.edit.Edit;
 import io.levee.leveldb.edit.Operation;
 import io.levee.leveldb.edit.Subject;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.read.DelayedJobs;
 import io.levee.store.Bytes;
-import io.levee.store.MessageStore;
+import io.levee.store.PlainText;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -73,6 +77,8 @@ public final class SkipCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
+  private List<String> names = List.of();
+
   SkipCommand() {}
 
   @Override
@@ -90,26 +96,52 @@ public final class SkipCommand implements Callable<Integer> {
     return report.setAside() > 0 ? Exit.DONE : Exit.BAD;
   }
 
-  private static long skip(Inspection running, Bytes key) throws IOException {
-    try (running) {
+  /** The way on for a {@code command} that has stopped at a damaged message of a broker. */
+  public static Optional<String> advice(Exception failure, CommandSpec command) {
+    if (!Set.of("browse", "export", "delete", "purge", "move", "retry").contains(command.name())
+        || !(command.positionalParameters().get(0).getValue() instanceof Path directory)
+        || !(directory.endsWith(BrokerLayout.STORE)
+            || Files.isDirectory(directory.resolve(BrokerLayout.STORE)))
+        || ErrorLine.of(failure).contains(DamagedRecords.CHANNEL.toString())) {
+      return Optional.empty();
+    }
+    return DamagedRecords.namedBy(failure)
+        .filter(damaged -> damaged.operation().isEmpty())
+        .map(
+            damaged ->
+                "To set it aside and go on, run: levee skip %s %s --online"
+                    .formatted(PlainText.quote(directory.toString()), damaged.key().toHex()));
+  }
+
+  /** Notes the names while the messages are still in their places. */
+  private List<Damaged> find(LevelDbMessageStore store, Bytes key) {
+    DamagedRecords records = store.damagedRecords();
+    List<Damaged> found =
+        records.findFrom(key, new OfflineStore(store).newMessageCodec()::unmarshal);
+    names = found.stream().map(records::describe).toList();
+    return found;
+  }
+
+  private long skip(Inspection running, Bytes key) throws IOException {
+    try (running;
+        LevelDbMessageStore snapshot = running.openStore()) {
       requireBroker(running);
+      find(snapshot, key);
       Edit edit = new Edit(Operation.of(Operation.Action.DELETE, new Subject.Damaged(key)));
       new OnlineEditor(running).apply(List.of(edit));
       return edit.changed();
     }
   }
 
-  private static long skip(StorePlace place, Bytes key) throws IOException {
+  private long skip(StorePlace place, Bytes key) throws IOException {
     place.requireSingleStore();
     try (Inspection stopped = OnlineOption.whileStopped(() -> Inspection.ofStopped(place))) {
       requireBroker(stopped);
     }
-    try (MessageStore store = place.open(DelayedJobs::pauseAll)) {
-      DamagedRecords records = ((LevelDbMessageStore) store).damagedRecords();
-      List<Damaged> found =
-          records.findFrom(key, new OfflineStore(store).newMessageCodec()::unmarshal);
+    try (LevelDbMessageStore store = (LevelDbMessageStore) place.open(DelayedJobs::pauseAll)) {
+      List<Damaged> found = find(store, key);
       if (!found.isEmpty()) {
-        records.setAside(found);
+        store.damagedRecords().setAside(found);
       }
       return found.size();
     }
@@ -123,12 +155,13 @@ public final class SkipCommand implements Callable<Integer> {
     }
   }
 
-  private static void print(Report report, PrintWriter out) {
+  private void print(Report report, PrintWriter out) {
     if (report.setAside() == 0) {
       out.println(
           "Nothing was changed: the record is readable, gone or already set aside, or an in-doubt XA branch must end first.");
     } else {
       out.println("Set aside " + Plural.of(report.setAside(), "damaged record") + ".");
+      names.stream().limit(report.setAside()).forEach(name -> out.println("  " + name));
       out.println(
           "The store keeps the damaged bytes. Run 'levee check' to see what remains to repair.");
     }

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DamagedMessages {
 
-  /** The collection with an empty item for each record that is set aside, under its key. */
+  /** The collection that has, under each set-aside record's key, its message's id or nothing. */
   public static final String SET_ASIDE = CorruptionErrors.SET_ASIDE;
 
   private static final Logger log = LoggerFactory.getLogger(StoreLog.NAME);

@@ -16,11 +16,13 @@ import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,6 +99,11 @@ public final class DamagedRecords {
 
   /** Empty if {@code failure} has another cause, such as a damaged index or a lost segment. */
   public Optional<Damaged> causeOf(Throwable failure) {
+    return namedBy(failure);
+  }
+
+  /** As {@link #causeOf}, when the store is closed. */
+  public static Optional<Damaged> namedBy(Throwable failure) {
     List<byte[]> keys = new ArrayList<>();
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof NoSuchFileException) {
@@ -178,6 +185,20 @@ public final class DamagedRecords {
         .map(Keys::positionOf)
         .filter(position -> !isHeld(position))
         .toList();
+  }
+
+  /** The records of every owner that pages skip because they are set aside. */
+  public List<Damaged> allSetAside() {
+    return Stream.of(KeyFamily.ENTRY, KeyFamily.MESSAGE_PACK, KeyFamily.ITEM)
+        .flatMap(family -> skipped.setAsideIn(Keys.family(family)).stream())
+        .filter(key -> owner(key).isPresent() && skipped.isUnreadable(key))
+        .map(key -> new Damaged(Bytes.wrap(key), false))
+        .toList();
+  }
+
+  /** Reads the whole body of the message at {@code position}, without keeping it. */
+  public boolean hasIntactBody(Position position) {
+    return decodes(position, (header, body) -> body.transferTo(OutputStream.nullOutputStream()));
   }
 
   /**
@@ -265,7 +286,9 @@ public final class DamagedRecords {
         transaction.deadLetter(each.position().orElseThrow(), CHANNEL.name(), "damaged");
       } else {
         store.collections().declare(DamagedMessages.SET_ASIDE);
-        transaction.put(DamagedMessages.SET_ASIDE, each.key(), Bytes.EMPTY);
+        // The id is derived from the producer's other messages, which may be gone by the repair.
+        Optional<String> id = each.position().flatMap(names::messageId);
+        transaction.put(DamagedMessages.SET_ASIDE, each.key(), Bytes.utf8(id.orElse("")));
       }
     }
     transaction.commit();

@@ -1,9 +1,11 @@
 package io.levee.leveldb.damage;
 
+import io.levee.leveldb.key.CollectionRecord;
 import io.levee.leveldb.key.DelayedEntryKeys;
 import io.levee.leveldb.key.DelayedEntryRecord;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.IdentityRecord;
+import io.levee.leveldb.key.ItemRecord;
 import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.KeyShapes;
 import io.levee.leveldb.key.Keys;
@@ -24,6 +26,9 @@ public final class MessageIds {
   private final NameResolver resolver;
   private final long maxLookups;
   private final Map<Bytes, Optional<Bytes>> producers = new HashMap<>();
+
+  /** The id of {@link DamagedMessages#SET_ASIDE}, or 0 until it is found. */
+  private int setAside;
 
   /** {@code maxLookups} limits how many messages are read to find the name of one producer. */
   public MessageIds(SurvivingRecords records, NameResolver resolver, long maxLookups) {
@@ -49,6 +54,25 @@ public final class MessageIds {
     return producers
         .computeIfAbsent(hash, unknown -> findProducer(key))
         .map(name -> text(new MessageIdentity(name, KeyShapes.sequenceOfIdentity(key))));
+  }
+
+  /** Returns the id that was noted when the record under {@code key} was set aside. */
+  public Optional<String> noted(byte[] key) {
+    if (setAside == 0) {
+      records.scan(
+          Keys.family(KeyFamily.COLLECTION),
+          (at, value) -> {
+            if (CollectionRecord.fromBytes(at, value).name().equals(DamagedMessages.SET_ASIDE)) {
+              setAside = Keys.idOf(at);
+            }
+            return setAside == 0;
+          });
+    }
+    return Optional.of(setAside)
+        .filter(id -> id > 0)
+        .flatMap(id -> records.find(Keys.item(id, Bytes.wrap(key)), ItemRecord::fromBytes))
+        .map(item -> item.value().toUtf8())
+        .filter(id -> !id.isEmpty());
   }
 
   private Optional<Bytes> findProducer(byte[] identityKey) {

@@ -94,6 +94,10 @@ public final class RecordNames {
     return PlainText.of(text(key, true));
   }
 
+  synchronized Optional<String> messageId(Position position) {
+    return lookups.messageId(Keys.entry(position));
+  }
+
   /** As {@link #describe}, but without an id and without a search. */
   public synchronized String locate(byte[] key) {
     return PlainText.of(text(key, false));

@@ -89,7 +89,9 @@ final class ReverseLookups {
                   && Keys.idOf(key) == Keys.idOf(entryKey)
                   && Arrays.compareUnsigned(key, entryKey) >= 0);
     }
-    return Optional.ofNullable(identities.get(Bytes.wrap(entryKey))).flatMap(ids::ofIdentity);
+    return Optional.ofNullable(identities.get(Bytes.wrap(entryKey)))
+        .flatMap(ids::ofIdentity)
+        .or(() -> ids.noted(entryKey));
   }
 
   /** Finds the identities of the first {@link #WINDOW} wanted keys. */

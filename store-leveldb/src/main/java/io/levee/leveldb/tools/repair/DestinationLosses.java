@@ -80,7 +80,7 @@ final class DestinationLosses {
             entryKey,
             !source.isUncertain(key) || known.filter(Single::certain).isPresent(),
             known.map(Single::reason).orElse(LossLedger.MISSING),
-            rebuild.ids().ofIdentity(key));
+            rebuild.ids().ofIdentity(key).or(() -> rebuild.ids().noted(entryKey)));
   }
 
   private static boolean mayBeLive(IdentityRecord place, DestinationState state) {
