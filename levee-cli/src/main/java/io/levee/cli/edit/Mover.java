@@ -6,6 +6,7 @@ import io.levee.cli.edit.Action.Leave;
 import io.levee.cli.edit.Action.Step;
 import io.levee.cli.message.DestinationSource;
 import io.levee.cli.message.FoundMessage;
+import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.damage.DamagedRecords;
 import io.levee.leveldb.edit.Operation;
 import io.levee.leveldb.edit.Subject;
@@ -37,7 +38,8 @@ final class Mover {
       return new Leave("already in " + target);
     }
     if (source.destination().equals(DamagedRecords.CHANNEL)
-        && DamagedRecords.CHANNEL.name().equals(message.fields().get("reason"))) {
+        && DamagedRecords.CHANNEL.name().equals(message.fields().get("reason"))
+        && !isReadable(message)) {
       return new Leave("damaged, so it would pause its target; have its sender resend it");
     }
     if (message.delay().orElse(null) instanceof Subject.Job job) {
@@ -74,6 +76,12 @@ final class Mover {
       return new Leave("cannot stay delayed in " + target + "; use 'levee run-now' first");
     }
     return new Change(Operation.move(job, target), message.recordBytes());
+  }
+
+  private boolean isReadable(FoundMessage message) {
+    DamagedRecords records = ((LevelDbMessageStore) store).damagedRecords();
+    return message.jms().isPresent()
+        && records.hasIntactBody(message.stored().orElseThrow().position());
   }
 
   private boolean isFromChannel() {

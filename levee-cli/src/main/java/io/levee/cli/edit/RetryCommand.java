@@ -5,6 +5,7 @@ import io.levee.cli.edit.Action.Step;
 import io.levee.cli.message.FoundMessage;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Sources;
+import io.levee.leveldb.damage.DamagedRecords;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
@@ -54,6 +55,7 @@ final class RetryCommand extends TransferCommand {
         store.destinations().stream()
             .map(DestinationInfo::destination)
             .filter(each -> each.kind() == Destination.Kind.DEAD_LETTER_CHANNEL)
+            .filter(each -> !each.equals(DamagedRecords.CHANNEL))
             .map(Destination::toString)
             .toList();
     if (channels.isEmpty() || store.find(BROKER_DLQ).isPresent()) {

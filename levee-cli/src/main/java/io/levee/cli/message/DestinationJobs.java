@@ -26,6 +26,7 @@ public final class DestinationJobs implements MessageSource {
   private final String destination;
   private boolean cheap;
   private long count = -1;
+  private boolean none;
 
   private DestinationJobs(MessageStore store, CollectionInfo jobs, String destination) {
     this.all = new JobSource(store, jobs);
@@ -94,11 +95,14 @@ public final class DestinationJobs implements MessageSource {
   public long count() {
     if (count < 0) {
       long found = 0;
+      boolean any = false;
       for (List<FoundMessage> page = after(Bookmark.START);
           !page.isEmpty();
           page = after(page.get(page.size() - 1).position())) {
-        found += page.size();
+        found += page.stream().filter(job -> !job.isUnreadable()).count();
+        any = true;
       }
+      none = !any;
       count = found;
     }
     return count;
@@ -111,7 +115,10 @@ public final class DestinationJobs implements MessageSource {
 
   @Override
   public List<FoundMessage> after(Bookmark position) {
-    return count == 0 ? List.of() : all.after(position, job -> targets(job).contains(destination));
+    // A damaged job may be for any destination.
+    return none
+        ? List.of()
+        : all.after(position, job -> job.isUnreadable() || targets(job).contains(destination));
   }
 
   /** The destination itself, if the broker has not created it yet. */

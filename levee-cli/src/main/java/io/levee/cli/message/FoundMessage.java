@@ -36,6 +36,9 @@ public record FoundMessage(
 
   static final String JOB_ID = "jobId";
 
+  /** The only field of a stand-in for a damaged job. No {@link Search} chooses it. */
+  private static final String UNREADABLE = "unreadable";
+
   /** The fields that can hold the time of arrival in the source. The first one counts. */
   static final List<String> ARRIVAL = List.of("deadLetteredAt", "storedAt", "scheduledAt");
 
@@ -52,6 +55,14 @@ public record FoundMessage(
         Optional.empty(),
         Optional.empty(),
         Optional.empty());
+  }
+
+  static FoundMessage unreadable(Bookmark position) {
+    return detached(position, Map.of(UNREADABLE, true), RawBody.of(Bytes.EMPTY), Optional.empty());
+  }
+
+  boolean isUnreadable() {
+    return fields.containsKey(UNREADABLE);
   }
 
   /** A message that is outside its queue or log topic until it is due. */

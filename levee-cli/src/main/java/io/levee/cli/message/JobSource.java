@@ -2,8 +2,12 @@ package io.levee.cli.message;
 
 import io.levee.activemq.schema.BrokerCollections;
 import io.levee.activemq.schema.JobEntry;
+import io.levee.activemq.schema.JobKey;
+import io.levee.leveldb.damage.DamagedRecords;
+import io.levee.leveldb.damage.DamagedRecords.Damaged;
 import io.levee.store.CollectionInfo;
 import io.levee.store.MessageStore;
+import io.levee.store.StoreException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,9 +50,15 @@ public final class JobSource implements MessageSource {
   @Override
   public List<FoundMessage> after(Bookmark position) {
     long due = Math.max(0, position.group());
-    return JobEntry.after(store, scheduler, due, position.number(), PAGE).stream()
-        .map(job -> found(job, decoder))
-        .toList();
+    try {
+      return JobEntry.after(store, scheduler, due, position.number(), PAGE).stream()
+          .map(job -> found(job, decoder))
+          .toList();
+    } catch (StoreException e) { // a page fails only if it would begin with the damaged job
+      JobKey key =
+          JobKey.ofJob(DamagedRecords.namedBy(e).flatMap(Damaged::item).orElseThrow(() -> e));
+      return List.of(FoundMessage.unreadable(new Bookmark(key.dueAtMillis(), key.number())));
+    }
   }
 
   public static FoundMessage found(JobEntry job, JmsDecoder decoder) {

@@ -231,6 +231,9 @@ public final class Search {
    */
   public boolean accepts(String source, FoundMessage message) {
     try {
+      if (message.isUnreadable()) {
+        throw new IOException("it is damaged; run 'levee check'");
+      }
       return isNamed(source, message)
           && (!times.filters() || times.includes(arrival(message)))
           && (selector.isEmpty() || selector.get().matches(message))
