@@ -2,7 +2,6 @@ package io.levee.activemq.offline;
 
 import io.levee.activemq.cursor.LaneScan;
 import io.levee.leveldb.LevelDbMessageStore;
-import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
 import io.levee.store.StoredMessage;
@@ -27,9 +26,7 @@ public final class MessageScan {
       throws IOException {
     this.byLane = byLane;
     this.destination = destination;
-    // Not for a topic, whose subscriptions are exported by their counts.
-    if (destination.destination().kind() == Destination.Kind.QUEUE
-        && store instanceof LevelDbMessageStore own) {
+    if (store instanceof LevelDbMessageStore own) {
       read = own.damagedRecords().setAsideIn(destination.id()).size();
     }
     for (int lane = 0; lane < destination.options().lanes(); lane++) {

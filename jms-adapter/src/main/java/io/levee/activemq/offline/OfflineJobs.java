@@ -45,6 +45,14 @@ public final class OfflineJobs {
     void visit(Job job, boolean sent) throws IOException;
   }
 
+  /** Decides about a failure to read jobs. */
+  public interface Damage {
+    /** The key of the damaged job to continue after; empty to fail. */
+    Optional<Bytes> stepOver(Exception failure);
+  }
+
+  private static final Damage FAIL = failure -> Optional.empty();
+
   private interface PageVisitor {
     void visit(List<DueJob> page) throws IOException;
   }
@@ -62,12 +70,14 @@ public final class OfflineJobs {
   }
 
   public void forEach(Visitor visitor) throws IOException {
-    forEach(any -> true, visitor);
+    forEach(any -> true, FAIL, visitor);
   }
 
   /** Visits only the jobs that are {@code wanted}. */
-  public void forEach(Predicate<JobEntry> wanted, Visitor visitor) throws IOException {
+  public void forEach(Predicate<JobEntry> wanted, Damage damage, Visitor visitor)
+      throws IOException {
     forEachPage(
+        damage,
         page -> {
           for (DueJob due : page) {
             if (wanted.test(JobEntry.of(scheduler, due.key(), due.job()))) {
@@ -97,10 +107,20 @@ public final class OfflineJobs {
         job.payload());
   }
 
-  private void forEachPage(PageVisitor visitor) throws IOException {
+  private void forEachPage(Damage damage, PageVisitor visitor) throws IOException {
     ItemRequest request = JobKey.dueBetween(0, Long.MAX_VALUE, PAGE);
     while (true) {
-      Page<DueJob> page = table.due(request);
+      Page<DueJob> page;
+      try {
+        page = table.due(request);
+      } catch (IOException | RuntimeException e) {
+        Optional<Bytes> key = damage.stepOver(e);
+        if (key.isEmpty()) {
+          throw e;
+        }
+        request = request.after(key.get());
+        continue;
+      }
       visitor.visit(page.items());
       if (!page.more() || page.items().isEmpty()) {
         return;
@@ -144,6 +164,7 @@ public final class OfflineJobs {
   /** Removes the jobs that were added after {@link #mark}, without syncing. */
   public void removeAfter(long mark) throws IOException {
     forEachPage(
+        FAIL,
         page ->
             store.call(
                 open -> {

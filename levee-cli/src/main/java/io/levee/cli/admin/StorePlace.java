@@ -53,7 +53,7 @@ public record StorePlace(Path path, Consumer<String> warnings) {
     return new StorePlace(BrokerLayout.storeIn(directory), warnings);
   }
 
-  boolean isBackup() throws IOException {
+  public boolean isBackup() throws IOException {
     return StoreDirectory.holdsBackup(path);
   }
 

@@ -7,6 +7,7 @@ import io.levee.cli.admin.StorePlace;
 import io.levee.cli.admin.WriteBack;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
+import io.levee.cli.console.Plural;
 import io.levee.cli.console.ProgressBar;
 import io.levee.cli.message.DelayFilter;
 import io.levee.cli.message.Search;
@@ -68,7 +69,7 @@ import picocli.CommandLine.Spec;
       "",
       "Exit status:",
       "  0  the export is complete",
-      "  1  it was written, but no message has one of the IDs, or one could not be searched",
+      "  1  it was written, but no message has one of the IDs, or one is damaged or could not be searched",
       "  2  invalid command line",
       "  3  the export failed or was refused, left no file or directory, and retired nothing"
     })
@@ -132,7 +133,7 @@ public final class ExportCommand implements Callable<Integer> {
   @Option(
       names = "--allow-incomplete",
       description =
-          "With --kahadb: go on although log topics, an application's data or other destinations are left out.")
+          "With --kahadb: go on although log topics, an application's data, damaged messages or other destinations are left out.")
   private boolean allowIncomplete;
 
   @Option(
@@ -190,6 +191,7 @@ public final class ExportCommand implements Callable<Integer> {
               + " already exists, so this edit may have been undone, and another export would duplicate its messages. Run only the printed resend or import, which repeats nothing that it has done.");
     }
     Path target;
+    List<String> leftOut;
     Optional<Retirement> retirement;
     Optional<Rescue> rescued = Rescue.unlessCurrent(place.path(), rescue);
     Inspection inspection =
@@ -201,7 +203,9 @@ public final class ExportCommand implements Callable<Integer> {
         ProgressBar progress = output.progressBar()) {
       retirement = retirement(inspection, totals);
       target = export(source, inspection, retirement, piped, totals, progress);
+      leftOut = source.leftOut();
     }
+    leftOut.forEach(each -> totals.warn("Left out " + each + ", which is damaged."));
     inspection.warnings().forEach(totals::warn);
     Search search = filter.search();
     search.warnings().forEach(totals::warn);
@@ -217,7 +221,9 @@ public final class ExportCommand implements Callable<Integer> {
         TransferReport.of(place.path(), inspection.snapshot(), target, retirement, false, totals);
     report.warnings().forEach(output::warn);
     output.print(report, out -> print(report, piped, out));
-    return search.missing().isEmpty() && search.undecided().isEmpty() ? Exit.DONE : Exit.BAD;
+    return leftOut.isEmpty() && search.missing().isEmpty() && search.undecided().isEmpty()
+        ? Exit.DONE
+        : Exit.BAD;
   }
 
   /** A broker that is switched to a KahaDB copy of a running store would lose messages. */
@@ -226,7 +232,16 @@ public final class ExportCommand implements Callable<Integer> {
       return Inspection.openBriefly(place, output::progressBar);
     }
     if (kahaDb == null || snapshot) {
-      return Inspection.open(place, piped || mayShareDisk(place.path()), output::progressBar);
+      try {
+        return Inspection.open(place, piped || mayShareDisk(place.path()), output::progressBar);
+      } catch (EngineException e) {
+        if (e.code() != EngineException.Code.CORRUPT || place.isBackup()) {
+          throw e;
+        }
+        // The copy of a running store needs every value, also those that are not exported.
+        output.warn("The store has damage, so only what is exported is read. Run 'levee check'.");
+        return Inspection.openBriefly(place, output::progressBar);
+      }
     }
     return Inspection.unlessRunning(place, output::progressBar)
         .orElseThrow(
@@ -339,6 +354,7 @@ public final class ExportCommand implements Callable<Integer> {
       }
       progress.progress("Syncing", 0, 0);
       if (retirement.isPresent()) {
+        requireNoDamage(source.leftOut());
         retirement.get().before(staged::commit, staged.path());
       } else {
         staged.commit();
@@ -348,6 +364,15 @@ public final class ExportCommand implements Callable<Integer> {
           "Cannot export to " + (json ? file : kahaDb) + ": " + e.getMessage(), e);
     }
     return staged.path();
+  }
+
+  private void requireNoDamage(List<String> leftOut) throws IOException {
+    if (!leftOut.isEmpty() && !allowIncomplete) {
+      throw new IOException(
+          ("It would lack %s, such as %s. Add --allow-incomplete to roll back without what is"
+                  + " damaged, or --trial for a copy that retires nothing.")
+              .formatted(Plural.of(leftOut.size(), "damaged record"), leftOut.get(0)));
+    }
   }
 
   private void writeJson(

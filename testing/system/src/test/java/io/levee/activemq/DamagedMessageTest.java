@@ -145,7 +145,7 @@ final class DamagedMessageTest {
     runLoggedCommand();
     assertThat(Levee.run("skip", store(), damaged).status()).isEqualTo(1);
     Levee.Result exported = Levee.run("export", store(), root.resolve("export.jsonl"));
-    assertThat(exported.status()).as("%s", exported).isZero();
+    assertThat(exported.status()).as("%s", exported).isOne();
     assertThat(root.resolve("export.jsonl")).content().contains(ids.get(1), ids.get(2));
 
     broker.start();
@@ -189,6 +189,9 @@ final class DamagedMessageTest {
     // A branch's message cannot even be listed.
     assertThat(retried.toString())
         .contains(damage.endsWith("branch") ? "is damaged at byte" : "Left 1 message: damaged");
+    Levee.Result exported = Levee.run("export", store(), root.resolve("export.jsonl"));
+    // A header that does not decode is exported as its bytes.
+    assertThat(exported.status()).as("%s", exported).isEqualTo(damage.equals("header") ? 0 : 1);
     Levee.Result purged = Levee.run("purge", store(), "dlc://damaged", "--online", "--yes");
     assertThat(purged.text()).as("%s", purged).contains("1 message");
   }

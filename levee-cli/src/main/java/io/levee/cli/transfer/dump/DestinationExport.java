@@ -22,14 +22,12 @@ import io.levee.cli.transfer.scan.DelayedJobScan;
 import io.levee.cli.transfer.scan.ExportSource;
 import io.levee.cli.transfer.scan.SubscriptionScan;
 import io.levee.store.Bytes;
-import io.levee.store.DeadLetter;
 import io.levee.store.DelayedJob;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
 import io.levee.store.MessageStore;
-import io.levee.store.Page;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -40,8 +38,6 @@ import java.util.function.Supplier;
 
 /** Exports queues, JMS topics and dead-letter channels. */
 final class DestinationExport {
-
-  private static final int PAGE = 200;
 
   private final ExportSource source;
   private final ExportFilter filter;
@@ -223,22 +219,19 @@ final class DestinationExport {
 
   private void deadLetters(DestinationInfo channel) throws IOException {
     DestinationSource view = new DestinationSource(store, channel);
-    long after = 0;
-    Page<DeadLetter> page;
-    do {
-      page = store.deadLetters().list(channel.destination().name(), after, PAGE);
-      for (DeadLetter letter : page.items()) {
-        JsonObject record =
-            record(RecordType.DEAD_LETTER, channel)
-                .put("origin", letter.origin().toString())
-                .put("reason", letter.reason())
-                .put("deadLetteredAt", letter.deadLetteredAtMillis());
-        if (takes(view.name(), () -> view.found(letter))) {
-          write(entry(record, letter.message()));
-        }
-        after = letter.message().position().sequence();
-      }
-    } while (page.more() && filter.hasRoom());
+    source.forEachLetter(
+        channel.destination(),
+        letter -> {
+          JsonObject record =
+              record(RecordType.DEAD_LETTER, channel)
+                  .put("origin", letter.origin().toString())
+                  .put("reason", letter.reason())
+                  .put("deadLetteredAt", letter.deadLetteredAtMillis());
+          if (takes(view.name(), () -> view.found(letter))) {
+            write(entry(record, letter.message()));
+          }
+          return filter.hasRoom();
+        });
   }
 
   private JsonObject entry(JsonObject record, StoredMessage stored) throws IOException {

@@ -10,6 +10,7 @@ import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.format.Totals.Unit;
 import io.levee.cli.transfer.scan.ExportSource;
 import io.levee.cli.transfer.scan.SubscriptionScan;
+import io.levee.leveldb.damage.DamagedRecords;
 import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.store.DestinationInfo;
 import io.levee.store.ProgressListener;
@@ -106,7 +107,14 @@ public final class KahaDbExport {
   /** Finds what KahaDB cannot hold, as far as that needs no scan of the messages. */
   private void survey() throws IOException {
     for (DestinationInfo info : source.destinations()) {
-      if (!JmsCodec.isBrokers(info)) {
+      if (info.destination().equals(DamagedRecords.CHANNEL)) {
+        source.forEachLetter(
+            info.destination(),
+            letter -> {
+              source.leaveOut(letter.message().position());
+              return true;
+            });
+      } else if (!JmsCodec.isBrokers(info)) {
         leftOut(
             info.destination() + ", which a broker did not create",
             info.messageCount() + info.delayedCount(),

@@ -18,19 +18,26 @@ import io.levee.engine.Engine;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.archive.select.SelectedMessages;
+import io.levee.leveldb.damage.DamagedRecords;
+import io.levee.leveldb.damage.DamagedRecords.Damaged;
 import io.levee.leveldb.key.FormatRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.store.Bytes;
 import io.levee.store.CollectionInfo;
+import io.levee.store.DeadLetter;
+import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
+import io.levee.store.Page;
 import io.levee.store.Position;
+import io.levee.store.StoreException;
 import io.levee.store.topic.TopicInfo;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -40,12 +47,15 @@ import java.util.function.Predicate;
 /** An inspected store, and the part of it that is exported. */
 public final class ExportSource implements AutoCloseable {
 
+  private static final int PAGE = 200;
+
   private final Engine engine;
   private final LevelDbMessageStore store;
   private final OfflineStore offline;
   private final List<String> names;
   private final Totals totals;
   private final Optional<SelectedMessages> selection;
+  private final Set<Damaged> unreadable = new LinkedHashSet<>();
 
   private ExportSource(
       Engine engine,
@@ -86,6 +96,7 @@ public final class ExportSource implements AutoCloseable {
                 + " holds an incomplete migration. The old store still has every message.");
       }
       source.requireNamesExist();
+      source.findSetAside();
       return source;
     } catch (IOException | RuntimeException e) {
       source.close();
@@ -131,6 +142,77 @@ public final class ExportSource implements AutoCloseable {
               + missing.get(0)
               + ". 'levee stats' lists its destinations.");
     }
+  }
+
+  /** Finds what 'levee skip' has set aside in the exported part, and is still unreadable. */
+  private void findSetAside() {
+    DamagedRecords records = store.damagedRecords();
+    Set<String> owners = new HashSet<>();
+    destinations().forEach(info -> owners.add(info.destination().toString()));
+    logTopics().forEach(info -> owners.add(info.name()));
+    collections().forEach(info -> owners.add(info.name()));
+    for (Damaged each : records.allSetAside()) {
+      String owner = records.ownerOf(each).orElseThrow();
+      // A job may be for any destination.
+      if (owners.contains(owner) || BrokerCollections.schedulerOf(owner).isPresent()) {
+        unreadable.add(each);
+      }
+    }
+  }
+
+  /** Leaves out a message of the channel of damaged messages. */
+  public void leaveOut(Position position) {
+    unreadable.add(Damaged.undecodable(position));
+  }
+
+  /** Receives a channel's dead letters in order. */
+  public interface LetterVisitor {
+    /** Returns whether to continue. */
+    boolean visit(DeadLetter letter) throws IOException;
+  }
+
+  /** Leaves out those that 'levee skip' has moved there, if their bodies cannot be read. */
+  public void forEachLetter(Destination channel, LetterVisitor visitor) throws IOException {
+    DamagedRecords records = store.damagedRecords();
+    boolean suspect = channel.equals(DamagedRecords.CHANNEL);
+    long after = 0;
+    for (boolean more = true; more; ) {
+      Page<DeadLetter> page;
+      try {
+        page = store.deadLetters().list(channel.name(), after, suspect ? 1 : PAGE);
+      } catch (StoreException e) { // a page includes the smaller bodies
+        Position position =
+            records
+                .causeOf(e)
+                .filter(any -> suspect)
+                .flatMap(Damaged::position)
+                .orElseThrow(() -> e);
+        leaveOut(position);
+        after = position.sequence();
+        continue;
+      }
+      for (DeadLetter letter : page.items()) {
+        Position position = letter.message().position();
+        if (suspect && !records.hasIntactBody(position)) {
+          leaveOut(position);
+        } else if (!visitor.visit(letter)) {
+          return;
+        }
+        after = position.sequence();
+      }
+      more = page.more();
+    }
+  }
+
+  /** Describes each damaged record that was left out so far. */
+  public List<String> leftOut() {
+    return unreadable.stream().map(store.damagedRecords()::describe).distinct().toList();
+  }
+
+  private Optional<Bytes> leaveOutJob(Exception failure) {
+    Optional<Damaged> job = store.damagedRecords().causeOf(failure);
+    job.ifPresent(unreadable::add);
+    return job.flatMap(Damaged::item);
   }
 
   /** A bare name matches every kind, and {@code topic://a} also matches the broker's log of it. */
@@ -234,6 +316,7 @@ public final class ExportSource implements AutoCloseable {
           .openJobs(scheduler.get())
           .forEach(
               job -> includes(job, codec) && wanted.test(job),
+              this::leaveOutJob,
               (job, sent) -> {
                 if (sent && warn) {
                   totals.warn(
