@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.ActiveMQMessageConsumer;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
@@ -88,11 +89,19 @@ final class FullHeapTest {
       }
     }
 
+    private static MessageConsumer prefetch(Session session) throws JMSException {
+      var consumer = (ActiveMQMessageConsumer) session.createConsumer(QUEUE);
+      await().until(() -> consumer.getMessageSize() == 1);
+      return consumer;
+    }
+
     private static String run(Path directory, Waiter waiter) throws Exception {
       BrokerService broker = start(directory);
       Session session = connect(broker).createSession(Session.AUTO_ACKNOWLEDGE);
       send(session, QUEUE, "confirmed");
       send(session, LOG_TOPIC, "confirmed");
+      // The dispatch needs a commit of its own, so it comes before they stall.
+      MessageConsumer consumer = waiter == Waiter.READ_AFTER_ONE_WAY_ACK ? prefetch(session) : null;
       AdapterInternals.replaceAsyncCommits(
           (LeveePersistenceAdapter) broker.getPersistenceAdapter(), () -> commit);
       Callable<Object> call =
@@ -100,7 +109,7 @@ final class FullHeapTest {
             case QUEUE_SEND -> () -> send(session, QUEUE, "refused");
             case LOG_TOPIC_SEND -> () -> send(session, LOG_TOPIC, "refused");
             case READ_AFTER_ONE_WAY_ACK -> {
-              session.createConsumer(QUEUE).receive();
+              consumer.receive();
               yield () -> broker.getDestination(QUEUE).getMessageStore().getMessageCount();
             }
           };
