@@ -10,8 +10,16 @@ import java.lang.reflect.Type;
  */
 public interface PayloadConverter {
 
-  /** Returns the body for {@code payload}. */
+  /** Returns the body for {@code payload}, on a queue that this application does not listen to. */
   byte[] write(Object payload) throws IOException;
+
+  /**
+   * Returns the body for {@code payload}, on a queue whose listener in this application takes a
+   * parameter of type {@code declared}. An exception fails the enqueue.
+   */
+  default byte[] write(Object payload, Type declared) throws IOException {
+    return write(payload);
+  }
 
   /**
    * Returns the reader for a listener's parameter. It is called at the start, so an exception for
