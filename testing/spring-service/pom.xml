@@ -13,7 +13,7 @@
 
   <artifactId>levee-spring-service-campaign</artifactId>
   <name>Levee Spring service campaign</name>
-  <description>The example service through faults, and against plain JPA transactions.</description>
+  <description>The example service through faults.</description>
 
   <properties>
     <levee.module.name>io.levee.faults.spring</levee.module.name>

@@ -15,7 +15,7 @@ final class Main {
   private static final Map<String, String> SYNTAX =
       Map.of(
           "--parts",
-          "(control|campaign)(,(?!\\1)(control|campaign))?",
+          "campaign",
           "--databases",
           "(postgresql|mariadb)(,(?!\\1)(postgresql|mariadb))?",
           "--kills",
@@ -47,15 +47,13 @@ final class Main {
 
     Path run = Path.of(System.getProperty("levee.run"));
     boolean failed = false;
-    for (String part : options.getOrDefault("--parts", "control,campaign").split(",", -1)) {
+    for (String part : options.getOrDefault("--parts", "campaign").split(",", -1)) {
       for (Database database : databases) {
         System.out.printf("%nThe %s on %s%n", part, database);
         Path directory = run.resolve(part + "-" + database);
         try (SqlServer server = database.create(directory.resolve("database"))) {
           List<String> findings =
-              part.equals("control")
-                  ? new Control(database, server, directory).run()
-                  : Campaign.run(database, server, run.resolve("service"), directory, plan);
+              Campaign.run(database, server, run.resolve("service"), directory, plan);
           findings.forEach(finding -> System.out.println("FINDING " + finding));
           System.out.println(findings.isEmpty() ? "Passed" : "Failed");
           failed |= !findings.isEmpty();

@@ -1,2 +1,2 @@
-/** The campaign and the control of {@code scripts/spring-service}. */
+/** The campaign of {@code scripts/spring-service}. */
 package io.levee.faults.spring;
