@@ -58,6 +58,36 @@ public interface StoreTransaction {
   void enqueue(Destination destination, Message message, OnDuplicate onDuplicate);
 
   /**
+   * Enqueues a message whose delivery has already failed elsewhere. It is like {@link #enqueue}
+   * with {@link OnDuplicate#KEEP_STORED}, but the message starts with this redelivery count.
+   *
+   * <p>Not supported in an XA branch ({@code NOT_IN_BRANCH}).
+   *
+   * @param redeliveries not negative
+   */
+  @Internal
+  default void enqueueFailed(Destination queue, Message message, int redeliveries) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no enqueueFailed()");
+  }
+
+  /**
+   * Stores a message that became a dead letter elsewhere, so that no consumer of {@code origin}
+   * sees it. If the channel already holds its identity, the outcome is {@link
+   * Receipt.Status#DUPLICATE}.
+   *
+   * <p>The commit can fail as for an {@link #enqueue} to {@code origin} followed by {@link
+   * #deadLetter}. Not supported in an XA branch ({@code NOT_IN_BRANCH}).
+   *
+   * @param redeliveries not negative
+   * @param reason at most 1,024 characters
+   */
+  @Internal
+  default void enqueueDeadLetter(
+      Destination origin, Message message, int redeliveries, String channel, String reason) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no enqueueDeadLetter()");
+  }
+
+  /**
    * Stores a delayed job: a message that is added to the end of its lane when the store's clock
    * reaches {@code dueAtMillis}. A time that has passed means now. Jobs are added in order of due
    * time, and survive a restart and a change of leader.
