@@ -92,6 +92,7 @@
     <errorprone.version>2.42.0</errorprone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <h2.version>2.4.240</h2.version>
+    <hibernate.version>7.4.17.Final</hibernate.version>
     <hamcrest1.version>1.3</hamcrest1.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>

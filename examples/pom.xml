@@ -16,7 +16,6 @@
 
   <properties>
     <levee.module.name>io.levee.examples</levee.module.name>
-    <hibernate.version>7.4.17.Final</hibernate.version>
   </properties>
 
   <dependencyManagement>

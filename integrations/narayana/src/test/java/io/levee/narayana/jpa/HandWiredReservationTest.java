@@ -1,4 +1,4 @@
-package io.levee.spring.store;
+package io.levee.narayana.jpa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** A program without the starter, tested here because this module has Hibernate. */
+/** When a transaction reserves a connection at its begin. */
 @Tag("slow")
 final class HandWiredReservationTest {
 
@@ -62,8 +62,7 @@ final class HandWiredReservationTest {
 
   @Test
   void aFailedBeginResetsOnlySpringsTimeout() throws Exception {
-    narayana = builder().start();
-    narayana.reserveConnectionsAtBegin();
+    narayana = builder().reserveAtBegin(entities, true).reserveAtBegin(plain, true).start();
     BaseTransaction manager = (BaseTransaction) narayana.transactionManager();
     var timed = new TransactionTemplate(new JtaTransactionManager(narayana.transactionManager()));
     timed.setTimeout(1);

@@ -1,4 +1,4 @@
-package io.levee.spring.store;
+package io.levee.narayana.jpa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -34,7 +34,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** JPA in transactions that Spring has not begun, tested here because this module has Hibernate. */
+/** JPA in transactions that Spring has not begun. */
 @Tag("slow")
 final class HandWiredJpaTest {
 
