@@ -34,6 +34,17 @@ record BranchWork(StoreTransaction work) implements StoreTransaction {
   }
 
   @Override
+  public synchronized void enqueueFailed(Destination queue, Message message, int redeliveries) {
+    work.enqueueFailed(queue, message, redeliveries);
+  }
+
+  @Override
+  public synchronized void enqueueDeadLetter(
+      Destination origin, Message message, int redeliveries, String channel, String reason) {
+    work.enqueueDeadLetter(origin, message, redeliveries, channel, reason);
+  }
+
+  @Override
   public synchronized void enqueueAt(Destination queue, Message message, long dueAtMillis) {
     work.enqueueAt(queue, message, dueAtMillis);
   }

@@ -7,7 +7,7 @@ import java.util.Objects;
  *
  * @param message the message, with its position in the channel
  * @param origin the destination that it came from, which may have been removed since
- * @param originSequence its sequence in that destination
+ * @param originSequence its sequence in that destination, or 0 if it failed in another store
  * @param reason why it was dead-lettered
  * @param deadLetteredAtMillis when it was dead-lettered, by the store's clock, in milliseconds
  *     since the epoch

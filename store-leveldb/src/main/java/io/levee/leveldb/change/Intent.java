@@ -119,6 +119,33 @@ public sealed interface Intent {
     }
   }
 
+  /** Store a message with a count of redeliveries. */
+  record EnqueueFailed(Enqueue enqueue, int redeliveries) implements Intent {
+    @Override
+    public boolean grows() {
+      return true;
+    }
+
+    @Override
+    public long weightBytes() {
+      return enqueue.weightBytes() + 128;
+    }
+  }
+
+  /** Store a message in a dead-letter channel, as if it had come from the enqueue's destination. */
+  record EnqueueDeadLetter(Enqueue enqueue, int redeliveries, String channel, String reason)
+      implements Intent {
+    @Override
+    public boolean grows() {
+      return true;
+    }
+
+    @Override
+    public long weightBytes() {
+      return enqueue.weightBytes() + 256 + reason.length();
+    }
+  }
+
   /** Remove the delayed job with this identity. */
   record CancelDelayedEntry(Destination queue, MessageIdentity identity) implements Intent {}
 

@@ -2,14 +2,14 @@ package io.levee.leveldb.plan;
 
 import io.levee.leveldb.change.DestinationImage;
 import io.levee.leveldb.change.EntryChange.DeadLetterNoted;
-import io.levee.leveldb.change.EntryChange.RedeliveryCounted;
+import io.levee.leveldb.change.EntryChange.EntryAdded;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.key.DeadLetterRecord;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.Keys;
-import io.levee.leveldb.key.RedeliveryRecord;
 import io.levee.leveldb.plan.draft.Draft;
 import io.levee.store.Destination;
+import io.levee.store.Message;
 import io.levee.store.Position;
 import io.levee.store.Receipt.Status;
 import io.levee.store.StoreException;
@@ -41,11 +41,36 @@ final class DeadLetterPlanner {
     int redeliveries = draft.redeliveries(position);
     Origin origin = origin(position, entry, reason, redeliveries, draft);
     Position moved = QueuePlanner.relocate(position, entry, channel, 0, origin.id(), draft);
-    draft.add(new DeadLetterNoted(channel.id(), origin.id(), moved.sequence(), origin.record()));
-    if (redeliveries > 0) {
-      draft.add(new RedeliveryCounted(moved, new RedeliveryRecord(redeliveries), true));
+    note(moved, origin, draft);
+  }
+
+  static void enqueue(Intent.EnqueueDeadLetter intent, Draft draft) {
+    DestinationImage from = draft.require(intent.enqueue().destination());
+    DestinationImage channel = draft.require(Destination.deadLetterChannel(intent.channel()));
+    Message message = intent.enqueue().message();
+    QueuePlanner.check(from, message, draft);
+    if (QueuePlanner.dropDuplicate(intent.enqueue(), channel, draft)) {
+      return;
     }
-    draft.outcome(Status.APPLIED, moved);
+    Position position = draft.nextPosition(channel, 0);
+    long link = draft.linkToPrevious(channel, position);
+    EntryRecord entry =
+        QueuePlanner.entry(message, ContentPlanner.place(message.body(), draft), link, draft)
+            .placed(message.identity(), 0, from.id(), link);
+    draft.add(new EntryAdded(position, entry, channel.expiryIndexed()));
+    IdentityPlanner.advance(message.identity(), draft);
+    DeadLetterRecord record =
+        new DeadLetterRecord(
+            from.destination(), 0, draft.nowMillis(), intent.redeliveries(), intent.reason());
+    note(position, new Origin(from.id(), record), draft);
+  }
+
+  private static void note(Position letter, Origin origin, Draft draft) {
+    draft.add(
+        new DeadLetterNoted(
+            letter.destinationId(), origin.id(), letter.sequence(), origin.record()));
+    QueuePlanner.startCount(letter, origin.record().redeliveries(), draft);
+    draft.outcome(Status.APPLIED, letter);
   }
 
   private static Origin origin(

@@ -81,6 +81,10 @@ public final class Planner {
       EditPlanner.plan(edit, draft);
     } else if (intent instanceof Intent.Erase erase) {
       ErasePlanner.erase(erase, draft);
+    } else if (intent instanceof Intent.EnqueueFailed failed) {
+      QueuePlanner.enqueue(failed, draft);
+    } else if (intent instanceof Intent.EnqueueDeadLetter letter) {
+      DeadLetterPlanner.enqueue(letter, draft);
     } else if (intent instanceof Intent.CancelDelayedEntry cancel) {
       QueueDelayPlanner.cancel(cancel, draft);
     } else if (intent instanceof Intent.RemoveDelayedEntry remove) {

@@ -28,18 +28,13 @@ final class QueuePlanner {
 
   private QueuePlanner() {}
 
-  static void enqueue(Intent.Enqueue intent, Draft draft) {
+  /** Returns the new position, or null for a duplicate. */
+  static Position enqueue(Intent.Enqueue intent, Draft draft) {
     DestinationImage destination = draft.require(intent.destination());
     Message message = intent.message();
     check(destination, message, draft);
-    Optional<Original> stored = IdentityPlanner.stored(message.identity(), destination, draft);
-    if (stored.isPresent()) {
-      if (intent.onDuplicate() == OnDuplicate.REFUSE) {
-        throw duplicate(intent, stored.get().toString());
-      }
-      ContentPlanner.abandon(message.body(), draft);
-      draft.outcome(Status.DUPLICATE, stored.get().position());
-      return;
+    if (dropDuplicate(intent, destination, draft)) {
+      return null;
     }
     Position position = draft.nextPosition(destination, message.lane());
     ContentPlanner.Placed body = ContentPlanner.place(message.body(), draft);
@@ -47,6 +42,36 @@ final class QueuePlanner {
     draft.add(new EntryAdded(position, entry, destination.expiryIndexed()));
     IdentityPlanner.advance(message.identity(), draft);
     draft.outcome(Status.APPLIED, position);
+    return position;
+  }
+
+  static void enqueue(Intent.EnqueueFailed intent, Draft draft) {
+    Position position = enqueue(intent.enqueue(), draft);
+    if (position != null) {
+      startCount(position, intent.redeliveries(), draft);
+    }
+  }
+
+  /** Returns whether {@code destination} has the message's identity, which decides the outcome. */
+  static boolean dropDuplicate(Intent.Enqueue intent, DestinationImage destination, Draft draft) {
+    Message message = intent.message();
+    Optional<Original> stored = IdentityPlanner.stored(message.identity(), destination, draft);
+    if (stored.isEmpty()) {
+      return false;
+    }
+    if (intent.onDuplicate() == OnDuplicate.REFUSE) {
+      throw duplicate(intent, stored.get().toString());
+    }
+    ContentPlanner.abandon(message.body(), draft);
+    draft.outcome(Status.DUPLICATE, stored.get().position());
+    return true;
+  }
+
+  /** Gives a message that was just added the redelivery count that it had elsewhere. */
+  static void startCount(Position added, int redeliveries, Draft draft) {
+    if (redeliveries > 0) {
+      draft.add(new RedeliveryCounted(added, new RedeliveryRecord(redeliveries), true));
+    }
   }
 
   static EntryRecord entry(
@@ -194,9 +219,7 @@ final class QueuePlanner {
   static void move(Position position, EntryRecord entry, DestinationImage target, Draft draft) {
     int redeliveries = draft.redeliveries(position);
     Position moved = relocate(position, entry, target, entry.expiresAtMillis(), 0, draft);
-    if (redeliveries > 0) {
-      draft.add(new RedeliveryCounted(moved, new RedeliveryRecord(redeliveries), true));
-    }
+    startCount(moved, redeliveries, draft);
     draft.outcome(Status.APPLIED, moved);
   }
 

@@ -84,6 +84,25 @@ public final class BufferedTransaction implements StoreTransaction {
   }
 
   @Override
+  public void enqueueFailed(Destination queue, Message message, int redeliveries) {
+    notNegative("redeliveries", redeliveries);
+    add(new Intent.EnqueueFailed(unlessStored(queue, message), redeliveries));
+  }
+
+  @Override
+  public void enqueueDeadLetter(
+      Destination origin, Message message, int redeliveries, String channel, String reason) {
+    notNegative("redeliveries", redeliveries);
+    add(
+        new Intent.EnqueueDeadLetter(
+            unlessStored(origin, message), redeliveries, nonNull(channel), checkReason(reason)));
+  }
+
+  private static Intent.Enqueue unlessStored(Destination destination, Message message) {
+    return new Intent.Enqueue(nonNull(destination), nonNull(message), OnDuplicate.KEEP_STORED);
+  }
+
+  @Override
   public void enqueueAt(Destination queue, Message message, long dueAtMillis) {
     delay(queue, message, notNegative("dueAtMillis", dueAtMillis), 0);
   }
@@ -106,11 +125,11 @@ public final class BufferedTransaction implements StoreTransaction {
     add(new Intent.EnqueueDelayed(nonNull(queue), nonNull(message), atMillis, afterMillis));
   }
 
-  private static long notNegative(String name, long millis) {
-    if (millis < 0) {
-      throw new IllegalArgumentException(name + " must be 0 or more, not " + millis);
+  private static long notNegative(String name, long value) {
+    if (value < 0) {
+      throw new IllegalArgumentException(name + " must be 0 or more, not " + value);
     }
-    return millis;
+    return value;
   }
 
   @Override
@@ -190,6 +209,11 @@ public final class BufferedTransaction implements StoreTransaction {
 
   @Override
   public void deadLetter(Position position, String channel, String reason) {
+    add(new Intent.DeadLetter(nonNull(position), nonNull(channel), checkReason(reason)));
+    replaceRemoval(position);
+  }
+
+  private static String checkReason(String reason) {
     if (reason.length() > MAX_REASON_CHARACTERS) {
       throw new IllegalArgumentException(
           "A dead-letter reason must have at most "
@@ -197,8 +221,7 @@ public final class BufferedTransaction implements StoreTransaction {
               + " characters, not "
               + reason.length());
     }
-    add(new Intent.DeadLetter(nonNull(position), nonNull(channel), nonNull(reason)));
-    replaceRemoval(position);
+    return reason;
   }
 
   @Override
