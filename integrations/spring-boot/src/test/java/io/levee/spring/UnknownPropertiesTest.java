@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
@@ -107,12 +109,42 @@ final class UnknownPropertiesTest {
         "LEVEE_CLIENT_HOST",
         "LEVEE_VERSION",
         "LEVEE_ARCHIVE_DIRECTORY",
-        "LEVEE_DATASOURCE_MAX_CONNECTIONS",
+        "LEVEE_LISTENER_MAX_CONNECTIONS",
         "LEVEE_REPLICATION_BIND_ADDRESS_PORT",
         "LEVEE_PORT_61616_TCP_ADDR"
       })
   void relaxedAndUnrelatedVariablesAreNotReported(String key) {
     assertThat(asVariable(key)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "levee.create-if-missing, levee.create-if-missing levee.createIfMissing levee.create_if_missing"
+        + " LEVEE.CREATE-IF-MISSING levee.createifmissing levee.create.if.missing levee_create-if-missing"
+        + " LEVEE_CREATE_IF_MISSING LEVEE_CREATEIFMISSING LEVEE_CREATE_IFMISSING levee_createifmissing"
+        + " levee_create_if_missing LEVEE__CREATEIFMISSING levee.create-if-missing[0]",
+    "levee.store-quotas[1].per-destination, levee.storeQuotas[1].perDestination"
+        + " levee.store-quotas.1.per-destination levee.store-quotas[a].per-destination"
+        + " levee.store-quotas.per-destination LEVEE_STOREQUOTAS_1_PERDESTINATION"
+        + " LEVEE_STORE_QUOTAS_1_PER_DESTINATION",
+    "levee.broker.connectors[12], levee.broker.connectors[12] levee.broker.connectors.12"
+        + " LEVEE_BROKER_CONNECTORS_12 LEVEE_BROKER_CONNECTORS_12_ levee.broker.connectors12"
+  })
+  void aSpellingIsAcceptedOnlyIfSpringBootBindsIt(String name, String spellings) {
+    for (String key : spellings.split(" ")) {
+      Map<String, Object> entry = Map.of(key, "1");
+      for (PropertySource<?> source :
+          List.of(
+              new MapPropertySource("a file", entry),
+              new SystemEnvironmentPropertySource("systemEnvironment", entry))) {
+        boolean bound =
+            new Binder(ConfigurationPropertySource.from(source)).bind(name, String.class).isBound();
+        // Outside a file's "levee." only near misses are reported, and an indexed name is none.
+        if (bound || key.startsWith("levee.") || !name.contains("[")) {
+          assertThat(reports(source).isEmpty()).as("%s in %s", key, source).isEqualTo(bound);
+        }
+      }
+    }
   }
 
   @Test

@@ -1,4 +1,4 @@
-package io.levee.spring;
+package io.levee.store;
 
 import java.util.Comparator;
 import java.util.List;
