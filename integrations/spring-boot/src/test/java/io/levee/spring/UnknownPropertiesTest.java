@@ -131,7 +131,7 @@ final class UnknownPropertiesTest {
         + " LEVEE_BROKER_CONNECTORS_12 LEVEE_BROKER_CONNECTORS_12_ levee.broker.connectors12"
   })
   void aSpellingIsAcceptedOnlyIfSpringBootBindsIt(String name, String spellings) {
-    for (String key : spellings.split(" ")) {
+    for (String key : spellings.split(" ", -1)) {
       Map<String, Object> entry = Map.of(key, "1");
       for (PropertySource<?> source :
           List.of(
