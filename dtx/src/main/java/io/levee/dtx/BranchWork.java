@@ -60,6 +60,11 @@ record BranchWork(StoreTransaction work) implements StoreTransaction {
   }
 
   @Override
+  public synchronized void remove(Destination queue, MessageIdentity identity) {
+    work.remove(queue, identity);
+  }
+
+  @Override
   public synchronized void cancelJob(Destination queue, DelayedJob.Key job) {
     work.cancelJob(queue, job);
   }

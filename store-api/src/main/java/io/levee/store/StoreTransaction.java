@@ -135,6 +135,15 @@ public interface StoreTransaction {
   }
 
   /**
+   * Like {@link #cancelDelayed}, but also removes the job if it is already in the queue, as {@link
+   * #acknowledge(Position)} does.
+   */
+  @Internal
+  default void remove(Destination queue, MessageIdentity identity) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no remove()");
+  }
+
+  /**
    * Removes a delayed job that {@link Delays} has listed. Either the outcome is {@link
    * Receipt.Status#APPLIED} and the job never runs, or it is {@link Receipt.Status#ABSENT} and
    * nothing changed, because the job had already joined the queue or was removed.

@@ -25,6 +25,7 @@ import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
 import io.levee.store.MessageStore;
 import io.levee.store.Position;
+import io.levee.store.QueueDelivery;
 import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
@@ -97,6 +98,30 @@ class QueueScheduleCheckTest {
     StoreTransaction transaction = store.begin();
     work.accept(transaction);
     transaction.commit();
+  }
+
+  @Test
+  void aJobIsRemovedByItsIdentityInEveryState() {
+    commit(tx -> tx.enqueue(QUEUE, job(3, 10)));
+    commit(tx -> tx.enqueue(QUEUE, job(4, 10)));
+    commit(tx -> tx.enqueue(QUEUE, job(5, 3000)));
+    change(
+        store -> {
+          WorkQueue queue = store.workQueue(QUEUE);
+          queue.retry(queue.receive(0).orElseThrow(), "waits");
+          QueueDelivery leased = queue.receive(0).orElseThrow();
+          StoreTransaction removal = store.begin();
+          for (int number = 1; number <= 6; number++) {
+            removal.remove(QUEUE, MessageIdentity.of("app", number));
+          }
+          removal.enqueue(QUEUE, job(5, 10));
+
+          assertThat(removal.commit().appliedCount()).isEqualTo(6); // all but the sixth removal
+          assertThat(queue.acknowledge(leased)).isFalse();
+          assertThat(store.find(QUEUE).orElseThrow().delayedCount()).isZero();
+          assertThat(queue.receive(0).orElseThrow().readBody().size()).isEqualTo(10);
+          assertThat(store.find(QUEUE).orElseThrow().messageCount()).isEqualTo(2);
+        });
   }
 
   @Test

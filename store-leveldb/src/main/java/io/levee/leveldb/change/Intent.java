@@ -149,6 +149,9 @@ public sealed interface Intent {
   /** Remove the delayed job with this identity. */
   record CancelDelayedEntry(Destination queue, MessageIdentity identity) implements Intent {}
 
+  /** Remove the message or delayed job with this identity. */
+  record RemoveIdentified(Destination queue, MessageIdentity identity) implements Intent {}
+
   /** Remove the delayed job at this place in the schedule. */
   record RemoveDelayedEntry(Destination queue, Due due) implements Intent {}
 

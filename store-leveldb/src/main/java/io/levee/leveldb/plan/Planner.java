@@ -87,6 +87,8 @@ public final class Planner {
       DeadLetterPlanner.enqueue(letter, draft);
     } else if (intent instanceof Intent.CancelDelayedEntry cancel) {
       QueueDelayPlanner.cancel(cancel, draft);
+    } else if (intent instanceof Intent.RemoveIdentified remove) {
+      QueuePlanner.remove(remove, draft);
     } else if (intent instanceof Intent.RemoveDelayedEntry remove) {
       QueueDelayPlanner.remove(remove, draft);
     } else if (intent instanceof Intent.RunDelayedEntry run) {

@@ -244,6 +244,16 @@ final class QueuePlanner {
     return moved;
   }
 
+  static void remove(Intent.RemoveIdentified intent, Draft draft) {
+    IdentityPlanner.stored(Optional.of(intent.identity()), draft.require(intent.queue()), draft)
+        .map(Original::position)
+        .ifPresentOrElse(
+            position -> acknowledge(new Intent.Acknowledge(position), draft),
+            () ->
+                QueueDelayPlanner.cancel(
+                    new Intent.CancelDelayedEntry(intent.queue(), intent.identity()), draft));
+  }
+
   /** Removes a message for all consumers and subscriptions. */
   static void remove(Position position, EntryOutline outline, boolean keepChunks, Draft draft) {
     SubscriptionPlanner.settleForAll(position, outline, draft);

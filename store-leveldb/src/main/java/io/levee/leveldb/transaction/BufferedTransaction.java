@@ -138,6 +138,11 @@ public final class BufferedTransaction implements StoreTransaction {
   }
 
   @Override
+  public void remove(Destination queue, MessageIdentity identity) {
+    add(new Intent.RemoveIdentified(nonNull(queue), nonNull(identity)));
+  }
+
+  @Override
   public void cancelJob(Destination queue, DelayedJob.Key job) {
     add(new Intent.RemoveDelayedEntry(nonNull(queue), Due.of(nonNull(job))));
   }
