@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.levee.narayana.Narayana;
 import io.levee.store.BranchId;
 import io.levee.store.topic.Settlement;
-import io.levee.system.Relay;
+import io.levee.testkit.process.Relay;
 import io.levee.testkit.process.database.SqlServer;
 import jakarta.transaction.Transaction;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.levee.narayana.Narayana;
 import io.levee.store.topic.Settlement;
-import io.levee.system.Relay;
+import io.levee.testkit.process.Relay;
 import io.levee.testkit.process.database.MariaDbServer;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -12,7 +12,7 @@ import io.levee.store.Receipt;
 import io.levee.store.StoreTransaction;
 import io.levee.store.cluster.ClusterAdmin;
 import io.levee.store.cluster.Peer;
-import io.levee.system.Relay;
+import io.levee.testkit.process.Relay;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.levee.system;
+package io.levee.testkit.process;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -7,8 +7,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** Forwards a TCP port on loopback, and loses traffic or connections on request. */
@@ -35,6 +37,7 @@ public final class Relay implements AutoCloseable {
   private final InetSocketAddress target;
   private final Set<Link> links = ConcurrentHashMap.newKeySet();
   private volatile BooleanSupplier losing = () -> false;
+  private volatile Duration latency = Duration.ZERO;
 
   /** Listens on a free port, and forwards to {@code targetPort} of 127.0.0.1. */
   public Relay(int targetPort) throws IOException {
@@ -50,6 +53,11 @@ public final class Relay implements AutoCloseable {
 
   public int port() {
     return listener.getLocalPort();
+  }
+
+  /** Holds back each reply, as a distant target would. */
+  public void delayReplies(Duration latency) {
+    this.latency = latency;
   }
 
   /** Discards what the target sends on any connection, while {@code condition} holds. */
@@ -98,6 +106,9 @@ public final class Relay implements AutoCloseable {
       InputStream in = from.getInputStream();
       byte[] buffer = new byte[8192];
       for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+        if (from == link.server) {
+          LockSupport.parkNanos(latency.toNanos());
+        }
         if (!link.hangs && !lost.getAsBoolean()) {
           to.getOutputStream().write(buffer, 0, count);
         }

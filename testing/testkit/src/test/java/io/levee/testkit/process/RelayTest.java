@@ -1,4 +1,4 @@
-package io.levee.system;
+package io.levee.testkit.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
