@@ -1,43 +1,83 @@
 package io.levee.spring.store;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.springframework.core.ResolvableType;
 import org.springframework.util.function.SingletonSupplier;
-import tools.jackson.databind.json.JsonMapper;
 
-/** Bytes, text, and JSON by Jackson 3 or 2. Jackson is loaded only for JSON. */
+/**
+ * Bytes, text, and JSON by Jackson 3 or 2. Jackson is loaded only for JSON. JSON is read back
+ * before it is accepted, because only the mapper knows what it can read.
+ */
 final class DefaultPayloadConverter implements PayloadConverter {
 
-  private static final String JACKSON_3 = "tools.jackson.databind.json.JsonMapper";
-  private static final String JACKSON_2 = "com.fasterxml.jackson.databind.ObjectMapper";
+  private record Mapper(Json json, PayloadClasses classes) {}
 
-  private final Supplier<Optional<PayloadConverter>> json;
+  private final Supplier<Optional<Mapper>> mapper;
 
   DefaultPayloadConverter(OptionalTypes types) {
-    json =
+    mapper =
         SingletonSupplier.of(
-            () ->
-                types
-                    .bean(JACKSON_3)
-                    .map(mapper -> Jackson3.of(mapper))
-                    .or(() -> types.bean(JACKSON_2).map(mapper -> Jackson2.of(mapper)))
-                    .or(() -> types.find(JACKSON_3).map(present -> Jackson3.withDefaults()))
-                    .or(() -> types.find(JACKSON_2).map(present -> Jackson2.withDefaults())));
+            () -> Json.find(types).map(json -> new Mapper(json, new PayloadClasses(json))));
   }
 
   @Override
   public byte[] write(Object payload) throws IOException {
+    return payload instanceof byte[] || payload instanceof String
+        ? write(payload, payload.getClass())
+        : write(payload, mapper(payload.getClass()).classes().typeOf(payload));
+  }
+
+  @Override
+  public byte[] write(Object payload, Type declared) throws IOException {
     if (payload instanceof byte[] bytes) {
       return bytes;
     }
-    return payload instanceof String text
-        ? text.getBytes(StandardCharsets.UTF_8)
-        : json(payload.getClass()).write(payload);
+    if (payload instanceof String text) {
+      return text.getBytes(StandardCharsets.UTF_8);
+    }
+    Mapper mapper = mapper(payload.getClass());
+    UnfitPayloadException refusal;
+    try {
+      return checked(mapper.json().write(payload, Object.class), payload, declared);
+    } catch (UnfitPayloadException e) {
+      refusal = e;
+    }
+    // Jackson writes the type names of elements only if it is told their type.
+    for (Type type : List.of(declared, mapper.classes().typeOf(payload))) {
+      try {
+        return checked(mapper.json().write(payload, type), payload, declared);
+      } catch (UnfitPayloadException e) {
+        refusal = e;
+      } catch (IOException | RuntimeException notOfThatType) {
+        refusal.addSuppressed(notOfThatType);
+      }
+    }
+    throw refusal;
+  }
+
+  private byte[] checked(byte[] body, Object payload, Type declared) throws IOException {
+    Object arrived;
+    try {
+      arrived = readerFor(declared).read(body);
+    } catch (IOException | RuntimeException e) {
+      throw new UnfitPayloadException(
+          ("A listener cannot read it as %s. Send that type, give each class a constructor that"
+                  + " Jackson can call, and annotate an abstract type with @JsonTypeInfo and"
+                  + " @JsonSubTypes. Jackson says: %s")
+              .formatted(ResolvableType.forType(declared), e.getMessage()),
+          e);
+    }
+    Optional<String> change = mapper(declared).classes().change(payload, body, arrived, declared);
+    if (change.isPresent()) {
+      throw new UnfitPayloadException(change.get(), null);
+    }
+    return body;
   }
 
   @Override
@@ -48,11 +88,12 @@ final class DefaultPayloadConverter implements PayloadConverter {
     if (type.equals(String.class)) {
       return body -> StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
     }
-    return json(type).readerFor(type);
+    return mapper(type).json().readerFor(type);
   }
 
-  private PayloadConverter json(Type type) {
-    return json.get()
+  private Mapper mapper(Type type) {
+    return mapper
+        .get()
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
@@ -60,49 +101,11 @@ final class DefaultPayloadConverter implements PayloadConverter {
                         .formatted(type.getTypeName())));
   }
 
-  private record Jackson3(JsonMapper mapper) implements PayloadConverter {
-    static PayloadConverter of(Object mapper) {
-      return new Jackson3((JsonMapper) mapper);
-    }
+  private static final class UnfitPayloadException extends IOException {
+    private static final long serialVersionUID = 1;
 
-    static PayloadConverter withDefaults() {
-      return of(JsonMapper.builder().findAndAddModules().build());
-    }
-
-    @Override
-    public byte[] write(Object payload) {
-      return mapper.writeValueAsBytes(payload);
-    }
-
-    @Override
-    public Reader readerFor(Type type) {
-      return mapper
-              .readerFor(mapper.constructType(type))
-              .with(tools.jackson.databind.DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          ::readValue;
-    }
-  }
-
-  private record Jackson2(ObjectMapper mapper) implements PayloadConverter {
-    static PayloadConverter of(Object mapper) {
-      return new Jackson2((ObjectMapper) mapper);
-    }
-
-    static PayloadConverter withDefaults() {
-      return of(new ObjectMapper().findAndRegisterModules());
-    }
-
-    @Override
-    public byte[] write(Object payload) throws IOException {
-      return mapper.writeValueAsBytes(payload);
-    }
-
-    @Override
-    public Reader readerFor(Type type) {
-      return mapper
-              .readerFor(mapper.constructType(type))
-              .with(com.fasterxml.jackson.databind.DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          ::readValue;
+    UnfitPayloadException(String message, Exception cause) {
+      super(message, cause);
     }
   }
 }

@@ -5,8 +5,9 @@ import java.lang.reflect.Type;
 
 /**
  * Converts between payloads and message bodies. By default a {@code byte[]} is stored as it is, a
- * {@code String} as UTF-8, and anything else as JSON by the application's Jackson mapper. Declare a
- * thread-safe bean of this type for another format.
+ * {@code String} as UTF-8, and anything else as JSON by the application's Jackson mapper. JSON that
+ * would not arrive as it was sent is refused. Declare a thread-safe bean of this type for another
+ * format.
  */
 public interface PayloadConverter {
 
