@@ -4,6 +4,7 @@ import io.levee.activemq.access.AdapterLog;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.engine.directory.Mount;
 import io.levee.leveldb.engine.directory.PrivateFiles;
 import io.levee.leveldb.engine.directory.StoreDirectory;
@@ -94,9 +95,15 @@ public final class StoreOpening {
 
   /**
    * Refuses a directory that is itself a store, where the broker would start with a new, empty one.
-   * A broker that has its store there already keeps it.
+   * A broker that has its store there already keeps it. Also refuses a Spring service's directory,
+   * whose messages a broker cannot read.
    */
   public static void requireNotAStore(Path storeDirectory) throws IOException {
+    if (BrokerLayout.isServicesStore(storeDirectory) && StoreDirectory.hasIndex(storeDirectory)) {
+      throw new IOException(
+          "%s holds the jobs of a Spring service. Give the broker another directory."
+              .formatted(storeDirectory.getParent()));
+    }
     if (StoreDirectory.hasIndex(storeDirectory.getParent()) && !Files.exists(storeDirectory)) {
       throw new IOException(
           ("%s is itself a store, but a broker keeps its store in the subdirectory 'store'. Set"

@@ -84,6 +84,24 @@ final class StartFaultsTest extends FaultCase {
   }
 
   @Test
+  void aSpringServicesDirectoryIsRefusedAndLeftAsItIs(@TempDir Path service) throws Exception {
+    LevelDbMessageStore.open(service.resolve("store"), EMBEDDED).close();
+    Path right = adapterDirectory();
+    moveTo(service);
+
+    for (String name : List.of("service", "node-id")) {
+      Path marker = Files.createFile(service.resolve(name));
+      assertThat(refusal()).hasStackTraceContaining("holds the jobs of a Spring service");
+      assertThat(service.toFile().list()).containsExactlyInAnyOrder("store", name);
+      Files.delete(marker);
+    }
+
+    moveTo(right);
+    sendBefore();
+    assertNothingIsLost();
+  }
+
+  @Test
   void aBackupAsTheAdaptersDirectoryIsRefusedAndLeftAsItIs(@TempDir Path other) throws Exception {
     sendBefore();
     Path backup = other.resolve("backup");

@@ -74,7 +74,25 @@ final class ServiceDirectory implements AutoCloseable {
         .anyMatch(source -> source != null && source.containsProperty("levee.directory"));
   }
 
+  Path path() {
+    return path;
+  }
+
   LevelDbMessageStore openStore(StoreOptions options) throws IOException {
+    LevelDbMessageStore store = open(options);
+    Path marker = path.resolve(BrokerLayout.SERVICE_FILE);
+    try {
+      if (!Files.exists(marker)) {
+        PrivateFiles.createFile(marker);
+      }
+      return store;
+    } catch (IOException e) {
+      store.close();
+      throw e;
+    }
+  }
+
+  private LevelDbMessageStore open(StoreOptions options) throws IOException {
     if (options.createIfMissing().orElse(true)) {
       PrivateFiles.createDirectories(path);
     }
@@ -103,11 +121,11 @@ final class ServiceDirectory implements AutoCloseable {
    * lock.
    */
   String nodeId() throws IOException {
-    Path file = path.resolve(BrokerLayout.SERVICE_FILE);
+    Path file = path.resolve(BrokerLayout.XA_NODE_FILE);
     if (!Files.exists(file) && !Files.exists(transactionLog())) {
       byte[] random = new byte[NODE_ID_BYTES];
       new SecureRandom().nextBytes(random);
-      Path draft = Files.createDirectories(path).resolve(BrokerLayout.SERVICE_FILE + ".new");
+      Path draft = Files.createDirectories(path).resolve(BrokerLayout.XA_NODE_FILE + ".new");
       Files.writeString(draft, HexFormat.of().formatHex(random) + "\n");
       DurableFiles.sync(draft);
       Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);

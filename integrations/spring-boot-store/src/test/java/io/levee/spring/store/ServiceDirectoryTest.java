@@ -73,7 +73,6 @@ final class ServiceDirectoryTest {
   void aBackupIsNotTakenForABrokers() throws IOException {
     Path service = path.resolve("service");
     at(service).openStore(StoreOptions.DEFAULT).close();
-    at(service).nodeId();
 
     assertThat(BrokerLayout.brokerOf(service)).isEmpty();
   }

@@ -25,7 +25,10 @@ public final class BrokerLayout {
   public static final String NODE_FILE = "replica.properties";
 
   /** The file that identifies a Spring service, which has this layout but no broker. */
-  public static final String SERVICE_FILE = "node-id";
+  public static final String SERVICE_FILE = "service";
+
+  /** The file that identifies a Spring service of 1.2, which it keeps until its upgrade. */
+  public static final String XA_NODE_FILE = "node-id";
 
   /**
    * The file that keeps brokers from a store that was rolled back. It holds the KahaDB directory.
@@ -58,7 +61,9 @@ public final class BrokerLayout {
 
   /** Whether {@code store} is in the directory of a Spring service. */
   public static boolean isServicesStore(Path store) {
-    return Files.exists(store.toAbsolutePath().normalize().resolveSibling(SERVICE_FILE))
+    Path path = store.toAbsolutePath().normalize();
+    return (Files.isRegularFile(path.resolveSibling(SERVICE_FILE))
+            || Files.exists(path.resolveSibling(XA_NODE_FILE)))
         && !isBrokersStore(store);
   }
 
