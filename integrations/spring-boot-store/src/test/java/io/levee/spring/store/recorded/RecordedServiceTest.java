@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
-import io.levee.narayana.Narayana;
 import io.levee.spring.store.QueueListener;
 import io.levee.store.DeadLetter;
 import io.levee.store.Destination;
@@ -50,11 +49,7 @@ final class RecordedServiceTest {
     }
 
     public static void main(String[] args) throws InterruptedException {
-      try (var context =
-          ServiceRecorder.start(
-              Service.class,
-              "spring.datasource.url=" + ServiceRecorder.URL,
-              "spring.datasource.username=shop")) {
+      try (var context = ServiceRecorder.start(Service.class)) {
         MessageStore store = context.getBean(MessageStore.class);
         ServiceRecorder.await(() -> store.dtx().list(0, 1).items().isEmpty());
         ServiceRecorder.await(
@@ -63,8 +58,6 @@ final class RecordedServiceTest {
                         .mapToLong(each -> each.messageCount() + each.delayedCount())
                         .sum()
                     == 2); // the dead job, and the one that is due far away
-        Narayana narayana = context.getBean(Narayana.class);
-        ServiceRecorder.await(() -> narayana.recoveryStatus().pendingBranches() == 0);
       }
     }
 
