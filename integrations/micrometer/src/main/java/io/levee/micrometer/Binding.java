@@ -10,6 +10,8 @@ import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.BaseUnits;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -28,6 +30,7 @@ final class Binding<T> {
   private final MeterRegistry registry;
   private final Supplier<Optional<T>> source;
   private final Tags common;
+  private final List<Meter.Id> ids = new ArrayList<>();
   private volatile Optional<T> lastKnown = Optional.empty();
   private String description = "";
 
@@ -49,8 +52,15 @@ final class Binding<T> {
    */
   private Tags ofNew(String name, Tags own) {
     Tags tags = common.and(own);
-    registry.removeByPreFilterId(new Meter.Id(PREFIX + name, tags, null, null, Meter.Type.OTHER));
+    Meter.Id id = new Meter.Id(PREFIX + name, tags, null, null, Meter.Type.OTHER);
+    registry.removeByPreFilterId(id);
+    ids.add(id);
     return tags;
+  }
+
+  /** Removes the meters that this binding has registered. */
+  void unbind() {
+    ids.forEach(registry::removeByPreFilterId);
   }
 
   Binding<T> gauge(String name, ToDoubleFunction<T> value, String... tags) {

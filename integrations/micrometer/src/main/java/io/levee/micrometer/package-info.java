@@ -1,6 +1,7 @@
 /**
- * Micrometer meters for a store, {@link io.levee.micrometer.StoreMeters}, and for a node of a
- * replicated store, {@link io.levee.micrometer.ReplicaMeters}. A broker also has {@link
+ * Micrometer meters for a store, {@link io.levee.micrometer.StoreMeters}, for its queues, {@link
+ * io.levee.micrometer.QueueMeters}, and for a node of a replicated store, {@link
+ * io.levee.micrometer.ReplicaMeters}. A broker also has {@link
  * io.levee.micrometer.FlowControlMeters}, {@link io.levee.micrometer.QuotaMeters} and {@link
  * io.levee.micrometer.ArchiveMeters}. This example binds an open {@code store} to a registry:
  *

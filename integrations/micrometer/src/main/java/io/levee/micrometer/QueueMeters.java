@@ -1,0 +1,160 @@
+package io.levee.micrometer;
+
+import io.levee.store.DelayedJob;
+import io.levee.store.Destination;
+import io.levee.store.DestinationInfo;
+import io.levee.store.MessageStore;
+import io.levee.store.PageRequest;
+import io.levee.store.PlainText;
+import io.levee.store.StoreException;
+import io.levee.store.StoredMessage;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleBiFunction;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+
+/**
+ * Publishes the depth, delayed jobs, oldest job and dead letters of each queue of an embedded
+ * store, as gauges named {@code levee.queue.…} with the tag {@code queue}.
+ *
+ * <p>Once a second, a daemon thread adds and removes the gauges of queues that have come or gone,
+ * and counts new dead letters. {@link #close} ends it. Reading a gauge costs the same for any
+ * backlog. It is {@code NaN} while the store cannot be read.
+ */
+public final class QueueMeters implements MeterBinder, AutoCloseable {
+
+  private final Supplier<Optional<MessageStore>> source;
+  private final Tags tags;
+  private final DeadLetterCounts deadLetters = new DeadLetterCounts();
+  private final Map<MeterRegistry, Map<Destination, Binding<?>>> bound = new HashMap<>();
+  private final CountDownLatch closed = new CountDownLatch(1);
+
+  /** Creates the meters of {@code store}, without additional tags. */
+  public QueueMeters(MessageStore store) {
+    this(() -> Optional.of(store), Tags.empty());
+  }
+
+  /**
+   * Creates the meters of a store that opens later.
+   *
+   * @param source supplies the store, or empty while none is open
+   * @param tags distinguish this store from others in the same registry
+   */
+  public QueueMeters(Supplier<Optional<MessageStore>> source, Iterable<Tag> tags) {
+    this.source = source;
+    this.tags = Tags.of(tags);
+  }
+
+  @Override
+  public synchronized void bindTo(MeterRegistry registry) {
+    if (bound.isEmpty()) {
+      Thread thread = new Thread(this::refreshUntilClosed, "levee-queue-meters");
+      thread.setDaemon(true);
+      thread.start();
+    }
+    bound.putIfAbsent(registry, new HashMap<>());
+    refresh();
+  }
+
+  private void refreshUntilClosed() {
+    try {
+      while (!closed.await(1, TimeUnit.SECONDS)) {
+        refresh();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  synchronized void refresh() {
+    try {
+      source.get().ifPresent(this::refresh);
+    } catch (StoreException e) {
+      // The store is closed or has failed, which it reports itself.
+    }
+  }
+
+  private void refresh(MessageStore store) {
+    List<DestinationInfo> all = store.destinations();
+    deadLetters.update(store, all);
+    Set<Destination> queues =
+        all.stream()
+            .map(DestinationInfo::destination)
+            .filter(destination -> destination.kind() == Destination.Kind.QUEUE)
+            .collect(Collectors.toSet());
+    bound.forEach(
+        (registry, bindings) -> {
+          for (Destination queue : List.copyOf(bindings.keySet())) {
+            if (!queues.contains(queue)) {
+              bindings.remove(queue).unbind();
+            }
+          }
+          queues.forEach(queue -> bindings.computeIfAbsent(queue, any -> bind(registry, queue)));
+        });
+  }
+
+  private Binding<?> bind(MeterRegistry registry, Destination queue) {
+    Binding<MessageStore> levee =
+        new Binding<>(registry, source, tags.and("queue", PlainText.of(queue.name())));
+    levee
+        .about("Jobs that wait, run, or wait for a retry")
+        .gauge("queue.depth", reading(queue, (store, info) -> info.messageCount()));
+    levee
+        .about("Delayed jobs that have not joined the queue")
+        .gauge("queue.delayed", reading(queue, (store, info) -> info.delayedCount()));
+    levee
+        .about("Dead letters that came from the queue, in all channels")
+        .gauge("queue.dead.letters", reading(queue, (store, info) -> deadLetters.from(queue)));
+    levee
+        .about("Time since the oldest job became due; 0 without one")
+        .nanos("queue.oldest.age", reading(queue, QueueMeters::oldestAgeNanos));
+    return levee;
+  }
+
+  private static ToDoubleFunction<MessageStore> reading(
+      Destination queue, ToDoubleBiFunction<MessageStore, DestinationInfo> value) {
+    return store -> {
+      try {
+        return store.find(queue).map(info -> value.applyAsDouble(store, info)).orElse(Double.NaN);
+      } catch (StoreException e) {
+        return Double.NaN;
+      }
+    };
+  }
+
+  private static double oldestAgeNanos(MessageStore store, DestinationInfo info) {
+    long now = System.currentTimeMillis();
+    long oldest = now;
+    for (int lane = 0; info.messageCount() > 0 && lane < info.options().lanes(); lane++) {
+      PageRequest head = PageRequest.first(1).inLane(lane);
+      for (StoredMessage first : store.browse(info.destination(), head).items()) {
+        oldest = Math.min(oldest, first.storedAtMillis());
+      }
+    }
+    if (info.delayedCount() > 0) { // a due job may stay there while the queue has no consumer
+      for (DelayedJob first : store.delays().jobs(info.destination(), 1).items()) {
+        oldest = Math.min(oldest, Math.max(first.key().dueAtMillis(), first.storedAtMillis()));
+      }
+    }
+    return (double) TimeUnit.MILLISECONDS.toNanos(now - oldest);
+  }
+
+  /** Ends the thread and removes the gauges. */
+  @Override
+  public synchronized void close() {
+    closed.countDown();
+    bound.values().forEach(bindings -> bindings.values().forEach(Binding::unbind));
+    bound.clear();
+  }
+}
