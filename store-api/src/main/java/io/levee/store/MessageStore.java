@@ -52,6 +52,18 @@ public interface MessageStore extends AutoCloseable {
   }
 
   /**
+   * Gives a queue of one lane the {@link PriorityLanes}, also while it is in use. Declaring it as
+   * before still succeeds. A queue with several lanes does not change. The change is as durable as
+   * the first message in one of the new lanes.
+   *
+   * @throws StoreException {@code UNKNOWN_DESTINATION}, {@code WRONG_KIND} if it is not a queue
+   */
+  @Internal
+  default void addPriorityLanes(Destination queue) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no priority lanes");
+  }
+
+  /**
    * Removes a destination with its messages, subscriptions and retained value, durably and
    * immediately. Disk space is reclaimed in the background. Dead letters that came from it are
    * kept.

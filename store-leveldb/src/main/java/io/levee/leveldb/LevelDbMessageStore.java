@@ -135,6 +135,12 @@ public final class LevelDbMessageStore implements MessageStore {
   }
 
   @Override
+  @Internal
+  public void addPriorityLanes(Destination queue) {
+    parts.destinations.addPriorityLanes(queue);
+  }
+
+  @Override
   public boolean remove(Destination destination) {
     return parts.destinations.remove(destination);
   }

@@ -22,6 +22,7 @@ import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
 import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
+import io.levee.store.PriorityLanes;
 import io.levee.store.QueueDelivery;
 import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
@@ -102,6 +103,30 @@ final class DelayedJobsTest {
     succeed("import", file, copy);
     assertThat(renumbered(records(copy))).isEqualTo(renumbered(records(source())));
     return copy;
+  }
+
+  @Test
+  void priorityLanesAreAddedToTheQueueThatTakesTheirJobs() throws IOException {
+    Path other = root.resolve("other");
+    try (MessageStore store = open(source());
+        MessageStore target = open(other)) {
+      target.declare(WORK);
+      BranchStore.put(target, WORK, message("there"));
+      store.declare(WORK);
+      store.addPriorityLanes(WORK);
+      BranchStore.put(store, WORK, message("low").inLane(PriorityLanes.LOW));
+      commit(store, tx -> tx.enqueueAfter(WORK, message("high").inLane(PriorityLanes.HIGH), 1));
+    }
+    Path file = root.resolve("all.jsonl");
+    succeed("export", source(), file);
+    succeed("import", file, other);
+
+    try (MessageStore store = open(other)) {
+      store.declare(WORK);
+      assertThat(receiveAt(store, start + 2 * DAY))
+          .extracting(Bytes::toUtf8)
+          .containsExactly("high", "there", "low");
+    }
   }
 
   private List<Bytes> receiveAt(MessageStore store, long millis) {

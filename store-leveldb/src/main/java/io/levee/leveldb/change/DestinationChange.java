@@ -38,6 +38,25 @@ public sealed interface DestinationChange extends Change {
   }
 
   /**
+   * A queue got more lanes, which are empty.
+   *
+   * @param queue its kind and name
+   * @param record its number and new options
+   */
+  record LanesAdded(Destination queue, DestinationRecord record) implements DestinationChange {
+
+    @Override
+    public void writeTo(WriteSet out) {
+      new DestinationDeclared(queue, record).writeTo(out);
+    }
+
+    @Override
+    public void applyTo(Image image) {
+      image.change(record.id()).widen(record.options());
+    }
+  }
+
+  /**
    * A destination was purged by raising its low watermarks. The messages are erased later.
    *
    * @param destinationId the destination

@@ -13,8 +13,9 @@ public final class DestinationImage {
 
   private final Destination destination;
   private final int id;
-  private final DestinationOptions options;
+  private final long createdAtMillis;
   private final List<LaneImage> lanes = new ArrayList<>();
+  private DestinationOptions options;
   private boolean removed;
   private boolean retained;
   private long lastSequence;
@@ -28,15 +29,14 @@ public final class DestinationImage {
   DestinationImage(Destination destination, DestinationRecord record) {
     this.destination = destination;
     this.id = record.id();
-    this.options = record.options();
-    for (int lane = 0; lane < options.lanes(); lane++) {
-      lanes.add(new LaneImage());
-    }
+    this.createdAtMillis = record.createdAtMillis();
+    widen(record.options());
   }
 
   DestinationImage(Destination destination, DestinationRecord record, CountersRecord counters) {
     this.destination = destination;
     this.id = record.id();
+    this.createdAtMillis = record.createdAtMillis();
     this.options = record.options();
     counters.lanes().forEach(lane -> lanes.add(new LaneImage(lane)));
     removed = counters.removed();
@@ -62,6 +62,18 @@ public final class DestinationImage {
   /** How it was declared. */
   public DestinationOptions options() {
     return options;
+  }
+
+  public long createdAtMillis() {
+    return createdAtMillis;
+  }
+
+  /** Takes the options, and adds the lanes that it lacks for them. */
+  void widen(DestinationOptions wider) {
+    options = wider;
+    while (lanes.size() < wider.lanes()) {
+      lanes.add(new LaneImage());
+    }
   }
 
   /** Whether its messages are indexed by expiry time. */

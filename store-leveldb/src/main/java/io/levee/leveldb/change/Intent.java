@@ -74,6 +74,9 @@ public sealed interface Intent {
     }
   }
 
+  /** Give a queue of one lane the priority lanes. */
+  record AddPriorityLanes(Destination queue) implements Intent {}
+
   /** Remove a destination. */
   record Remove(Destination destination) implements Intent {}
 

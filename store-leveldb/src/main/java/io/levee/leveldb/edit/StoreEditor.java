@@ -11,6 +11,7 @@ import io.levee.store.DestinationOptions;
 import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
 import io.levee.store.Position;
+import io.levee.store.PriorityLanes;
 import io.levee.store.Receipt;
 import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
@@ -197,13 +198,14 @@ public final class StoreEditor implements Editor {
 
   private void declare(Destination target, Destination source) {
     if (store.find(target).isEmpty()) {
+      Optional<DestinationInfo> model =
+          store.find(source).filter(any -> !isChannel(target) && !isChannel(source));
       store.declare(
           target,
-          store
-              .find(source)
-              .filter(any -> !isChannel(target) && !isChannel(source))
-              .map(DestinationInfo::options)
-              .orElse(DestinationOptions.DEFAULT));
+          model.map(it -> PriorityLanes.declared(store, it)).orElse(DestinationOptions.DEFAULT));
+      if (model.filter(it -> PriorityLanes.wereAdded(store, it)).isPresent()) {
+        store.addPriorityLanes(target);
+      }
     }
   }
 

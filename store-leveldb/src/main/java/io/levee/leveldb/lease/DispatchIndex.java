@@ -8,6 +8,7 @@ import io.levee.store.Page;
 import io.levee.store.PageRequest;
 import io.levee.store.Position;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -51,15 +52,28 @@ final class DispatchIndex {
       Comparator.<Slot>comparingLong(slot -> slot.deadline.atMillis()).thenComparing(BY_POSITION);
 
   private final MessageReader messages;
+  private final int[] lanes; // in the order of service
   private final long[] scannedThrough;
   private final NavigableMap<Position, Slot> slots = new TreeMap<>();
-  private final NavigableSet<Slot> ready = new TreeSet<>(BY_POSITION);
+  private final NavigableSet<Slot> ready;
   private final NavigableSet<Slot> byStoreClock = new TreeSet<>(BY_DEADLINE);
   private final NavigableSet<Slot> byMonotonicClock = new TreeSet<>(BY_DEADLINE);
 
-  DispatchIndex(MessageReader messages, int lanes) {
+  /** {@code lanes} are all that the queue has or can get, in the order in which they are served. */
+  DispatchIndex(MessageReader messages, int[] lanes) {
     this.messages = messages;
-    this.scannedThrough = new long[lanes];
+    this.lanes = lanes;
+    this.scannedThrough = new long[lanes.length];
+    int[] ranks = new int[lanes.length];
+    for (int rank = 0; rank < lanes.length; rank++) {
+      ranks[lanes[rank]] = rank;
+    }
+    this.ready =
+        new TreeSet<>(
+            (a, b) ->
+                a.position.lane() == b.position.lane()
+                    ? Long.compare(a.position.sequence(), b.position.sequence())
+                    : ranks[a.position.lane()] - ranks[b.position.lane()]);
   }
 
   /**
@@ -74,7 +88,7 @@ final class DispatchIndex {
       ready.add(byMonotonicClock.pollFirst());
     }
     int pages = 0;
-    for (int lane = 0; lane < scannedThrough.length; lane++) {
+    for (int lane : lanes) {
       while (!isReady(lane) && hasUnscanned(queue, lane)) {
         if (++pages > MAX_PAGES_PER_CALL) {
           return null;
@@ -93,8 +107,10 @@ final class DispatchIndex {
   }
 
   private boolean hasUnscanned(DestinationView queue, int lane) {
-    CountersRecord.Lane counters = queue.counters().lanes().get(lane);
-    return counters.count() > 0 && counters.tail() > scannedThrough[lane];
+    List<CountersRecord.Lane> all = queue.counters().lanes();
+    return lane < all.size()
+        && all.get(lane).count() > 0
+        && all.get(lane).tail() > scannedThrough[lane];
   }
 
   /** A page skips what a branch holds. {@link #rescan} adds it if the branch rolls back. */
@@ -199,7 +215,7 @@ final class DispatchIndex {
 
   /** Removes the slots below the low watermarks, where a purge leaves messages to be erased. */
   void trim(DestinationView queue) {
-    for (int lane = 0; lane < scannedThrough.length; lane++) {
+    for (int lane = 0; lane < queue.counters().lanes().size(); lane++) {
       long low = queue.counters().lanes().get(lane).low();
       Position head = new Position(queue.id(), lane, 1);
       Map.Entry<Position, Slot> first = slots.ceilingEntry(head);

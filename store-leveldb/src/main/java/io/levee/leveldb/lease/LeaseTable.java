@@ -11,6 +11,7 @@ import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import io.levee.store.DestinationOptions;
 import io.levee.store.Position;
+import io.levee.store.PriorityLanes;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.StoredMessage;
@@ -24,6 +25,7 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * The leases and blocked receivers of one queue, in memory. Thread-safe.
@@ -68,8 +70,19 @@ final class LeaseTable {
     this.visible = visible;
     this.clock = clock;
     this.timing = timing;
-    this.index = new DispatchIndex(messages, queue.options().lanes());
-    this.endedRuns = new AtomicIntegerArray(queue.options().lanes());
+    int[] lanes = orderOfLanes(queue, visible);
+    this.index = new DispatchIndex(messages, lanes);
+    this.endedRuns = new AtomicIntegerArray(lanes.length);
+  }
+
+  /** A queue of one lane may get the priority lanes at any time, so their order is fixed now. */
+  private static int[] orderOfLanes(DestinationView queue, Visible visible) {
+    int count = queue.options().lanes();
+    boolean marked =
+        visible.collections().find(PriorityLanes.marker(queue.destination())).isPresent();
+    return count == 1 || (count == PriorityLanes.COUNT && marked)
+        ? new int[] {PriorityLanes.HIGH, 0, PriorityLanes.LOW}
+        : IntStream.range(0, count).toArray();
   }
 
   // For receivers.

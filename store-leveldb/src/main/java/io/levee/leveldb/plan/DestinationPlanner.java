@@ -1,18 +1,23 @@
 package io.levee.leveldb.plan;
 
 import io.levee.leveldb.change.BranchTable;
+import io.levee.leveldb.change.CollectionChange.CollectionDeclared;
+import io.levee.leveldb.change.CollectionChange.CollectionRemoved;
 import io.levee.leveldb.change.DestinationChange.DestinationDeclared;
 import io.levee.leveldb.change.DestinationChange.DestinationPurged;
 import io.levee.leveldb.change.DestinationChange.DestinationRemoved;
+import io.levee.leveldb.change.DestinationChange.LanesAdded;
 import io.levee.leveldb.change.DestinationImage;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.change.SubscriptionChange.SubscriptionRemoved;
+import io.levee.leveldb.key.CollectionRecord;
 import io.levee.leveldb.key.DestinationRecord;
 import io.levee.leveldb.plan.draft.Draft;
 import io.levee.leveldb.plan.draft.Limits;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.DestinationOptions;
+import io.levee.store.PriorityLanes;
 import io.levee.store.Receipt.Status;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
@@ -27,7 +32,7 @@ final class DestinationPlanner {
     Destination destination = intent.destination();
     Optional<DestinationImage> existing = draft.image().destination(destination);
     if (existing.isPresent()) {
-      requireSame(existing.get(), intent.options());
+      requireSame(existing.get(), intent.options(), draft);
       draft.outcome(Status.ABSENT, null);
       return;
     }
@@ -38,8 +43,11 @@ final class DestinationPlanner {
     draft.outcome(Status.APPLIED, null);
   }
 
-  private static void requireSame(DestinationImage existing, DestinationOptions options) {
-    if (!existing.options().equals(options)) {
+  private static void requireSame(
+      DestinationImage existing, DestinationOptions options, Draft draft) {
+    boolean asBeforePriorities =
+        marker(existing, draft).isPresent() && existing.options().withLanes(1).equals(options);
+    if (!existing.options().equals(options) && !asBeforePriorities) {
       throw new StoreException(
           Code.OPTIONS_DIFFER,
           ("Cannot declare %s with %s: it already exists with %s. Use the same options,"
@@ -64,6 +72,31 @@ final class DestinationPlanner {
     limits.checkLength("destination name", Bytes.utf8(name));
   }
 
+  /** The messages of lane 0 stay as they are: an entry without a link covers only itself. */
+  static void addPriorityLanes(Intent.AddPriorityLanes intent, Draft draft) {
+    DestinationImage queue = draft.require(intent.queue());
+    if (queue.laneCount() > 1) {
+      draft.outcome(Status.ABSENT, null);
+      return;
+    }
+    DestinationOptions options = queue.options().withLanes(PriorityLanes.COUNT);
+    check(intent.queue(), options, draft.limits());
+    draft.add(
+        new LanesAdded(
+            intent.queue(), new DestinationRecord(queue.id(), options, queue.createdAtMillis())));
+    if (marker(queue, draft).isEmpty()) {
+      draft.add(
+          new CollectionDeclared(
+              draft.image().collections().nextId(),
+              CollectionRecord.empty(PriorityLanes.marker(intent.queue()), draft.nowMillis())));
+    }
+    draft.outcome(Status.APPLIED, null);
+  }
+
+  private static Optional<Integer> marker(DestinationImage queue, Draft draft) {
+    return draft.image().collections().find(PriorityLanes.marker(queue.destination()));
+  }
+
   static void remove(Intent.Remove intent, Draft draft) {
     Optional<DestinationImage> existing = draft.image().destination(intent.destination());
     if (existing.isEmpty()) {
@@ -76,6 +109,7 @@ final class DestinationPlanner {
         .image()
         .subscriptions(existing.get().id())
         .forEach(subscription -> draft.add(new SubscriptionRemoved(subscription)));
+    marker(existing.get(), draft).ifPresent(id -> draft.add(new CollectionRemoved(id)));
     draft.add(new DestinationRemoved(existing.get()));
     draft.outcome(Status.APPLIED, null);
   }

@@ -73,6 +73,8 @@ public final class Planner {
   private static void planSeldom(Intent intent, Draft draft) {
     if (intent instanceof Intent.Declare declare) {
       DestinationPlanner.declare(declare, draft);
+    } else if (intent instanceof Intent.AddPriorityLanes add) {
+      DestinationPlanner.addPriorityLanes(add, draft);
     } else if (intent instanceof Intent.Remove remove) {
       DestinationPlanner.remove(remove, draft);
     } else if (intent instanceof Intent.Purge purge) {

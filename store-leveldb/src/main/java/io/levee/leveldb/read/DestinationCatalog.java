@@ -59,6 +59,11 @@ public final class DestinationCatalog {
                     destination + " was removed while it was being declared."));
   }
 
+  public void addPriorityLanes(Destination queue) {
+    Intent add = new Intent.AddPriorityLanes(Objects.requireNonNull(queue, "queue"));
+    gateway.execute(List.of(add), CommitDurability.BUFFERED);
+  }
+
   public boolean remove(Destination destination) {
     return gateway.execute(new Intent.Remove(destination)).appliedCount() == 1;
   }

@@ -28,6 +28,7 @@ import io.levee.store.DestinationInfo;
 import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
 import io.levee.store.MessageStore;
+import io.levee.store.PriorityLanes;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -61,9 +62,12 @@ final class DestinationExport {
   void run() throws IOException {
     List<DestinationInfo> destinations = source.destinations();
     for (DestinationInfo info : destinations) {
+      boolean priorities = PriorityLanes.wereAdded(store, info);
+      JsonObject options = OptionFields.of(PriorityLanes.declared(store, info));
       out.write(
           record(RecordType.DESTINATION, info)
-              .put("options", JmsCodec.isBrokers(info) ? null : OptionFields.of(info.options())));
+              .put("options", JmsCodec.isBrokers(info) && !priorities ? null : options)
+              .flag("priorities", priorities));
       totals.add(Unit.DESTINATIONS);
     }
     // An import passes dead letters through their origins, where no identity may collide yet.

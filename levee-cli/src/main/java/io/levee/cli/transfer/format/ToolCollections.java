@@ -2,6 +2,7 @@ package io.levee.cli.transfer.format;
 
 import io.levee.activemq.schema.BrokerCollections;
 import io.levee.leveldb.damage.DamagedMessages;
+import io.levee.store.PriorityLanes;
 
 /** The collections in which Levee's tools keep their own state. They are never exported. */
 public final class ToolCollections {
@@ -19,6 +20,7 @@ public final class ToolCollections {
     return name.equals(IMPORTS)
         || name.equals(UNDO)
         || name.equals(DamagedMessages.SET_ASIDE)
+        || PriorityLanes.isMarker(name)
         || BrokerCollections.contains(name);
   }
 }

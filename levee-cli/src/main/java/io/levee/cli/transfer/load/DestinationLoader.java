@@ -10,6 +10,7 @@ import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.DestinationOptions;
+import io.levee.store.PriorityLanes;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,11 +39,16 @@ final class DestinationLoader {
             .map(value -> value.object(OptionFields::destination))
             .or(() -> JmsCodec.brokerOptions(destination))
             .orElse(DestinationOptions.DEFAULT);
-    DestinationOptions actual = open(destination, options).options();
-    if (!actual.equals(options)) {
+    DestinationInfo info = open(destination, options);
+    DestinationOptions actual = PriorityLanes.declared(context.store(), info);
+    if (!actual.equals(options) && !info.options().equals(options)) {
       throw new IllegalArgumentException(
           "%s exists with %s, not with %s. Import into another store, or rename the destination."
               .formatted(destination, actual, options));
+    }
+    if (in.flag("priorities")) {
+      context.store().addPriorityLanes(destination);
+      opened.put(destination, context.store().find(destination).orElseThrow());
     }
   }
 

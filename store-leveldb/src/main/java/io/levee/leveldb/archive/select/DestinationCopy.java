@@ -39,7 +39,7 @@ final class DestinationCopy {
       long shift = lastSequence;
       copy.forEachEdited(
           DelayedEntryKeys.purged(history.record.id(), Integer.MAX_VALUE), this::addJob);
-      for (int lane = 0; lane < history.record.options().lanes(); lane++) {
+      for (int lane = 0; lane < history.lanes(); lane++) {
         if (lane == lanes.size()) {
           lanes.add(new CountersRecord.Lane(1, 0, 0, 0, 0));
         }

@@ -56,6 +56,11 @@ final class DestinationHistory {
     last = now;
   }
 
+  /** A queue may have got more lanes during the range. */
+  int lanes() {
+    return Math.max(record.options().lanes(), last.lanes().size());
+  }
+
   boolean arrivedInRange(Position position) {
     return position.sequence() > first.lastSequence();
   }

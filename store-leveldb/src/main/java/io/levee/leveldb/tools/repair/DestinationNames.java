@@ -18,6 +18,7 @@ import io.levee.store.DestinationOptions;
 import io.levee.store.Message;
 import io.levee.store.NameResolver;
 import io.levee.store.NameResolver.Declaration;
+import io.levee.store.PriorityLanes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -57,6 +58,7 @@ final class DestinationNames {
   /** Tries the evidence from the strongest to the weakest. */
   void assign() {
     states.stream().filter(state -> state.declared).forEach(state -> byName.put(state.name, state));
+    byName.values().forEach(this::findAddedLanes);
     Set<Integer> channels = source.owners(KeyFamily.DEAD_LETTER);
     for (DestinationState state : nameless()) {
       inspect(state);
@@ -87,10 +89,18 @@ final class DestinationNames {
     return states.stream().filter(state -> state.name == null).toList();
   }
 
-  /** Derives the kind and the number of lanes from the surviving keys. */
-  private void inspect(DestinationState state) {
+  /** A record that may be outdated may be older than the queue's priority lanes. */
+  private void findAddedLanes(DestinationState state) {
+    if (state.options.lanes() == 1 && source.isUncertain(Keys.destination(state.name))) {
+      proveLanes(state);
+      state.options = state.options.withLanes(state.provenLanes > 1 ? PriorityLanes.COUNT : 1);
+    }
+  }
+
+  /** Counts the lanes that the surviving keys show. Returns whether they show a delayed job. */
+  private boolean proveLanes(DestinationState state) {
     for (int lane = state.provenLanes; lane < DestinationOptions.MAX_LANES; lane++) {
-      if (state.oldCounters().isEmpty()
+      if (state.currentCounters().isEmpty()
           && source.firstKey(Keys.entries(state.id, lane, 1, Keys.FENCE)).isPresent()) {
         state.provenLanes = lane + 1;
       }
@@ -104,9 +114,15 @@ final class DestinationNames {
           hasJobs[0] |= job.isPresent();
           job.ifPresent(each -> state.provenLanes = Math.max(state.provenLanes, each.lane() + 1));
         });
+    return hasJobs[0];
+  }
+
+  /** Derives the kind and the number of lanes from the surviving keys. */
+  private void inspect(DestinationState state) {
+    boolean hasJobs = proveLanes(state);
     Optional<EntryRecord> first =
         source.first(MessageCopier.live(state, 0), 1, EntryRecord::fromBytes).stream().findFirst();
-    if (state.provenLanes > 1 || hasJobs[0]) {
+    if (state.provenLanes > 1 || hasJobs) {
       state.provenKind = Optional.of(Kind.QUEUE);
     } else if (state.subscriptions.hasTraces()) {
       state.provenKind = Optional.of(Kind.TOPIC);

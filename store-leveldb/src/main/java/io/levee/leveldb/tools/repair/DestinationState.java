@@ -121,7 +121,14 @@ final class DestinationState {
 
   /** A watermark only rises, so an outdated one hides no live message. */
   long oldLow(int lane) {
-    return old.map(counters -> counters.lanes().get(lane).low()).orElse(1L);
+    return oldLane(lane).map(CountersRecord.Lane::low).orElse(1L);
+  }
+
+  /** Outdated counters lack the lanes that were added later. */
+  private Optional<CountersRecord.Lane> oldLane(int lane) {
+    return old.map(CountersRecord::lanes)
+        .filter(all -> lane < all.size())
+        .map(all -> all.get(lane));
   }
 
   /** Whether the counters prove that no message between a lane's watermark and tail was removed. */
@@ -178,7 +185,7 @@ final class DestinationState {
     List<CountersRecord.Lane> rebuilt = new ArrayList<>();
     for (int number = 0; number < options.lanes(); number++) {
       Lane lane = lanes.getOrDefault(number, new Lane());
-      long tail = Math.max(lane.highest, old.isEmpty() ? 0 : was.lanes().get(number).tail());
+      long tail = Math.max(lane.highest, oldLane(number).map(CountersRecord.Lane::tail).orElse(0L));
       long low = lane.count == 0 ? tail + 1 : lane.lowest;
       rebuilt.add(new CountersRecord.Lane(low, tail, 0, lane.count, lane.bytes));
     }

@@ -23,6 +23,7 @@ import io.levee.store.MessageStore;
 import io.levee.store.Page;
 import io.levee.store.PageRequest;
 import io.levee.store.Position;
+import io.levee.store.PriorityLanes;
 import io.levee.store.RepairReport;
 import io.levee.store.RepairReport.Entry;
 import io.levee.store.StoreTransaction;
@@ -434,6 +435,31 @@ class RepairCasesTest {
             "Lost: queue://z\\u000a at 1: its record is damaged.",
             "The full list is levee.lost.jsonl in the repaired store (1 line).",
             "Messages in total: 2,100 saved, 1 lost");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"DESTINATION", "COUNTERS", "DESTINATION COUNTERS"})
+  void recordsFromBeforeThePriorityLanesHideNoMessage(String outdated) {
+    given(store -> send(store, ORDERS, 1, 10));
+    int before = original.writes();
+    given(
+        store -> {
+          store.addPriorityLanes(ORDERS);
+          commit(store, tx -> tx.enqueue(ORDERS, message(10).inLane(PriorityLanes.HIGH)));
+        });
+
+    try (MessageStore store =
+        repair(
+            damage -> {
+              for (String family : outdated.split(" ", -1)) {
+                damage.revert(Keys.family(KeyFamily.valueOf(family)), () -> before, "revert");
+              }
+              return damage;
+            })) {
+      assertThat(store.declare(ORDERS).messageCount()).isEqualTo(2);
+      assertThat(store.workQueue(ORDERS).receive(0).orElseThrow().position().lane())
+          .isEqualTo(PriorityLanes.HIGH);
+    }
   }
 
   @Test

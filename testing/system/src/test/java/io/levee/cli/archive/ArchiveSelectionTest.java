@@ -19,6 +19,7 @@ import io.levee.store.Destination;
 import io.levee.store.DestinationOptions;
 import io.levee.store.Message;
 import io.levee.store.Position;
+import io.levee.store.PriorityLanes;
 import io.levee.store.ProgressListener;
 import io.levee.store.Subscriptions.Start;
 import io.levee.store.topic.Compaction;
@@ -101,6 +102,17 @@ final class ArchiveSelectionTest extends ArchivedStoreCase {
     assertThat(fail(Exit.FAILED, "browse", archive, "typo")).contains("no destination", "typo");
     assertThat(fail(Exit.USAGE, "browse", archive, "orders", "--since", erased, "--until", sent))
         .contains("later than");
+  }
+
+  @Test
+  void lanesThatAQueueGotDuringTheRangeAreSelected() throws Exception {
+    start(live);
+    send(ORDERS, "normal");
+    store.addPriorityLanes(ORDERS);
+    commit(tx -> tx.enqueue(ORDERS, BranchStore.message("low").inLane(PriorityLanes.LOW)));
+    archived();
+
+    assertThat(bodies(export())).containsExactly("normal", "low");
   }
 
   @Test
