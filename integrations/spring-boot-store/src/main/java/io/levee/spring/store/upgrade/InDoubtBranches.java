@@ -41,7 +41,7 @@ public final class InDoubtBranches {
   private static final String OBJECT_STORE = "ShadowNoFileLockStore/defaultStore";
   private static final String ENTRIES = "StateManager/BasicAction/TwoPhaseCoordinator/AtomicAction";
   private static final String STORE_PREFIX = "levee-store-1 ";
-  private static final long SETTLE_MILLIS = 1000;
+  private static final long SETTLE_MILLIS = 500;
 
   private final Path directory;
   private final Path objectStore;
@@ -198,6 +198,10 @@ public final class InDoubtBranches {
           "the log entry %s is damaged: %s. Restore it. %s Then move the entry away."
               .formatted(file, e.getMessage(), byHand(open)));
     }
+    if (entry.awaited().isEmpty()) {
+      LOG.warn(
+          "Levee 1.2 has reported a heuristic outcome for the transaction {}", file.getFileName());
+    }
     if (!entry.commit()) {
       return false;
     }
@@ -257,7 +261,7 @@ public final class InDoubtBranches {
       commands.add(
           inDatabase.containsKey(id)
               ? dialect.statement(inDatabase.get(id), true)
-              : "levee xa commit DIRECTORY " + id);
+              : "levee xa commit %s %s".formatted(PlainText.quote(directory.toString()), id));
     }
     return commands.isEmpty()
         ? "Or check the transaction's rows; none of its branches is listed here."

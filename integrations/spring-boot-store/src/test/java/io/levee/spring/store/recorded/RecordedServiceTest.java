@@ -11,9 +11,6 @@ import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,9 +26,6 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 /** Starts a service on what {@link ServiceRecorder} has left with an earlier release. */
 @Tag("slow")
 final class RecordedServiceTest {
-  private static final Path RECORDINGS =
-      Path.of("../../testing/compatibility/src/test/resources/services");
-
   private static final List<String> JOBS_THAT_ARE_DUE =
       List.of("waiting text", "waiting bytes", "order 17", "delayed tomorrow", "retried retry");
 
@@ -99,7 +93,7 @@ final class RecordedServiceTest {
   @ParameterizedTest
   @ValueSource(strings = "closed-0432d9b")
   void eachDueJobRunsOnceAndTheOthersStay(String recording) throws IOException {
-    unpack(recording);
+    Recording.unpack(recording, directory);
 
     assertThat(rowsAfterARun()).containsExactlyInAnyOrderElementsOf(JOBS_THAT_ARE_DUE);
     assertTheOtherJobsStay();
@@ -108,7 +102,7 @@ final class RecordedServiceTest {
   @ParameterizedTest
   @ValueSource(strings = "in-doubt-0432d9b")
   void eachBranchEndsAsTheLogHasDecided(String recording) throws IOException {
-    unpack(recording);
+    Recording.unpack(recording, directory);
     try (MessageStore store = openStore()) {
       assertThat(store.dtx().list(0, 9).items()).hasSize(5);
     }
@@ -149,14 +143,5 @@ final class RecordedServiceTest {
 
   private MessageStore openStore() {
     return LevelDbMessageStore.openReadOnly(directory.resolve("levee/store"), StoreOptions.DEFAULT);
-  }
-
-  private void unpack(String recording) throws IOException {
-    try (FileSystem zip = FileSystems.newFileSystem(RECORDINGS.resolve(recording + ".zip"));
-        Stream<Path> files = Files.walk(zip.getPath("/"))) {
-      for (Path file : files.skip(1).toList()) {
-        Files.copy(file, directory.resolve(file.toString().substring(1)));
-      }
-    }
   }
 }
