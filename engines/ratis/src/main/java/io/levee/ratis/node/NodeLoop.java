@@ -187,6 +187,10 @@ final class NodeLoop {
     Optional<Replacement> copy =
         recovery.fetchStore(cluster(), member.raft().members(), member.store().snapshot().index());
     if (copy.isPresent()) {
+      // A small copy can overtake the watchdog. A leader that just restarts wins the next election.
+      if (member.raft().role() == ReplicaRole.LEADER) {
+        Handover.run(node, member.raft(), false, damage);
+      }
       install(copy.get(), true);
     }
   }

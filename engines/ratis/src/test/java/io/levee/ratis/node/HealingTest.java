@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One ageing cluster, in which one disk at a time fails. No case uses an admin command to heal. */
 @Timeout(300)
@@ -219,12 +220,17 @@ class HealingTest {
     assertThat(setAside().resolve("store")).isNotEmptyDirectory();
   }
 
-  @Test
-  void aLeaderThatReadsDamageHandsOver() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLeaderThatReadsDamageHandsOver(boolean watchdogIsLate) throws Exception {
     String damaged = leader.id();
     // After a restart the store reads its messages from disk.
     cluster.restart(damaged);
     leader = cluster.transferTo(damaged);
+    long term = cluster.node(damaged).status().term();
+    if (watchdogIsLate) {
+      new NodeInternals(cluster.node(damaged)).stopWatchdog();
+    }
     new NodeFiles(cluster.directory(damaged)).flip("store", sent.get(sent.size() - 1));
 
     assertThatThrownBy(() -> bodies(leader.store(), "orders"))
@@ -232,6 +238,7 @@ class HealingTest {
             StoreException.class,
             e -> assertThat(e.code()).isEqualTo(StoreException.Code.TAKEN_OVER));
 
+    awaitLeaderOtherThan(damaged, term);
     assertThat(bodies(cluster.awaitLeader().store(), "orders")).isEqualTo(sent);
     cluster.awaitHealthy();
     assertThat(cluster.directory(damaged).resolve("damaged/store")).isNotEmptyDirectory();

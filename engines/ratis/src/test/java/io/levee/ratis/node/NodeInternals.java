@@ -10,6 +10,7 @@ import io.levee.ratis.TestReplicas;
 import io.levee.ratis.control.ControlException;
 import io.levee.ratis.log.Command;
 import io.levee.ratis.log.ReplicationFormat;
+import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -26,6 +27,13 @@ final class NodeInternals {
 
   RaftNode raft() {
     return member.raft();
+  }
+
+  /** Has the effect of a watchdog whose thread gets no processor. */
+  void stopWatchdog() throws ReflectiveOperationException {
+    Field watchdog = Member.class.getDeclaredField("watchdog");
+    watchdog.setAccessible(true);
+    ((Watchdog) watchdog.get(member)).stop();
   }
 
   private int format() {
