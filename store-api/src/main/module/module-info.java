@@ -8,5 +8,6 @@ module io.levee.store {
       io.levee.leveldb,
       io.levee.monitor,
       io.levee.narayana,
-      io.levee.ratis;
+      io.levee.ratis,
+      io.levee.spring.store;
 }

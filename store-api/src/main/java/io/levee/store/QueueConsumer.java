@@ -68,7 +68,7 @@ public final class QueueConsumer implements AutoCloseable {
     return start(store, queue, workers, options, local, handler);
   }
 
-  /** Not API: {@code levee-narayana} starts its consumers with this method. */
+  /** Not API: {@code levee-narayana} and the store starter start their consumers with it. */
   @Internal
   public static QueueConsumer start(
       MessageStore store,

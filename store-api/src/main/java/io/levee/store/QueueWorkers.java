@@ -1,5 +1,8 @@
 package io.levee.store;
 
+import static io.levee.store.worker.ConsumerLog.cut;
+import static io.levee.store.worker.ConsumerLog.reason;
+
 import io.levee.store.topic.Settlement;
 import io.levee.store.worker.ConsumerLog;
 import io.levee.store.worker.HandlerException;
@@ -14,17 +17,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The workers of a {@link QueueConsumer}. */
 final class QueueWorkers extends WorkerPool<QueueDelivery> {
 
   /** Receives the messages with an unknown outcome if the queue has no dead-letter channel. */
   private static final String UNKNOWN_OUTCOME_CHANNEL = "xa-unknown";
-
-  /** The limit of {@link StoreTransaction#deadLetter}. */
-  private static final int MAX_REASON_CHARACTERS = 1024;
 
   private final MessageStore store;
   private final Transactor transactor;
@@ -149,14 +147,6 @@ final class QueueWorkers extends WorkerPool<QueueDelivery> {
     }
   }
 
-  private static String cut(String reason) {
-    if (reason.length() <= MAX_REASON_CHARACTERS) {
-      return reason;
-    }
-    boolean splitsPair = Character.isLowSurrogate(reason.charAt(MAX_REASON_CHARACTERS));
-    return reason.substring(0, MAX_REASON_CHARACTERS - (splitsPair ? 1 : 0));
-  }
-
   private void keepLeased(QueueDelivery delivery) {
     queue.extend(delivery, Long.MAX_VALUE);
   }
@@ -172,15 +162,6 @@ final class QueueWorkers extends WorkerPool<QueueDelivery> {
                       ? queue.retry(delivery, reason, settlement.delayMillis().getAsLong())
                       : queue.retry(delivery, reason);
             });
-  }
-
-  /** The exception and its causes. They can be circular, and a rethrown copy repeats its text. */
-  private static String reason(Throwable failure) {
-    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-        .limit(5)
-        .map(Throwable::toString)
-        .distinct()
-        .collect(Collectors.joining("; caused by "));
   }
 
   @Override

@@ -4,6 +4,9 @@ import io.levee.store.PlainText;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.lang.System.Logger.Level;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Logs failures of application code and messages that are given up. It uses {@link System.Logger},
@@ -13,6 +16,9 @@ public final class ConsumerLog {
 
   /** Applications use this name in their logging configuration, so it must not change. */
   public static final String NAME = "io.levee.store";
+
+  /** The limit of a dead letter's reason. */
+  private static final int MAX_REASON_CHARACTERS = 1024;
 
   private static final System.Logger LOG = System.getLogger(NAME);
 
@@ -41,6 +47,24 @@ public final class ConsumerLog {
     } else {
       log(Level.ERROR, subject + " stopped and receives no more messages: " + reason, reason);
     }
+  }
+
+  /** The exception and its causes. They can be circular, and a rethrown copy repeats its text. */
+  public static String reason(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(5)
+        .map(Throwable::toString)
+        .distinct()
+        .collect(Collectors.joining("; caused by "));
+  }
+
+  /** Shortens a reason to what a dead letter can hold. */
+  public static String cut(String reason) {
+    if (reason.length() <= MAX_REASON_CHARACTERS) {
+      return reason;
+    }
+    boolean splitsPair = Character.isLowSurrogate(reason.charAt(MAX_REASON_CHARACTERS));
+    return reason.substring(0, MAX_REASON_CHARACTERS - (splitsPair ? 1 : 0));
   }
 
   private static void log(Level level, String message, Throwable cause) {
