@@ -1,11 +1,9 @@
 package io.levee.spring.store;
 
-import io.levee.narayana.Narayana;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
 import io.levee.store.StoreMetrics;
 import io.levee.store.StoreStatus;
-import io.levee.store.XaRecoveryStatus;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,8 +11,7 @@ import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
 
 /** Reports whether jobs can be enqueued and processed. */
-record HealthCheck(
-    MessageStore store, Narayana narayana, ObjectProvider<ListenerContainer> listeners) {
+record HealthCheck(MessageStore store, JobStore jobs, ObjectProvider<ListenerContainer> listeners) {
 
   record Report(String status, Map<String, Object> details) {}
 
@@ -26,21 +23,17 @@ record HealthCheck(
       return new Report("DOWN", Map.of("reason", e.getMessage()));
     }
     StoreStatus status = metrics.status();
-    XaRecoveryStatus recovery = narayana.recoveryStatus();
     List<String> problems = new ArrayList<>();
     if (!status.failure().isEmpty()) {
       problems.add(status.failure());
     }
     listeners.ifAvailable(container -> problems.addAll(container.failures()));
-    problems.addAll(recovery.unavailableDatabases());
-    problems.addAll(recovery.blockedBranches());
+    jobs.problem().ifPresent(problems::add);
 
     Map<String, Object> details = new LinkedHashMap<>();
     details.put("diskBytes", status.diskBytes());
     details.put("usableDiskBytes", status.usableDiskBytes());
     details.put("reserveBytes", status.reserveBytes());
-    details.put("branchesInDoubt", metrics.branchesInDoubt());
-    details.put("pendingBranches", recovery.pendingBranches());
     if (!problems.isEmpty()) {
       details.put("reason", String.join("; ", problems));
       return new Report("DOWN", details);

@@ -1,6 +1,5 @@
 package io.levee.spring.store;
 
-import io.levee.narayana.Narayana;
 import io.levee.store.MessageStore;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -47,7 +46,7 @@ record HealthRegistrar(BeanFactory beans, Environment environment, ClassLoader l
     HealthCheck check =
         new HealthCheck(
             beans.getBean(MessageStore.class),
-            beans.getBean(Narayana.class),
+            beans.getBean(JobStore.class),
             beans.getBeanProvider(ListenerContainer.class));
     return (proxy, method, arguments) -> {
       if (method.isDefault()) {

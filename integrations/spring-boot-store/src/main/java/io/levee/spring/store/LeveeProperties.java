@@ -1,12 +1,10 @@
 package io.levee.spring.store;
 
 import io.levee.leveldb.StoreOptions;
-import io.levee.narayana.Narayana;
 import io.levee.store.ByteSizes;
 import io.levee.store.WorkQueueOptions;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
@@ -16,21 +14,31 @@ record LeveeProperties(
     String directory,
     String diskReserve,
     Boolean createIfMissing,
-    @DefaultValue Pool datasource,
+    @DefaultValue Jobs jobs,
     @DefaultValue Listener listener) {
 
-  record Pool(Integer maxConnections, Duration maxWait) {
-    Pool {
-      maxConnections = Objects.requireNonNullElse(maxConnections, Narayana.DEFAULT_MAX_CONNECTIONS);
-      maxWait = Objects.requireNonNullElse(maxWait, Narayana.DEFAULT_MAX_WAIT);
-      if (maxConnections < 3) {
+  record Jobs(
+      String application,
+      @DefaultValue("true") boolean createTables,
+      @DefaultValue("20s") Duration takeoverAfter) {
+    Jobs {
+      if (takeoverAfter.toMillis() < 200) {
         throw new IllegalArgumentException(
-            "levee.datasource.max-connections must be at least 3, not " + maxConnections);
+            "levee.jobs.takeover-after must be at least 200ms, not %dms. Name the unit, as in 20s."
+                .formatted(takeoverAfter.toMillis()));
       }
     }
   }
 
-  record Listener(@DefaultValue("true") boolean autoStartup, List<Duration> backoff) {
+  record Listener(
+      @DefaultValue("true") boolean autoStartup, List<Duration> backoff, Integer maxConnections) {
+    Listener {
+      if (maxConnections != null && maxConnections < 1) {
+        throw new IllegalArgumentException(
+            "levee.listener.max-connections must be at least 1, not " + maxConnections);
+      }
+    }
+
     WorkQueueOptions queueOptions() {
       return backoff == null
           ? WorkQueueOptions.DEFAULT

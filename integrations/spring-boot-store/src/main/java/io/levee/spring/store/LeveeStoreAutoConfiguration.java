@@ -2,51 +2,52 @@ package io.levee.spring.store;
 
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
-import io.levee.narayana.Narayana;
 import io.levee.store.MessageStore;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.NamedBeanHolder;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Opens the store in {@code levee.directory}, and makes Spring's transactions span it and the
- * database of {@code spring.datasource.*}. Spring Boot applies this class automatically, unless
- * {@code levee.enabled} is {@code false}.
+ * Runs work queues on the store in {@code levee.directory}. With a {@code DataSource}, each job is
+ * also a row in the application's own transaction. Spring Boot applies this class automatically,
+ * unless {@code levee.enabled} is {@code false}.
  *
  * <p>An application's own bean replaces the {@link StoreOptions}, {@link MessageStore}, {@link
- * Narayana}, {@code XADataSource}, {@code DataSource}, transaction manager, {@link
- * PayloadConverter} or {@link QueueTemplate}. The start fails if it would not commit together with
- * the store.
+ * PayloadConverter} or {@link QueueTemplate}.
  */
 @AutoConfiguration(
-    afterName = LeveeStoreAutoConfiguration.BROKER_STARTER,
+    afterName = {
+      LeveeStoreAutoConfiguration.BROKER_STARTER,
+      "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration",
+      "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration"
+    },
     beforeName = {
-      DatabaseConfiguration.BOOT_4 + "DataSourceAutoConfiguration",
-      DatabaseConfiguration.BOOT_3 + "DataSourceAutoConfiguration",
-      DatabaseConfiguration.BOOT_4 + "DataSourceTransactionManagerAutoConfiguration",
-      DatabaseConfiguration.BOOT_3 + "DataSourceTransactionManagerAutoConfiguration",
-      TransactionConfiguration.BOOT_4 + "TransactionAutoConfiguration",
-      TransactionConfiguration.BOOT_3 + "TransactionAutoConfiguration"
+      "org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration",
+      "org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration"
     })
 @ConditionalOnBooleanProperty(name = "levee.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(LeveeProperties.class)
 @Import({
-  DatabaseConfiguration.class,
-  TransactionConfiguration.class,
+  DirectoryUpgrade.class,
+  RowConfiguration.class,
+  LocalConfiguration.class,
   MetersConfiguration.class,
   HealthRegistrar.class
 })
@@ -69,7 +70,7 @@ public final class LeveeStoreAutoConfiguration {
   }
 
   @Bean
-  @Lazy // not needed if the application declares the store and Narayana
+  @Lazy // not needed if the application declares the store
   ServiceDirectory leveeDirectory(
       LeveeProperties properties, BeanFactory beans, ConfigurableEnvironment environment)
       throws IOException {
@@ -83,6 +84,7 @@ public final class LeveeStoreAutoConfiguration {
   }
 
   @Bean
+  @Lazy // a context that is only refreshed, as in a CDS training run, creates nothing
   @ConditionalOnMissingBean(MessageStore.class)
   LevelDbMessageStore leveeMessageStore(ServiceDirectory directory, StoreOptions options)
       throws IOException {
@@ -95,23 +97,39 @@ public final class LeveeStoreAutoConfiguration {
     return new DefaultPayloadConverter(new OptionalTypes(beans));
   }
 
-  @Bean
-  @Lazy(false) // it adds a listener to the transaction manager, which is not thread-safe
-  @ConditionalOnMissingBean
-  QueueTemplate queueTemplate(
-      MessageStore store, Narayana narayana, AtomicityCheck checked, PayloadConverter converter) {
-    return new StoreQueueTemplate(store, narayana, checked.transactionManager(), converter);
+  /** Opens the store at the first call, and has it closed after the bean {@code user}. */
+  static Supplier<MessageStore> lazyStore(ConfigurableListableBeanFactory beans, String user) {
+    return SingletonSupplier.of(
+        () -> {
+          NamedBeanHolder<MessageStore> store = beans.resolveNamedBean(MessageStore.class);
+          beans.registerDependentBean(store.getBeanName(), user);
+          return store.getBeanInstance();
+        });
   }
 
   @Bean
-  @DependsOnDatabaseInitialization
+  JobObservations leveeJobObservations(BeanFactory beans) {
+    return new JobObservations(beans);
+  }
+
+  @Bean
+  @ConditionalOnMissingBean
+  QueueTemplate queueTemplate(
+      JobStore jobs,
+      PayloadConverter converter,
+      JobObservations observations,
+      Optional<ListenerContainer> listeners) {
+    return new DefaultQueueTemplate(
+        jobs, converter, observations, queue -> listeners.flatMap(all -> all.payloadType(queue)));
+  }
+
+  @Bean
   @ConditionalOnMissingBean(name = "leveeListeners", search = SearchStrategy.CURRENT)
   ListenerContainer leveeListeners(
       ConfigurableListableBeanFactory beans,
-      Narayana narayana,
-      MessageStore store,
-      AtomicityCheck checked,
+      JobStore jobs,
       PayloadConverter converter,
+      JobObservations observations,
       LeveeProperties properties,
       Environment environment) {
     Duration shutdownTimeout =
@@ -119,12 +137,6 @@ public final class LeveeStoreAutoConfiguration {
             .bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
             .orElse(Duration.ofSeconds(30));
     return new ListenerContainer(
-        beans,
-        narayana,
-        store,
-        checked.transactionManager(),
-        converter,
-        properties.listener(),
-        shutdownTimeout);
+        beans, jobs, converter, observations, properties.listener(), shutdownTimeout);
   }
 }

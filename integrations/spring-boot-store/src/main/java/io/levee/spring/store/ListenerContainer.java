@@ -1,14 +1,15 @@
 package io.levee.spring.store;
 
-import io.levee.narayana.Narayana;
-import io.levee.store.MessageStore;
 import io.levee.store.QueueConsumer;
 import java.lang.reflect.Method;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
@@ -19,7 +20,6 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -31,10 +31,9 @@ final class ListenerContainer implements SmartInitializingSingleton, SmartLifecy
   private static final Logger LOG = LoggerFactory.getLogger(ListenerContainer.class);
 
   private final ConfigurableListableBeanFactory beans;
-  private final Narayana narayana;
-  private final MessageStore store;
-  private final JtaTransactionManager manager;
+  private final JobStore jobs;
   private final PayloadConverter converter;
+  private final JobObservations observations;
   private final LeveeProperties.Listener properties;
   private final Duration shutdownTimeout;
   private final List<ListenerMethod> listeners = new CopyOnWriteArrayList<>();
@@ -43,16 +42,14 @@ final class ListenerContainer implements SmartInitializingSingleton, SmartLifecy
 
   ListenerContainer(
       ConfigurableListableBeanFactory beans,
-      Narayana narayana,
-      MessageStore store,
-      JtaTransactionManager manager,
+      JobStore jobs,
       PayloadConverter converter,
+      JobObservations observations,
       LeveeProperties.Listener properties,
       Duration shutdownTimeout) {
     this.beans = beans;
-    this.narayana = narayana;
-    this.store = store;
-    this.manager = manager;
+    this.jobs = jobs;
+    this.observations = observations;
     this.converter = converter;
     this.properties = properties;
     this.shutdownTimeout = shutdownTimeout;
@@ -63,18 +60,41 @@ final class ListenerContainer implements SmartInitializingSingleton, SmartLifecy
   public void afterSingletonsInstantiated() {
     for (String name : beans.getBeanNamesForType(Object.class)) {
       Class<?> type = AutoProxyUtils.determineTargetClass(beans, name);
-      if (type != null && !type.getName().startsWith("org.springframework.")) {
-        ReflectionUtils.MethodFilter annotated =
-            method -> AnnotatedElementUtils.hasAnnotation(method, QueueListener.class);
-        MethodIntrospector.selectMethods(type, annotated).forEach(method -> add(name, method));
+      if (type != null) {
+        annotatedMethods(type).forEach(method -> add(name, method));
       }
+    }
+    if (isAutoStartup()) {
+      jobs.listening(listeners);
+    }
+  }
+
+  private static Set<Method> annotatedMethods(Class<?> type) {
+    ReflectionUtils.MethodFilter annotated =
+        method -> AnnotatedElementUtils.hasAnnotation(method, QueueListener.class);
+    try {
+      return MethodIntrospector.selectMethods(type, annotated);
+    } catch (IllegalStateException e) {
+      if (!type.getName().startsWith("org.springframework.")) {
+        throw e;
+      }
+      LOG.debug("A method of {} names an optional library that is missing", type, e);
+      return Set.of();
     }
   }
 
   private void add(String beanName, Method method) {
     ListenerMethod listener;
     try {
-      listener = new ListenerMethod(beans, beanName, method, manager, converter);
+      listener =
+          new ListenerMethod(
+              beans,
+              beanName,
+              method,
+              jobs.transactionManager(),
+              converter,
+              observations,
+              properties.queueOptions());
     } catch (IllegalArgumentException | IllegalStateException e) {
       throw new IllegalStateException(
           "%s cannot be a @QueueListener. %s"
@@ -91,6 +111,16 @@ final class ListenerContainer implements SmartInitializingSingleton, SmartLifecy
     listeners.add(listener);
   }
 
+  /** Returns the parameter type of a queue's listener. */
+  Optional<Type> payloadType(String queue) {
+    for (ListenerMethod listener : listeners) {
+      if (listener.queue().equals(queue)) {
+        return Optional.of(listener.payloadType());
+      }
+    }
+    return Optional.empty();
+  }
+
   /** Returns the reason for each consumer that has stopped by itself. */
   List<String> failures() {
     return listeners.stream().flatMap(listener -> listener.failure().stream()).toList();
@@ -100,10 +130,8 @@ final class ListenerContainer implements SmartInitializingSingleton, SmartLifecy
   public synchronized void start() {
     if (!running) {
       running = true; // also after a failure, so that Spring stops those that have started
-      listeners.forEach(
-          listener ->
-              consumers.put(
-                  listener.queue(), listener.start(narayana, store, properties.queueOptions())));
+      jobs.listening(listeners);
+      listeners.forEach(listener -> consumers.put(listener.queue(), jobs.consume(listener)));
     }
   }
 
@@ -120,6 +148,7 @@ final class ListenerContainer implements SmartInitializingSingleton, SmartLifecy
     consumers.clear();
     running = false;
     closing.forEach(CompletableFuture::join);
+    jobs.listening(List.of());
   }
 
   /** Leaves the last third of the timeout for interrupted jobs to roll back. */

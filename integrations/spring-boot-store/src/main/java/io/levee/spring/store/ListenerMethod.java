@@ -1,14 +1,12 @@
 package io.levee.spring.store;
 
-import io.levee.narayana.Narayana;
-import io.levee.narayana.SpringTransactions;
 import io.levee.store.ConsumerOptions;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
-import io.levee.store.QueueConsumer;
 import io.levee.store.QueueDelivery;
 import io.levee.store.QueueHandler;
 import io.levee.store.StoreTransaction;
+import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
 import io.levee.store.topic.Settlement;
 import java.io.IOException;
@@ -20,22 +18,23 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadFactory;
+import java.util.stream.Stream;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
-import org.springframework.transaction.interceptor.DefaultTransactionAttribute;
 import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
 import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
-import org.springframework.transaction.interceptor.TransactionAttribute;
-import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -49,16 +48,24 @@ final class ListenerMethod implements QueueHandler {
           TransactionDefinition.PROPAGATION_REQUIRED,
           TransactionDefinition.PROPAGATION_SUPPORTS,
           TransactionDefinition.PROPAGATION_MANDATORY);
+  private static final Set<Integer> OUTSIDE =
+      Set.of(
+          TransactionDefinition.PROPAGATION_NOT_SUPPORTED, TransactionDefinition.PROPAGATION_NEVER);
+
+  /** Causes can be circular. */
+  private static final int MAX_CAUSES = 50;
 
   private final Object bean;
   private final Method method;
+  private final String name;
   private final Type payloadType;
   private final PayloadConverter.Reader reader;
+  private final JobObservations observations;
   private final QueueListener settings;
   private final String queue;
   private final String deadLetters;
-  private final JtaTransactionManager manager;
-  private final DefaultTransactionDefinition definition = new DefaultTransactionDefinition();
+  private final WorkQueueOptions retries;
+  private final Optional<TransactionDefinition> transaction;
   private final ConsumerOptions options;
   private volatile Throwable endedBy;
 
@@ -67,21 +74,24 @@ final class ListenerMethod implements QueueHandler {
       ConfigurableListableBeanFactory beans,
       String beanName,
       Method declared,
-      JtaTransactionManager manager,
-      PayloadConverter converter) {
-    this.manager = manager;
+      PlatformTransactionManager manager,
+      PayloadConverter converter,
+      JobObservations observations,
+      WorkQueueOptions defaults) {
+    this.observations = observations;
     require(beans.isSingleton(beanName), "Its bean must be a singleton.");
     bean = beans.getBean(beanName);
     Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
+    name = ClassUtils.getQualifiedMethodName(declared, type);
     checkSignature(declared, type);
     method = AopUtils.selectInvocableMethod(declared, bean.getClass());
     ReflectionUtils.makeAccessible(method);
-    payloadType = GenericTypeResolver.resolveType(declared.getGenericParameterTypes()[0], type);
-    reader =
-        converter.readerFor(
-            payloadType instanceof Class<?> plain
-                ? ClassUtils.resolvePrimitiveIfNecessary(plain)
-                : payloadType);
+    Type parameter = GenericTypeResolver.resolveType(declared.getGenericParameterTypes()[0], type);
+    payloadType =
+        parameter instanceof Class<?> plain
+            ? ClassUtils.resolvePrimitiveIfNecessary(plain)
+            : parameter;
+    reader = converter.readerFor(payloadType);
 
     settings = AnnotatedElementUtils.findMergedAnnotation(declared, QueueListener.class);
     require(
@@ -92,19 +102,47 @@ final class ListenerMethod implements QueueHandler {
     queue = Destination.queue(beans.resolveEmbeddedValue(settings.value())).name();
     deadLetters =
         Destination.deadLetterChannel(beans.resolveEmbeddedValue(settings.deadLetters())).name();
+    retries =
+        backoff(defaults, beans.resolveEmbeddedValue(settings.backoff()))
+            .deadLetteringTo(deadLetters, settings.attempts());
 
-    TransactionAttribute attribute = transactionAttribute(beans, declared, type);
-    definition.setName(ClassUtils.getQualifiedMethodName(declared, type));
-    definition.setReadOnly(attribute.isReadOnly());
-    definition.setIsolationLevel(attribute.getIsolationLevel());
-    int seconds = attribute.getTimeout() > 0 ? attribute.getTimeout() : manager.getDefaultTimeout();
+    RuleBasedTransactionAttribute attribute = transactionAttribute(beans, declared, type);
+    boolean joins =
+        settings.transactional() && !OUTSIDE.contains(attribute.getPropagationBehavior());
+    transaction = joins ? Optional.of(definition(beans, manager, attribute)) : Optional.empty();
+    int seconds =
+        attribute.getTimeout() <= 0
+                && joins
+                && manager instanceof AbstractPlatformTransactionManager standard
+            ? standard.getDefaultTimeout()
+            : attribute.getTimeout();
     ConsumerOptions threads =
         ConsumerOptions.DEFAULT.withThreadFactory(workers(beans.getBeanClassLoader()));
     options = seconds > 0 ? threads.withMaxRunMillis(seconds * 1_000L) : threads;
   }
 
+  private static WorkQueueOptions backoff(WorkQueueOptions defaults, String delays) {
+    try {
+      return delays.isBlank()
+          ? defaults
+          : defaults.backingOff(
+              Stream.of(delays.split(",", -1))
+                  .map(delay -> DurationStyle.detectAndParse(delay.strip()).toMillis())
+                  .toList());
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "Its backoff must be delays such as \"10s,1m\", the last one above 0, not \"%s\"."
+              .formatted(delays),
+          e);
+    }
+  }
+
   private void checkSignature(Method declared, Class<?> type) {
-    require(declared.getParameterCount() == 1, "It must have one parameter, the payload.");
+    Class<?>[] parameters = declared.getParameterTypes();
+    require(
+        (parameters.length == 1 || (parameters.length == 2 && parameters[1] == JobContext.class))
+            && parameters[0] != JobContext.class,
+        "It must have one parameter, the payload, and may have a JobContext after it.");
     require(
         declared.getReturnType() == void.class,
         "It must return void: the job is acknowledged when the method returns.");
@@ -117,33 +155,39 @@ final class ListenerMethod implements QueueHandler {
         "With @Async the job would be acknowledged before it has run. Set concurrency instead.");
   }
 
-  private TransactionAttribute transactionAttribute(
+  private static RuleBasedTransactionAttribute transactionAttribute(
       ConfigurableListableBeanFactory beans, Method declared, Class<?> type) {
     AnnotationTransactionAttributeSource source = new AnnotationTransactionAttributeSource(false);
     source.setEmbeddedValueResolver(beans::resolveEmbeddedValue);
-    if (!(source.getTransactionAttribute(declared, type)
-        instanceof RuleBasedTransactionAttribute attribute)) {
-      return new DefaultTransactionAttribute();
-    }
+    return source.getTransactionAttribute(declared, type)
+            instanceof RuleBasedTransactionAttribute attribute
+        ? attribute
+        : new RuleBasedTransactionAttribute();
+  }
+
+  private TransactionDefinition definition(
+      ConfigurableListableBeanFactory beans,
+      PlatformTransactionManager manager,
+      RuleBasedTransactionAttribute attribute) {
     require(
         JOINING.contains(attribute.getPropagationBehavior()),
         "Its propagation would leave the job's transaction. Use REQUIRED, and move work that must commit separately to another bean.");
     require(
         attribute.getRollbackRules().stream().noneMatch(NoRollbackRuleAttribute.class::isInstance),
         "Every exception rolls a job back. Remove noRollbackFor, and catch the exception in the method.");
-    require(
-        manager instanceof XaTransactionManager
-            || attribute.getIsolationLevel() == TransactionDefinition.ISOLATION_DEFAULT,
-        "The application's JtaTransactionManager cannot set its isolation. Replace that bean with a TransactionManagerCustomizer.");
     String qualifier = attribute.getQualifier();
     require(
         !StringUtils.hasText(qualifier)
             || manager.equals(
                 BeanFactoryAnnotationUtils.qualifiedBeanOfType(
                     beans, TransactionManager.class, qualifier)),
-        "The transaction manager '%s' would not commit together with the job. Remove the qualifier."
+        ("The transaction manager '%s' would not commit together with the job. Remove the"
+                + " qualifier, or set transactional = false to run the job at least once.")
             .formatted(qualifier));
-    return attribute;
+    DefaultTransactionDefinition definition = new DefaultTransactionDefinition(attribute);
+    definition.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRED);
+    definition.setName(name);
+    return definition;
   }
 
   private static void require(boolean valid, String remedy) {
@@ -172,30 +216,59 @@ final class ListenerMethod implements QueueHandler {
         .map(reason -> "The consumer of '%s' has ended: %s".formatted(queue, reason));
   }
 
-  QueueConsumer start(Narayana narayana, MessageStore store, WorkQueueOptions retries) {
+  String deadLetters() {
+    return deadLetters;
+  }
+
+  int concurrency() {
+    return settings.concurrency();
+  }
+
+  int attempts() {
+    return settings.attempts();
+  }
+
+  Type payloadType() {
+    return payloadType;
+  }
+
+  /** Returns the job's transaction, or empty if the listener runs outside one. */
+  Optional<TransactionDefinition> transaction() {
+    return transaction;
+  }
+
+  ConsumerOptions options() {
+    return options;
+  }
+
+  /** Returns the queue for a new consumer. */
+  WorkQueue workQueue(MessageStore store) {
     endedBy = null;
-    return SpringTransactions.consume(
-        narayana,
-        manager,
-        definition,
-        store,
-        store.workQueue(
-            StoreQueueTemplate.declare(store, queue),
-            retries.deadLetteringTo(deadLetters, settings.attempts())),
-        settings.concurrency(),
-        options,
-        this);
+    return Priorities.workQueue(store, Job.declare(store, Destination.queue(queue)), retries);
   }
 
   @Override
-  public Settlement handle(QueueDelivery delivery, StoreTransaction transaction) throws Exception {
-    Object payload = read(delivery.readBody().toArray());
-    try {
-      method.invoke(bean, payload);
-    } catch (InvocationTargetException e) {
-      ReflectionUtils.rethrowException(e.getCause());
-    }
+  public Settlement handle(QueueDelivery delivery, StoreTransaction unused) throws Exception {
+    invoke(delivery);
     return Settlement.ACKNOWLEDGE;
+  }
+
+  void invoke(QueueDelivery delivery) throws Exception {
+    JobContext job =
+        new JobContext(queue, delivery.attempt(), JobHeaders.decode(delivery.message().header()));
+    observations.run(
+        job,
+        () -> {
+          Object payload = read(delivery.readBody().toArray());
+          try {
+            return method.getParameterCount() == 1
+                ? method.invoke(bean, payload)
+                : method.invoke(bean, payload, job);
+          } catch (InvocationTargetException e) {
+            ReflectionUtils.rethrowException(e.getCause());
+            throw e;
+          }
+        });
   }
 
   private Object read(byte[] body) throws UnreadablePayloadException {
@@ -209,7 +282,16 @@ final class ListenerMethod implements QueueHandler {
   @Override
   public Settlement failed(QueueDelivery delivery, Throwable cause) {
     Settlement retry = QueueHandler.super.failed(delivery, cause);
-    return cause instanceof UnreadablePayloadException ? Settlement.REJECT : retry;
+    boolean hopeless =
+        cause instanceof UnreadablePayloadException
+            || Stream.of(settings.noRetryFor())
+                .anyMatch(type -> causes(cause).anyMatch(type::isInstance));
+    return hopeless ? Settlement.REJECT : retry;
+  }
+
+  /** Returns {@code failure} and its causes. */
+  static Stream<Throwable> causes(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES);
   }
 
   @Override
@@ -220,7 +302,7 @@ final class ListenerMethod implements QueueHandler {
 
   @Override
   public String toString() {
-    return definition.getName();
+    return name;
   }
 
   private static final class UnreadablePayloadException extends Exception {

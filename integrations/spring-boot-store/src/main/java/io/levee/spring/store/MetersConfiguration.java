@@ -1,12 +1,8 @@
 package io.levee.spring.store;
 
-import io.levee.micrometer.ConnectionPoolMeters;
 import io.levee.micrometer.StoreMeters;
-import io.levee.micrometer.XaRecoveryMeters;
-import io.levee.narayana.Narayana;
 import io.levee.store.MessageStore;
 import io.micrometer.core.instrument.MeterRegistry;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
@@ -21,18 +17,5 @@ final class MetersConfiguration {
   @ConditionalOnMissingBean
   StoreMeters leveeStoreMeters(MessageStore store) {
     return new StoreMeters(store);
-  }
-
-  @Bean
-  @ConditionalOnMissingBean
-  XaRecoveryMeters leveeXaRecoveryMeters(Narayana narayana) {
-    return new XaRecoveryMeters(narayana::recoveryStatus);
-  }
-
-  @Bean
-  @ConditionalOnBean(XaDatabase.class)
-  @ConditionalOnMissingBean
-  ConnectionPoolMeters leveeConnectionPoolMeters(Narayana narayana, XaDatabase database) {
-    return new ConnectionPoolMeters(XaDatabase.NAME, () -> narayana.poolStatus(database.source()));
   }
 }

@@ -40,7 +40,7 @@ final class ServiceDirectory implements AutoCloseable {
 
   static ServiceDirectory of(String name, BeanFactory beans, ConfigurableEnvironment environment)
       throws IOException {
-    if (beans.containsBean(TEST_MARKER) && !isSetByTheTest(environment)) {
+    if (isTemporary(beans, environment)) {
       Path path = Files.createTempDirectory("levee-test-");
       LOG.info(
           "This test context uses the temporary directory {} instead of levee.directory", path);
@@ -66,6 +66,10 @@ final class ServiceDirectory implements AutoCloseable {
               .formatted(path, BrokerLayout.STORE));
     }
     return new ServiceDirectory(path, false);
+  }
+
+  static boolean isTemporary(BeanFactory beans, ConfigurableEnvironment environment) {
+    return beans.containsBean(TEST_MARKER) && !isSetByTheTest(environment);
   }
 
   private static boolean isSetByTheTest(ConfigurableEnvironment environment) {

@@ -1,0 +1,324 @@
+package io.levee.spring.store;
+
+import io.levee.store.Bytes;
+import io.levee.store.Destination;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.springframework.dao.DuplicateKeyException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.RowMapper;
+
+/** The statements on {@code levee_jobs}. Each joins the thread's transaction. */
+final class JobTable {
+
+  /** The most rows that one statement reads or changes. */
+  static final int PAGE = 1_000;
+
+  /** The due time of a dead letter, which keeps it out of the range of rows that should run. */
+  static final long NEVER = Long.MAX_VALUE;
+
+  /** A row without its content. */
+  record Ref(String id, long dueMillis, Destination destination, long bytes) {}
+
+  private static final String INSERT =
+      "insert into %s (id, application, queue, owner, due, priority, job_key, attempts, channel,"
+          + " reason, headers, payload) values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)";
+
+  private final JdbcTemplate jdbc;
+  private final Dialect dialect;
+  private final String application;
+  private final String table;
+  private final String insert;
+  private final String claim;
+
+  JobTable(Database database, String application) {
+    this.jdbc = database.jdbc();
+    this.dialect = database.dialect();
+    this.application = application;
+    this.table = database.table("levee_jobs");
+    this.insert = INSERT.formatted(table);
+    this.claim = "delete from " + table + " where id = ? and owner = ? and channel is null";
+  }
+
+  /** Returns false if another row has the key. That leaves the transaction usable. */
+  boolean insert(JobRow row, String owner, Optional<String> key) {
+    if (key.isEmpty()) {
+      return jdbc.update(insert, statement -> bind(statement, row, owner, null)) > 0;
+    }
+    String sql = dialect == Dialect.POSTGRESQL ? insert + " on conflict do nothing" : insert;
+    try {
+      return jdbc.update(sql, it -> bind(it, row, owner, key(row.queue(), key.get()))) > 0;
+    } catch (DuplicateKeyException e) {
+      return false;
+    }
+  }
+
+  void insertAll(List<JobRow> rows, String owner) {
+    jdbc.batchUpdate(insert, rows, PAGE, (statement, row) -> bind(statement, row, owner, null));
+  }
+
+  private void bind(PreparedStatement statement, JobRow row, String owner, String key)
+      throws SQLException {
+    statement.setString(1, row.id());
+    statement.setString(2, application);
+    statement.setString(3, row.queue());
+    statement.setString(4, owner);
+    statement.setLong(5, row.channel().isPresent() ? NEVER : row.dueMillis());
+    statement.setString(6, row.priority().name());
+    statement.setString(7, key);
+    statement.setInt(8, row.attempts());
+    statement.setString(9, row.channel().orElse(null));
+    statement.setString(10, row.channel().isPresent() ? storable(row.reason()) : null);
+    statement.setBytes(11, row.header().toArray());
+    statement.setBytes(12, row.body().toArray());
+  }
+
+  /** A hash fits any index, and no collation can take two keys for one. */
+  private String key(String queue, String key) {
+    return JobIds.hash(
+        application.length() + ":" + queue.length() + ":" + application + queue + key);
+  }
+
+  /** PostgreSQL's text has no NUL. */
+  private static String storable(String text) {
+    return text.replace('\0', ' ');
+  }
+
+  /** Deletes the row of a job that is about to run. Returns false if the job must not run. */
+  boolean claim(String id, String owner) {
+    return jdbc.update(
+            claim,
+            statement -> {
+              statement.setString(1, id);
+              statement.setString(2, owner);
+            })
+        > 0;
+  }
+
+  /**
+   * Like {@link #claim} for a job that keeps its row while it runs. It frees the key, so that a new
+   * job is not dropped for one that has already read its data.
+   *
+   * @return empty if the job must not run, and otherwise the stored key or an empty string
+   */
+  Optional<String> begin(String id, String owner) {
+    String sql = "select job_key from " + table + " where id = ? and owner = ? and channel is null";
+    Optional<String> key =
+        jdbc.query(sql, (row, n) -> Objects.toString(row.getString(1), ""), id, owner).stream()
+            .findFirst();
+    return key.filter(stored -> stored.isEmpty() || setKey(id, null));
+  }
+
+  boolean setKey(String id, String storedKey) {
+    return jdbc.update("update " + table + " set job_key = ? where id = ?", storedKey, id) > 0;
+  }
+
+  /** Deletes the row with this key and returns its id. A range delete would lock a gap in MySQL. */
+  Optional<String> cancel(String queue, String key) {
+    String stored = key(queue, key);
+    String delete = "delete from " + table + " where id = ? and job_key = ?";
+    return jdbc
+        .queryForList("select id from " + table + " where job_key = ?", String.class, stored)
+        .stream()
+        .findFirst()
+        .filter(id -> jdbc.update(delete, id, stored) > 0);
+  }
+
+  /** Returns false if the row is gone or has another owner. */
+  boolean recordFailure(String id, String owner, int attempts) {
+    String sql = "update " + table + " set attempts = ? where id = ? and owner = ?";
+    return jdbc.update(sql, attempts, id, owner) > 0;
+  }
+
+  /** Makes a row a dead letter, which frees its key. */
+  void bury(String id, String owner, int attempts, String channel, String reason) {
+    jdbc.update(
+        "update "
+            + table
+            + " set owner = ?, attempts = ?, channel = ?, reason = ?, due = ?, job_key = null"
+            + " where id = ?",
+        owner,
+        attempts,
+        channel,
+        storable(reason),
+        NEVER,
+        id);
+  }
+
+  /** Records that a job has been moved to a queue, or that a dead letter has been retried. */
+  void requeue(String id, String owner, int attempts, String queue, long dueMillis) {
+    jdbc.update(
+        "update "
+            + table
+            + " set owner = ?, attempts = ?, channel = null, reason = null, queue = ?, due = ?,"
+            + " job_key = null where id = ?",
+        owner,
+        attempts,
+        queue,
+        dueMillis,
+        id);
+  }
+
+  void delete(Collection<String> ids) {
+    if (!ids.isEmpty()) {
+      jdbc.update("delete from " + table + " where " + in(ids), ids.toArray());
+    }
+  }
+
+  void deleteAll() {
+    jdbc.update("delete from " + table + " where application = ?", application);
+  }
+
+  /** Returns those of {@code ids} that have a row. */
+  Set<String> existing(Collection<String> ids) {
+    return new HashSet<>(byId("id", ids, "", (row, n) -> row.getString(1)));
+  }
+
+  /** Returns those of {@code ids} whose row has this owner. */
+  Set<String> owned(Collection<String> ids, String owner) {
+    Set<String> owned = new HashSet<>();
+    byId(
+        "id, owner",
+        ids,
+        "",
+        (row, n) -> owner.equals(row.getString(2)) && owned.add(row.getString(1)));
+    return owned;
+  }
+
+  /** Locks the rows that no running job has locked, and returns their ids. */
+  Set<String> lock(Collection<String> ids) {
+    return new HashSet<>(byId("id", ids, " for update skip locked", (row, n) -> row.getString(1)));
+  }
+
+  List<JobRow> load(Collection<String> ids) {
+    return byId(
+        "id, queue, due, priority, attempts, channel, reason, headers, payload",
+        ids,
+        " order by due, id",
+        (row, n) ->
+            new JobRow(
+                row.getString(1),
+                row.getString(2),
+                row.getLong(3),
+                JobOptions.Priority.valueOf(row.getString(4)),
+                row.getInt(5),
+                Optional.ofNullable(row.getString(6)),
+                Objects.toString(row.getString(7), ""),
+                Bytes.wrap(row.getBytes(8)),
+                Bytes.wrap(row.getBytes(9))));
+  }
+
+  private <T> List<T> byId(
+      String columns, Collection<String> ids, String suffix, RowMapper<T> mapper) {
+    return ids.isEmpty()
+        ? List.of()
+        : jdbc.query(
+            "select " + columns + " from " + table + " where " + in(ids) + suffix,
+            mapper,
+            ids.toArray());
+  }
+
+  private static String in(Collection<String> ids) {
+    return "id in (" + String.join(", ", Collections.nCopies(ids.size(), "?")) + ")";
+  }
+
+  /** Returns the owner's next rows after {@code last} that are due until {@code untilMillis}. */
+  List<Ref> page(String queue, String owner, Optional<Ref> last, long untilMillis) {
+    return page(queue, owner, last, untilMillis, "");
+  }
+
+  /** Gives the next rows of {@code from} to {@code to}, except those that a job has locked. */
+  List<Ref> takeOver(String queue, String from, Optional<Ref> last, String to) {
+    List<Ref> rows = page(queue, from, last, NEVER, " for update skip locked");
+    List<String> ids = rows.stream().map(Ref::id).toList();
+    if (!ids.isEmpty()) {
+      jdbc.update(
+          "update " + table + " set owner = ? where " + in(ids),
+          Stream.concat(Stream.of(to), ids.stream()).toArray());
+    }
+    return rows;
+  }
+
+  private List<Ref> page(
+      String queue, String owner, Optional<Ref> last, long untilMillis, String suffix) {
+    long due = last.map(Ref::dueMillis).orElse(Long.MIN_VALUE);
+    return jdbc.query(
+        ("select id, due, channel, octet_length(payload) + octet_length(headers) from %s"
+                + " where application = ? and queue = ? and owner = ? and %s and due <= ?"
+                + " order by due, id limit %s%s")
+            .formatted(table, dialect.after(), PAGE, suffix),
+        (row, n) -> ref(queue, row),
+        application,
+        queue,
+        owner,
+        due,
+        due,
+        last.map(Ref::id).orElse(""),
+        untilMillis);
+  }
+
+  private static Ref ref(String queue, ResultSet row) throws SQLException {
+    Destination destination = JobRow.destination(queue, Optional.ofNullable(row.getString(3)));
+    return new Ref(row.getString(1), row.getLong(2), destination, row.getLong(4));
+  }
+
+  /**
+   * Returns the other owners that have rows of a queue. It probes the index between the known
+   * owners, so its cost does not depend on how many rows those have.
+   */
+  Set<String> ownersExcept(String queue, Set<String> known) {
+    String probe =
+        "(select owner from "
+            + table
+            + " where application = ? and queue = ? and owner > ? and owner < ?"
+            + " order by owner limit 1)";
+    SortedSet<String> bounds = new TreeSet<>(known);
+    bounds.add("g"); // after all hexadecimal ids
+    Set<String> others = new TreeSet<>();
+    while (true) {
+      List<Object> arguments = new ArrayList<>();
+      String low = "";
+      for (String high : bounds) {
+        arguments.addAll(List.of(application, queue, low, high));
+        low = high;
+      }
+      String sql = String.join(" union all ", Collections.nCopies(bounds.size(), probe));
+      List<String> found = jdbc.queryForList(sql, String.class, arguments.toArray());
+      if (!others.addAll(found)) {
+        return others;
+      }
+      bounds.addAll(found);
+    }
+  }
+
+  /** Returns the other applications that have rows. */
+  List<String> otherApplications() {
+    String sql =
+        "select application from " + table + " where application > ? order by application limit 1";
+    List<String> names = new ArrayList<>();
+    List<String> next = List.of("");
+    while (!(next = jdbc.queryForList(sql, String.class, next.get(0))).isEmpty()) {
+      names.addAll(next);
+    }
+    names.remove(application);
+    return names;
+  }
+
+  /** Moves an owner's rows from the application's former name to its present one. */
+  void rename(String formerApplication, String owner) {
+    String sql = "update " + table + " set application = ? where application = ? and owner = ?";
+    jdbc.update(sql, application, formerApplication, owner);
+  }
+}

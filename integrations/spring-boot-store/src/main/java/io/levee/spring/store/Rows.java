@@ -1,0 +1,45 @@
+package io.levee.spring.store;
+
+import io.levee.store.MessageStore;
+import java.time.Duration;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** The parts that exist once the database has been reached. */
+record Rows(
+    MessageStore store,
+    Database database,
+    JobTable table,
+    Membership membership,
+    LocalCopies copies,
+    Audit audit,
+    Adoption adoption,
+    Reconciler reconciler,
+    JobIds ids) {
+
+  static Rows of(
+      MessageStore store,
+      Database database,
+      String application,
+      Duration takeoverAfter,
+      Supplier<Set<String>> listened) {
+    JobTable table = new JobTable(database, application);
+    Membership membership = new Membership(store, database, table, application, takeoverAfter);
+    LocalCopies copies = new LocalCopies(store, membership::owner);
+    Audit audit = new Audit(store, database, table, membership, copies);
+    return new Rows(
+        store,
+        database,
+        table,
+        membership,
+        copies,
+        audit,
+        new Adoption(store, database, table, membership, copies, audit),
+        new Reconciler(store, database, table, membership, copies, audit, listened),
+        new JobIds());
+  }
+
+  String owner() {
+    return membership.owner();
+  }
+}
