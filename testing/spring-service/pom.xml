@@ -13,7 +13,7 @@
 
   <artifactId>levee-spring-service-campaign</artifactId>
   <name>Levee Spring service campaign</name>
-  <description>The example service through faults.</description>
+  <description>The example service through faults, and with a large backlog.</description>
 
   <properties>
     <levee.module.name>io.levee.faults.spring</levee.module.name>
@@ -63,17 +63,6 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <!-- The compiler cannot read the classes in a Spring Boot jar. -->
-          <compileSourceRoots>
-            <root>${project.basedir}/src/main/java</root>
-            <root>${project.basedir}/../../examples/spring-service/src/main/java</root>
-          </compileSourceRoots>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <configuration>
           <excludeTransitive>true</excludeTransitive>
@@ -81,24 +70,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>ci</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <!-- The example's own build has no Error Prone, and only JPA reads some of its fields. -->
-                <arg>-XepExcludedPaths:.*/examples/spring-service/.*</arg>
-              </compilerArgs>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -7,25 +7,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** What differs between the servers. Both keep their stock limit of connections. */
+/** The servers that the example runs on. */
 enum Database {
-  POSTGRESQL(
-      "select concat(pid, ':', client_port) from pg_stat_activity where usename = 'shop'",
-      "select gid from pg_prepared_xacts"),
-  MARIADB(
-      "select concat(id, ':', host) from information_schema.processlist where user = 'shop'",
-      "xa recover format = 'SQL'");
+  POSTGRESQL,
+  MARIADB;
 
   /** The example's user name and password. */
   static final String USER = "shop";
-
-  final String sessionsQuery;
-  final String preparedQuery;
-
-  Database(String sessionsQuery, String preparedQuery) {
-    this.sessionsQuery = sessionsQuery;
-    this.preparedQuery = preparedQuery;
-  }
 
   Optional<String> missingPackage() {
     if (this == POSTGRESQL) {
@@ -38,15 +26,20 @@ enum Database {
         : Optional.of(MariaDbServer.NEEDS_PACKAGE);
   }
 
-  SqlServer create(Path directory) throws IOException {
+  SqlServer create(Path directory, String... settings) throws IOException {
     SqlServer server =
         this == POSTGRESQL
-            ? PostgresServer.create(directory, "max_prepared_transactions=100")
-            : MariaDbServer.create(directory);
+            ? PostgresServer.create(directory, settings)
+            : MariaDbServer.create(directory, settings);
     server.createUser(USER, USER);
     if (this == POSTGRESQL) {
       server.sql("grant create on schema public to " + USER);
     }
     return server;
+  }
+
+  /** Returns a table with the numbers from 1 to {@code last} in the column {@code seq}. */
+  String series(int last) {
+    return (this == POSTGRESQL ? "generate_series(1, %d) seq" : "seq_1_to_%d").formatted(last);
   }
 }

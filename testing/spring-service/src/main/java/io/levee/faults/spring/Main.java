@@ -1,6 +1,5 @@
 package io.levee.faults.spring;
 
-import io.levee.testkit.process.database.SqlServer;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -12,18 +11,29 @@ import java.util.stream.Stream;
 /** Runs each part on a new server of each database. */
 final class Main {
 
+  private static final String COUNT = "\\d{1,4}";
   private static final Map<String, String> SYNTAX =
       Map.of(
           "--parts",
-          "campaign",
+          "(campaign|backlog)(,(?!\\1)(campaign|backlog))?",
           "--databases",
           "(postgresql|mariadb)(,(?!\\1)(postgresql|mariadb))?",
           "--kills",
-          "\\d{1,6}",
+          COUNT,
+          "--lost-disks",
+          COUNT,
+          "--copies",
+          COUNT,
+          "--pauses",
+          COUNT,
           "--restarts",
-          "\\d{1,6}",
+          COUNT,
           "--seed",
-          "\\d{1,18}");
+          "\\d{1,18}",
+          "--jobs",
+          "[1-9]\\d{1,4}000",
+          "--statistics",
+          "stale|fresh");
 
   private Main() {}
 
@@ -38,26 +48,34 @@ final class Main {
         options.containsKey("--seed")
             ? Long.parseLong(options.get("--seed"))
             : new Random().nextInt(1_000_000);
-    List<Round> plan =
-        Round.plan(
-            seed,
+    Round.Counts counts =
+        new Round.Counts(
             Integer.parseInt(options.getOrDefault("--kills", "30")),
+            Integer.parseInt(options.getOrDefault("--lost-disks", "10")),
+            Integer.parseInt(options.getOrDefault("--copies", "5")),
+            Integer.parseInt(options.getOrDefault("--pauses", "5")),
             Integer.parseInt(options.getOrDefault("--restarts", "20")));
-    System.out.println("Seed " + seed);
+    int jobs = Integer.parseInt(options.getOrDefault("--jobs", "1000000"));
+    boolean freshStatistics = options.getOrDefault("--statistics", "stale").equals("fresh");
 
     Path run = Path.of(System.getProperty("levee.run"));
     boolean failed = false;
     for (String part : options.getOrDefault("--parts", "campaign").split(",", -1)) {
       for (Database database : databases) {
-        System.out.printf("%nThe %s on %s%n", part, database);
         Path directory = run.resolve(part + "-" + database);
-        try (SqlServer server = database.create(directory.resolve("database"))) {
-          List<String> findings =
-              Campaign.run(database, server, run.resolve("service"), directory, plan);
-          findings.forEach(finding -> System.out.println("FINDING " + finding));
-          System.out.println(findings.isEmpty() ? "Passed" : "Failed");
-          failed |= !findings.isEmpty();
+        Findings findings = new Findings();
+        long begin = System.nanoTime();
+        if (part.equals("campaign")) {
+          System.out.printf("%nThe campaign on %s, with seed %d%n", database, seed);
+          Campaign.run(database, directory, seed, counts, findings);
+        } else {
+          System.out.printf("%nA backlog of %d delayed jobs on %s%n", jobs, database);
+          Backlog.run(database, directory, jobs, freshStatistics, findings);
         }
+        System.out.printf(
+            "%s after %d s%n",
+            findings.isEmpty() ? "Passed" : "Failed", Await.since(begin).toSeconds());
+        failed |= !findings.isEmpty();
       }
     }
     System.exit(failed ? 1 : 0);

@@ -1,2 +1,2 @@
-/** The campaign of {@code scripts/spring-service}. */
+/** The parts of {@code scripts/spring-service}. */
 package io.levee.faults.spring;

@@ -1,0 +1,206 @@
+package io.levee.faults.spring;
+
+import io.levee.faults.spring.ServerStatistics.Load;
+import io.levee.store.DestinationInfo;
+import io.levee.store.MessageStore;
+import io.levee.testkit.process.database.SqlServer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+
+/** Measures what many delayed jobs cost the database: while idle, at a start and in a takeover. */
+final class Backlog {
+
+  private static final int JOBS_PER_TRANSACTION = 1_000;
+
+  /** The reconciler's interval with the default settings. */
+  private static final Duration TICK = Duration.ofSeconds(5);
+
+  private static final int TICKS = 6;
+
+  /** An index of a million rows has three or four levels, and an empty one has one. */
+  private static final int INDEX_LEVELS = 4;
+
+  /** Tells this class's own scans from the service's, in the server's log. */
+  private static final String OWN = "harness";
+
+  private final SqlServer server;
+  private final ServerStatistics statistics;
+  private final AdminSession session;
+  private final Findings findings;
+  private final int jobs;
+
+  private Backlog(
+      SqlServer server,
+      ServerStatistics statistics,
+      AdminSession session,
+      int jobs,
+      Findings findings) {
+    this.server = server;
+    this.statistics = statistics;
+    this.session = session;
+    this.jobs = jobs;
+    this.findings = findings;
+  }
+
+  static void run(
+      Database database, Path directory, int jobs, boolean freshStatistics, Findings findings)
+      throws Exception {
+    Path files = directory.resolve("database");
+    String source = "--spring.main.sources=" + DelayedOrders.class.getName();
+    try (SqlServer server = database.create(files, ServerStatistics.settings(database));
+        AdminSession session = new AdminSession(server);
+        Instance first =
+            new Instance(directory.resolve("first"), server.url(Database.USER), source);
+        Instance second =
+            new Instance(directory.resolve("second"), server.url(Database.USER), source)) {
+      ServerStatistics statistics = new ServerStatistics(database, server, files);
+      Backlog backlog = new Backlog(server, statistics, session, jobs, findings);
+      try {
+        backlog.compareIdleLoad(first, freshStatistics);
+        backlog.takeOver(first, second);
+      } catch (TimeoutException stall) {
+        findings.add(stall.getMessage());
+      }
+      backlog.checkPlans();
+    }
+  }
+
+  private void compareIdleLoad(Instance service, boolean freshStatistics) throws Exception {
+    service.start();
+    statistics.analyzeOnce();
+    book(service, 1);
+    Load none = measureIdle(service, "without jobs");
+
+    long begin = System.nanoTime();
+    for (int done = 0; done < jobs; done += JOBS_PER_TRANSACTION) {
+      enqueue(
+          service, -1L - done - JOBS_PER_TRANSACTION, JOBS_PER_TRANSACTION, Duration.ofDays(30));
+    }
+    System.out.printf("Enqueued in %d s%n", Await.since(begin).toSeconds());
+    if (freshStatistics) {
+      statistics.analyzeOnce();
+    }
+    statistics.logPlans(true);
+    expectNoMore(none, measureIdle(service, "with the jobs"));
+
+    service.stop();
+    service.start();
+    book(service, 2);
+    expectNoMore(none, measureIdle(service, "after a restart"));
+  }
+
+  private Load measureIdle(Instance service, String state) throws Exception {
+    Thread.sleep(TICK.toMillis());
+    Load before = statistics.load();
+    Thread.sleep(TICK.toMillis() * TICKS);
+    Load load = statistics.load().minus(before);
+    service.requireAlive();
+    System.out.printf(
+        "Idle for %d s %s: %d statements, %d %s read%n",
+        TICK.toSeconds() * TICKS, state, load.statements(), load.reads(), statistics.unit());
+    return load;
+  }
+
+  /** A measurement may have one tick more than another. */
+  private void expectNoMore(Load none, Load load) {
+    if (load.statements() > none.statements() * TICKS / (TICKS - 1)
+        || load.reads() > none.reads() + load.statements() * INDEX_LEVELS) {
+      findings.add("The idle load is %s, and %s without jobs".formatted(load, none));
+    }
+  }
+
+  private void takeOver(Instance dying, Instance heir) throws Exception {
+    heir.start();
+    book(heir, 3);
+    String owner = server.sql("select owner from levee_jobs %s limit 1".formatted(OWN));
+    // The last job to be enqueued becomes due before its owner's death is noticed.
+    server.sql("insert into orders values (4, 1, 1)");
+    enqueue(dying, 4, 1, Duration.ofSeconds(10));
+    dying.kill();
+    long killed = System.nanoTime();
+    Load before = statistics.load();
+
+    Duration dueJob = null;
+    Duration slowestOrder = Duration.ZERO;
+    long left = jobs + 1L;
+    long progress = killed;
+    for (long order = 5; left > 0 || dueJob == null; order++) {
+      slowestOrder = Collections.max(List.of(slowestOrder, book(heir, order)));
+      if (dueJob == null && isBooked(4)) {
+        dueJob = Await.since(killed);
+      }
+      // Counting a million rows is expensive, so the pause grows with the rows.
+      Thread.sleep(1_000 + left / 200);
+      long count = session.count("levee_jobs %s where owner = '%s'".formatted(OWN, owner));
+      if (count < left) {
+        left = count;
+        progress = System.nanoTime();
+      } else if (Await.since(progress).toMinutes() >= 3) {
+        throw new TimeoutException(
+            "The takeover has stalled: %d rows are left, and the due job is %sbooked"
+                .formatted(left, dueJob == null ? "not " : ""));
+      }
+    }
+    Load load = statistics.load().minus(before);
+    System.out.printf(
+        "The takeover ended %d s after the kill, with %d statements and %d %s read%n"
+            + "The dead instance's due job ran after %d s. A new order took at most %d ms.%n",
+        Duration.ofNanos(progress - killed).toSeconds(),
+        load.statements(),
+        load.reads(),
+        statistics.unit(),
+        dueJob.toSeconds(),
+        slowestOrder.toMillis());
+    findings.expectWithinAMinute("The dead instance's due job", dueJob);
+    findings.expectWithinAMinute("A new order during the takeover", slowestOrder);
+
+    heir.stop();
+    try (MessageStore store = heir.openStore()) {
+      long stored = store.destinations().stream().mapToLong(DestinationInfo::delayedCount).sum();
+      long rows = session.count("levee_jobs " + OWN);
+      if (stored != jobs || rows != jobs) {
+        findings.add("%d jobs have %d rows and %d messages".formatted(jobs, rows, stored));
+      }
+    }
+  }
+
+  private void checkPlans() throws Exception {
+    List<String> scans = statistics.scans(OWN);
+    findings.expectNone("statements scanned the backlog", scans);
+    // Otherwise a changed format of the log would hide every scan.
+    statistics.logPlans(true);
+    server.sql("select count(*) from levee_jobs where attempts < 0");
+    if (statistics.scans(OWN).size() == scans.size()) {
+      findings.add("The server's log does not show a deliberate scan");
+    }
+  }
+
+  /** Returns how long it took from the request to the booking. */
+  private Duration book(Instance service, long order) throws Exception {
+    long begin = System.nanoTime();
+    service.requireAlive();
+    requireOk(service.order(order, 1, 1));
+    Await.until("the booking of order " + order, () -> isBooked(order));
+    return Await.since(begin);
+  }
+
+  private boolean isBooked(long order) throws Exception {
+    return session.count("bookings where order_id = " + order) > 0;
+  }
+
+  private static void enqueue(Instance service, long first, int count, Duration delay)
+      throws IOException {
+    String request = "{\"first\":%s,\"count\":%s,\"seconds\":%s}";
+    requireOk(service.post("/delayed", request.formatted(first, count, delay.toSeconds())));
+  }
+
+  private static void requireOk(int status) throws IOException {
+    if (status != 200) {
+      throw new IOException("A request has failed with status %d. See the log.".formatted(status));
+    }
+  }
+}

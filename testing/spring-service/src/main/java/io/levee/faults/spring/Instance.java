@@ -1,0 +1,189 @@
+package io.levee.faults.spring;
+
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.MessageStore;
+import io.levee.testkit.process.ChildProcess;
+import io.levee.testkit.process.Launcher;
+import io.levee.testkit.process.Ports;
+import io.levee.testkit.process.Signals;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The example in a JVM of its own, with its directory and one log for each start. */
+final class Instance implements AutoCloseable {
+
+  private static final Path RUN = Path.of(System.getProperty("levee.run"));
+  private static final Path CLASS_ARCHIVE = RUN.resolve("classes.jsa");
+
+  private final int port = Ports.free();
+  private final List<Path> logs = new ArrayList<>();
+  private final Path home;
+  private final List<String> arguments;
+  private volatile ChildProcess process;
+  private volatile boolean serving;
+
+  Instance(Path home, String url, String... arguments) throws IOException {
+    this.home = Files.createDirectories(home);
+    this.arguments =
+        Stream.concat(Stream.of("--spring.datasource.url=" + url), Stream.of(arguments)).toList();
+    Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+  }
+
+  /** The example's {@code levee.directory}. */
+  private Path directory() {
+    return home.resolve("data/levee");
+  }
+
+  /** Returns at once. The first process archives its classes, so that the others start faster. */
+  void launch() throws IOException {
+    String sharing =
+        Files.exists(CLASS_ARCHIVE) ? "-XX:SharedArchiveFile=" : "-XX:ArchiveClassesAtExit=";
+    logs.add(home.resolve("start-%02d.log".formatted(logs.size())));
+    process =
+        Launcher.jdkTool("java")
+            .arguments("-Xmx256m", "-Xms256m", "-XX:+ExitOnOutOfMemoryError", "-XX:+UseSerialGC")
+            .arguments("-XX:TieredStopAtLevel=1", sharing + CLASS_ARCHIVE, "-Xlog:cds*=off")
+            .arguments("-Djava.io.tmpdir=" + home, "-cp", RUN.resolve("service") + "/*")
+            .arguments("io.levee.examples.shop.ShopApplication")
+            .arguments("--server.address=127.0.0.1", "--server.port=" + port)
+            .arguments(arguments)
+            .directory(home)
+            .outputTo(log())
+            .start();
+  }
+
+  void awaitStart() throws Exception {
+    Await.until(
+        this + " to start",
+        () -> {
+          requireAlive();
+          return !grep(log(), "Started ShopApplication").isEmpty();
+        });
+    serving = true;
+  }
+
+  void start() throws Exception {
+    launch();
+    awaitStart();
+  }
+
+  boolean isServing() {
+    return serving;
+  }
+
+  /** Sends SIGTERM and returns at once. */
+  void terminate() throws IOException {
+    requireAlive();
+    serving = false;
+    process.handle().destroy();
+  }
+
+  void awaitExit() throws Exception {
+    Await.until(this + " to stop", () -> !process.isAlive());
+  }
+
+  void stop() throws Exception {
+    terminate();
+    awaitExit();
+  }
+
+  void kill() throws IOException {
+    requireAlive();
+    serving = false;
+    process.kill();
+  }
+
+  void suspend() throws IOException, InterruptedException {
+    requireAlive();
+    serving = false;
+    Signals.suspend(List.of(process.handle()));
+  }
+
+  void resume() throws IOException {
+    Signals.resume(process.handle());
+    serving = true;
+  }
+
+  /** Keeps the files beside the log, for the analysis of a failed run. */
+  void loseDisk() throws IOException {
+    Files.move(directory(), home.resolve("lost-%02d".formatted(logs.size() - 1)));
+  }
+
+  void copyDirectoryTo(Instance other) throws IOException {
+    Files.createDirectories(other.directory().getParent());
+    Launcher.of("cp", "-a", directory().toString(), other.directory().toString()).run();
+  }
+
+  /** The process must have ended. */
+  MessageStore openStore() {
+    return LevelDbMessageStore.open(directory().resolve("store"), StoreOptions.DEFAULT);
+  }
+
+  /** Returns the status of the response. */
+  int order(long id, long product, long quantity) throws IOException {
+    return post(
+        "/orders", "{\"id\":%s,\"product\":%s,\"quantity\":%s}".formatted(id, product, quantity));
+  }
+
+  /** Returns the status of the response. */
+  int post(String path, String json) throws IOException {
+    HttpURLConnection request =
+        (HttpURLConnection) URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
+    try {
+      byte[] body = json.getBytes(StandardCharsets.UTF_8);
+      request.setRequestProperty("Content-Type", "application/json");
+      request.setReadTimeout(180_000);
+      request.setDoOutput(true);
+      request.setFixedLengthStreamingMode(body.length); // or the JDK repeats a failed request
+      request.getOutputStream().write(body);
+      return request.getResponseCode();
+    } finally {
+      request.disconnect();
+    }
+  }
+
+  void requireAlive() throws IOException {
+    if (!process.isAlive()) {
+      throw new IOException("%s has exited. See %s".formatted(this, log()));
+    }
+  }
+
+  private Path log() {
+    return logs.get(logs.size() - 1);
+  }
+
+  /** Returns the log line of each failed attempt so far. */
+  List<String> failedAttempts() throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (Path log : logs) {
+      lines.addAll(grep(log, " at message "));
+    }
+    return lines;
+  }
+
+  private static List<String> grep(Path log, String text) throws IOException {
+    try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
+      return lines.filter(line -> line.contains(text)).toList();
+    }
+  }
+
+  @Override
+  public void close() {
+    if (process != null) {
+      process.close();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return home.getFileName().toString();
+  }
+}

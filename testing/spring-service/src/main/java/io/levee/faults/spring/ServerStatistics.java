@@ -1,0 +1,106 @@
+package io.levee.faults.spring;
+
+import io.levee.testkit.process.database.SqlServer;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** What the server itself records of the service's statements. */
+final class ServerStatistics {
+
+  /** Reads are blocks in PostgreSQL, and rows in MariaDB. */
+  record Load(long statements, long reads) {
+    Load minus(Load earlier) {
+      return new Load(statements - earlier.statements, reads - earlier.reads);
+    }
+  }
+
+  /** A statement that reads this many rows is a scan. It is several times the starter's batch. */
+  private static final int SCAN_ROWS = 5_000;
+
+  /** How the plans of both servers state the rows that a step has read. */
+  private static final Pattern ROWS_READ =
+      Pattern.compile("(?:actual rows=|Rows Removed by [\\w ]+: |Rows_examined: )(\\d+)");
+
+  private final boolean postgres;
+  private final SqlServer server;
+  private final Path directory;
+
+  ServerStatistics(Database database, SqlServer server, Path directory) throws IOException {
+    this.postgres = database == Database.POSTGRESQL;
+    this.server = server;
+    this.directory = directory;
+    if (postgres) {
+      server.sql("create schema statistics; create extension pg_stat_statements schema statistics");
+    }
+  }
+
+  static String[] settings(Database database) {
+    return database == Database.POSTGRESQL
+        ? new String[] {
+          "shared_preload_libraries='pg_stat_statements,auto_explain'",
+          "auto_explain.log_analyze=on",
+          "auto_explain.log_timing=off"
+        }
+        : new String[] {
+          "userstat=1",
+          "slow_query_log_file=plans.log",
+          "log_slow_verbosity=explain",
+          "long_query_time=0",
+          "min_examined_row_limit=" + SCAN_ROWS
+        };
+  }
+
+  /** Returns the totals since the server's start. */
+  Load load() throws IOException {
+    String query =
+        postgres
+            ? "select sum(calls), sum(shared_blks_hit + shared_blks_read)"
+                + " from statistics.pg_stat_statements where userid = '%s'::regrole"
+            : "select select_commands + update_commands + other_commands, rows_read"
+                + " from information_schema.user_statistics where user = '%s'";
+    String[] totals = server.sql(query.formatted(Database.USER)).split("\t", -1);
+    return new Load(Long.parseLong(totals[0]), Long.parseLong(totals[1]));
+  }
+
+  String unit() {
+    return postgres ? "blocks" : "rows";
+  }
+
+  /** Gives the planner the table's present statistics, and keeps the server from updating them. */
+  void analyzeOnce() throws IOException {
+    server.sql(
+        postgres
+            ? "alter table levee_jobs set (autovacuum_enabled = false); analyze levee_jobs"
+            : "alter table levee_jobs stats_auto_recalc = 0; analyze table levee_jobs persistent for all");
+  }
+
+  /** Has the server log each statement's plan with its actual row counts. */
+  void logPlans(boolean on) throws IOException {
+    if (postgres) {
+      server.sql("alter system set auto_explain.log_min_duration = " + (on ? 0 : -1));
+      server.sql("select pg_reload_conf()");
+    } else {
+      server.sql("set global slow_query_log = " + (on ? 1 : 0));
+    }
+  }
+
+  /** Returns the logged plans that have read many rows, except those with {@code marker}. */
+  List<String> scans(String marker) throws IOException {
+    Path log = directory.resolve(postgres ? "postgresql.log" : "data/plans.log");
+    String text = Files.readString(log, StandardCharsets.ISO_8859_1);
+    return Stream.of(text.split(postgres ? "LOG:  duration: " : "# User@Host: "))
+        .filter(plan -> !plan.contains(marker))
+        .filter(
+            plan ->
+                ROWS_READ
+                    .matcher(plan)
+                    .results()
+                    .anyMatch(rows -> Long.parseLong(rows.group(1)) >= SCAN_ROWS))
+        .toList();
+  }
+}
