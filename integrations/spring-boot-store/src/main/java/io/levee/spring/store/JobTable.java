@@ -308,9 +308,10 @@ final class JobTable {
     String sql =
         "select application from " + table + " where application > ? order by application limit 1";
     List<String> names = new ArrayList<>();
-    List<String> next = List.of("");
-    while (!(next = jdbc.queryForList(sql, String.class, next.get(0))).isEmpty()) {
+    List<String> next = jdbc.queryForList(sql, String.class, "");
+    while (!next.isEmpty()) {
       names.addAll(next);
+      next = jdbc.queryForList(sql, String.class, next.get(0));
     }
     names.remove(application);
     return names;
