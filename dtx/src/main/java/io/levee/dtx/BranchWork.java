@@ -34,8 +34,9 @@ record BranchWork(StoreTransaction work) implements StoreTransaction {
   }
 
   @Override
-  public synchronized void enqueueFailed(Destination queue, Message message, int redeliveries) {
-    work.enqueueFailed(queue, message, redeliveries);
+  public synchronized void enqueueFailed(
+      Destination queue, Message message, int redeliveries, long retryAtMillis) {
+    work.enqueueFailed(queue, message, redeliveries, retryAtMillis);
   }
 
   @Override
@@ -67,6 +68,11 @@ record BranchWork(StoreTransaction work) implements StoreTransaction {
   @Override
   public synchronized void cancelJob(Destination queue, DelayedJob.Key job) {
     work.cancelJob(queue, job);
+  }
+
+  @Override
+  public synchronized void consumeJob(Destination queue, DelayedJob.Key job) {
+    work.consumeJob(queue, job);
   }
 
   @Override

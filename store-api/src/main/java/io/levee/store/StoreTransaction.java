@@ -67,6 +67,18 @@ public interface StoreTransaction {
    */
   @Internal
   default void enqueueFailed(Destination queue, Message message, int redeliveries) {
+    enqueueFailed(queue, message, redeliveries, 0);
+  }
+
+  /**
+   * Like {@link #enqueueFailed(Destination, Message, int)}, for a message that waits for its retry.
+   *
+   * @param retryAtMillis when the wait ends; a time that has passed means no wait
+   * @throws StoreException {@code CLUSTER_NOT_UPGRADED} as in {@link #enqueueAt}
+   */
+  @Internal
+  default void enqueueFailed(
+      Destination queue, Message message, int redeliveries, long retryAtMillis) {
     throw new UnsupportedOperationException(getClass().getName() + " has no enqueueFailed()");
   }
 
@@ -155,6 +167,15 @@ public interface StoreTransaction {
    */
   default void cancelJob(Destination queue, DelayedJob.Key job) {
     throw new UnsupportedOperationException(getClass().getName() + " has no cancelJob()");
+  }
+
+  /**
+   * Like {@link #cancelJob}, but the commit fails with {@code MESSAGE_GONE} if the job is no longer
+   * delayed.
+   */
+  @Internal
+  default void consumeJob(Destination queue, DelayedJob.Key job) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no consumeJob()");
   }
 
   /**

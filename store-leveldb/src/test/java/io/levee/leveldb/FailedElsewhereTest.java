@@ -22,6 +22,7 @@ import io.levee.store.WorkQueueOptions;
 import io.levee.testkit.ManualClock;
 import io.levee.testkit.MemoryDisk;
 import io.levee.testkit.MemoryEngine;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -50,6 +51,31 @@ class FailedElsewhereTest {
           queue.retry(last, "again");
           assertThat(letters(store)).hasSize(1);
         });
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void aRetryKeepsItsDueTime(int redeliveries) {
+    session(
+        store -> {
+          WorkQueue queue = store.workQueue(ORDERS);
+          assertThat(queue.receive(0)).isEmpty();
+          commit(
+              store,
+              tx -> {
+                tx.enqueueFailed(ORDERS, job(1, 10), redeliveries, clock.millis() + 1_000);
+                tx.enqueueFailed(ORDERS, job(2, 10), 7, clock.millis());
+              });
+          QueueDelivery overdue = queue.receive(0).orElseThrow();
+          assertThat(overdue.attempt()).isEqualTo(8);
+          assertThat(queue.acknowledge(overdue)).isTrue();
+          assertThat(queue.receive(0)).isEmpty();
+        });
+    clock.advance(Duration.ofSeconds(1));
+    session(
+        store ->
+            assertThat(store.workQueue(ORDERS).receive(0).orElseThrow().attempt())
+                .isEqualTo(redeliveries + 1));
   }
 
   @Test

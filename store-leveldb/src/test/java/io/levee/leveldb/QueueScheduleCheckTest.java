@@ -1,5 +1,6 @@
 package io.levee.leveldb;
 
+import static io.levee.testkit.contract.StoreContractCase.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -19,6 +20,7 @@ import io.levee.leveldb.key.RedeliveryRecord;
 import io.levee.leveldb.tools.check.StoreScan;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
+import io.levee.store.DelayedJob;
 import io.levee.store.Destination;
 import io.levee.store.DiskHolder;
 import io.levee.store.Message;
@@ -26,6 +28,7 @@ import io.levee.store.MessageIdentity;
 import io.levee.store.MessageStore;
 import io.levee.store.Position;
 import io.levee.store.QueueDelivery;
+import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
@@ -121,6 +124,20 @@ class QueueScheduleCheckTest {
           assertThat(store.find(QUEUE).orElseThrow().delayedCount()).isZero();
           assertThat(queue.receive(0).orElseThrow().readBody().size()).isEqualTo(10);
           assertThat(store.find(QUEUE).orElseThrow().messageCount()).isEqualTo(2);
+        });
+  }
+
+  @Test
+  void aDelayedJobIsConsumedOnlyOnce() {
+    change(
+        store -> {
+          MessageIdentity identity = MessageIdentity.of("app", 1);
+          DelayedJob.Key key = store.delays().findJob(QUEUE, identity).orElseThrow().key();
+          commit(store, tx -> tx.consumeJob(QUEUE, key));
+
+          assertThat(store.delays().findJob(QUEUE, identity)).isEmpty();
+          assertThat(refusal(() -> commit(store, tx -> tx.consumeJob(QUEUE, key))))
+              .isEqualTo(Code.MESSAGE_GONE);
         });
   }
 

@@ -122,8 +122,8 @@ public sealed interface Intent {
     }
   }
 
-  /** Store a message with a count of redeliveries. */
-  record EnqueueFailed(Enqueue enqueue, int redeliveries) implements Intent {
+  /** Store a message with a count of redeliveries, which waits until {@code retryAtMillis}. */
+  record EnqueueFailed(Enqueue enqueue, int redeliveries, long retryAtMillis) implements Intent {
     @Override
     public boolean grows() {
       return true;
@@ -155,8 +155,15 @@ public sealed interface Intent {
   /** Remove the message or delayed job with this identity. */
   record RemoveIdentified(Destination queue, MessageIdentity identity) implements Intent {}
 
-  /** Remove the delayed job at this place in the schedule. */
-  record RemoveDelayedEntry(Destination queue, Due due) implements Intent {}
+  /**
+   * Remove the delayed job at this place in the schedule. If it is required and absent, the
+   * transaction is rejected.
+   */
+  record RemoveDelayedEntry(Destination queue, Due due, boolean required) implements Intent {
+    public RemoveDelayedEntry(Destination queue, Due due) {
+      this(queue, due, false);
+    }
+  }
 
   /** Add the delayed job at this place in the schedule to its queue now. */
   record RunDelayedEntry(Destination queue, Due due) implements Intent {

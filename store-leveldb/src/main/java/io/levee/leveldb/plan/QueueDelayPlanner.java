@@ -99,6 +99,13 @@ final class QueueDelayPlanner {
   static void remove(Intent.RemoveDelayedEntry intent, Draft draft) {
     int id = draft.require(intent.queue()).id();
     Optional<DelayedEntryRecord> job = find(id, intent.due(), draft);
+    if (job.isEmpty() && intent.required()) {
+      throw new StoreException(
+          Code.MESSAGE_GONE,
+          ("Cannot consume a delayed job of %s: it has joined the queue or was removed. The"
+                  + " transaction was not applied.")
+              .formatted(intent.queue()));
+    }
     job.ifPresent(found -> drop(id, intent.due(), found.entry(), draft));
     draft.outcome(job.isPresent() ? Status.APPLIED : Status.ABSENT, null);
   }
@@ -204,6 +211,13 @@ final class QueueDelayPlanner {
         intent.delayMillis() == 0
             ? 0
             : Math.max(draft.inMillis(intent.delayMillis()), intent.notBeforeMillis());
+    setState(position, before, dueAtMillis, intent.unfinished(), draft);
+    draft.outcome(Status.APPLIED, position);
+  }
+
+  /** Makes a message wait until {@code dueAtMillis}, or not at all for 0. */
+  static void setState(
+      Position position, RedeliveryRecord before, long dueAtMillis, int unfinished, Draft draft) {
     endWait(position, before, draft);
     if (dueAtMillis != 0) {
       int id = position.destinationId();
@@ -212,11 +226,10 @@ final class QueueDelayPlanner {
       draft.add(new RetryAdded(id, schedule.generation(), due));
       draft.setSchedule(id, schedule.withRetry(due));
     }
-    RedeliveryRecord after = new RedeliveryRecord(before.count(), dueAtMillis, intent.unfinished());
+    RedeliveryRecord after = new RedeliveryRecord(before.count(), dueAtMillis, unfinished);
     if (!after.equals(before)) {
       draft.add(new RedeliveryCounted(position, after, before.equals(RedeliveryRecord.NONE)));
     }
-    draft.outcome(Status.APPLIED, position);
   }
 
   /** Takes a message out of the schedule if it is waiting. The caller updates its state. */

@@ -49,6 +49,10 @@ final class QueuePlanner {
     Position position = enqueue(intent.enqueue(), draft);
     if (position != null) {
       startCount(position, intent.redeliveries(), draft);
+      if (intent.retryAtMillis() > draft.nowMillis()) {
+        QueueDelayPlanner.setState(
+            position, draft.deliveryState(position), intent.retryAtMillis(), 0, draft);
+      }
     }
   }
 

@@ -84,9 +84,13 @@ public final class BufferedTransaction implements StoreTransaction {
   }
 
   @Override
-  public void enqueueFailed(Destination queue, Message message, int redeliveries) {
+  public void enqueueFailed(
+      Destination queue, Message message, int redeliveries, long retryAtMillis) {
     notNegative("redeliveries", redeliveries);
-    add(new Intent.EnqueueFailed(unlessStored(queue, message), redeliveries));
+    if (retryAtMillis > 0) {
+      requireDelays(queue);
+    }
+    add(new Intent.EnqueueFailed(unlessStored(queue, message), redeliveries, retryAtMillis));
   }
 
   @Override
@@ -113,6 +117,11 @@ public final class BufferedTransaction implements StoreTransaction {
   }
 
   private void delay(Destination queue, Message message, long atMillis, long afterMillis) {
+    requireDelays(queue);
+    add(new Intent.EnqueueDelayed(nonNull(queue), nonNull(message), atMillis, afterMillis));
+  }
+
+  private void requireDelays(Destination queue) {
     requireOpen();
     if (!gateway.storesDelays()) {
       throw new StoreException(
@@ -122,7 +131,6 @@ public final class BufferedTransaction implements StoreTransaction {
                   + " remove it, and try again.")
               .formatted(queue));
     }
-    add(new Intent.EnqueueDelayed(nonNull(queue), nonNull(message), atMillis, afterMillis));
   }
 
   private static long notNegative(String name, long value) {
@@ -145,6 +153,11 @@ public final class BufferedTransaction implements StoreTransaction {
   @Override
   public void cancelJob(Destination queue, DelayedJob.Key job) {
     add(new Intent.RemoveDelayedEntry(nonNull(queue), Due.of(nonNull(job))));
+  }
+
+  @Override
+  public void consumeJob(Destination queue, DelayedJob.Key job) {
+    add(new Intent.RemoveDelayedEntry(nonNull(queue), Due.of(nonNull(job)), true));
   }
 
   @Override
