@@ -58,7 +58,8 @@ record JavaExample(Path root, MarkdownPage page, int index) {
 
   /** Whether this is a Spring bean or its methods, which only a Spring application can run. */
   boolean isBean() {
-    return Stream.of("@Bean", "@Service", "@Transactional").anyMatch(block().text()::startsWith);
+    return Stream.of("@Bean", "@Service", "@Transactional", "@QueueListener")
+        .anyMatch(block().text()::startsWith);
   }
 
   CodeBlock block() {

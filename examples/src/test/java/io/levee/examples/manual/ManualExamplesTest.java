@@ -105,10 +105,15 @@ final class ManualExamplesTest {
   void beanIsPartOfATestedApplication(JavaExample bean) throws IOException {
     Path tests =
         MarkdownPage.ROOT.resolve("integrations/spring-boot/src/test/java/io/levee/spring");
+    Path jobs = MarkdownPage.ROOT.resolve("integrations/spring-boot-store/src/test/java");
     Path service = MarkdownPage.ROOT.resolve("examples/spring-service/src/main/java");
     try (Stream<Path> starter = Files.list(tests);
+        Stream<Path> storeStarter = Files.walk(jobs);
         Stream<Path> example = Files.walk(service)) {
-      assertThat(Stream.concat(starter, example).filter(Files::isRegularFile))
+      assertThat(
+              Stream.of(starter, storeStarter, example)
+                  .flatMap(each -> each)
+                  .filter(Files::isRegularFile))
           .anySatisfy(
               source ->
                   assertThat(source)
