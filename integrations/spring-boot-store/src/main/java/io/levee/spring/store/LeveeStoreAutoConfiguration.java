@@ -45,6 +45,7 @@ import org.springframework.util.function.SingletonSupplier;
 @ConditionalOnBooleanProperty(name = "levee.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(LeveeProperties.class)
 @Import({
+  PropertyCheck.class,
   DirectoryUpgrade.class,
   RowConfiguration.class,
   LocalConfiguration.class,
