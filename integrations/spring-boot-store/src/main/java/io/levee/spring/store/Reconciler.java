@@ -64,6 +64,7 @@ final class Reconciler {
   private Set<String> announced; // null before the first heartbeat
   private volatile Thread thread;
   private volatile String problem;
+  private volatile long tickNanos;
 
   Reconciler(
       MessageStore store,
@@ -86,6 +87,7 @@ final class Reconciler {
   void start() {
     announced = null;
     beat();
+    tickNanos = System.nanoTime();
     thread = new Thread(this::run, "levee-reconciler");
     thread.setDaemon(true);
     thread.start();
@@ -117,6 +119,12 @@ final class Reconciler {
   }
 
   Optional<String> problem() {
+    Duration stuck = Duration.ofNanos(System.nanoTime() - tickNanos);
+    if (problem == null
+        && thread != null
+        && stuck.compareTo(membership.period().multipliedBy(4)) > 0) {
+      return Optional.of("The database has not answered for %d s.".formatted(stuck.toSeconds()));
+    }
     return Optional.ofNullable(problem);
   }
 
@@ -126,7 +134,8 @@ final class Reconciler {
 
   private void run() {
     for (boolean first = true; isRunning(); first = false) {
-      long next = System.nanoTime() + membership.period().toNanos();
+      tickNanos = System.nanoTime();
+      long next = tickNanos + membership.period().toNanos();
       try {
         if (!first) {
           beat();
