@@ -178,7 +178,7 @@ final class LocalJobs implements JobStore, SmartLifecycle {
   /** Opens the store, so that an unusable one fails the start also if nothing listens. */
   @Override
   public void start() {
-    store.get();
+    MessageStore unused = store.get();
     running = true;
   }
 

@@ -111,7 +111,7 @@ final class PropertyCheckTest {
   }
 
   @Test
-  void theMetadataListsEveryProperty() throws IOException {
+  void theMetadataAndTheManualListEveryProperty() throws IOException {
     List<String> bound =
         Stream.concat(
                 Stream.of("levee.enabled"), PropertyNames.ofRecord("levee.", LeveeProperties.class))
@@ -119,6 +119,10 @@ final class PropertyCheckTest {
             .toList();
 
     assertThat(metadata("spring-boot-store")).containsExactlyInAnyOrderElementsOf(bound);
+    String manual = Files.readString(Path.of("..", "..", "docs", "embed", "spring-service.md"));
+    assertThat(Pattern.compile("(?m)^\\| `(levee\\.[a-z.-]+)` \\|").matcher(manual).results())
+        .map(row -> row.group(1))
+        .containsExactlyInAnyOrderElementsOf(bound);
   }
 
   @Test
