@@ -19,8 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import java.util.function.ToDoubleBiFunction;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
@@ -34,7 +32,7 @@ import java.util.stream.Collectors;
  */
 public final class QueueMeters implements MeterBinder, AutoCloseable {
 
-  private final Supplier<Optional<MessageStore>> source;
+  private final MessageStore store;
   private final Tags tags;
   private final DeadLetterCounts deadLetters = new DeadLetterCounts();
   private final Map<MeterRegistry, Map<Destination, Binding<?>>> bound = new HashMap<>();
@@ -42,17 +40,12 @@ public final class QueueMeters implements MeterBinder, AutoCloseable {
 
   /** Creates the meters of {@code store}, without additional tags. */
   public QueueMeters(MessageStore store) {
-    this(() -> Optional.of(store), Tags.empty());
+    this(store, Tags.empty());
   }
 
-  /**
-   * Creates the meters of a store that opens later.
-   *
-   * @param source supplies the store, or empty while none is open
-   * @param tags distinguish this store from others in the same registry
-   */
-  public QueueMeters(Supplier<Optional<MessageStore>> source, Iterable<Tag> tags) {
-    this.source = source;
+  /** Creates the meters of {@code store}, with tags that distinguish it from other stores. */
+  public QueueMeters(MessageStore store, Iterable<Tag> tags) {
+    this.store = store;
     this.tags = Tags.of(tags);
   }
 
@@ -79,14 +72,13 @@ public final class QueueMeters implements MeterBinder, AutoCloseable {
 
   synchronized void refresh() {
     try {
-      source.get().ifPresent(this::refresh);
+      refresh(store.destinations());
     } catch (StoreException e) {
       // The store is closed or has failed, which it reports itself.
     }
   }
 
-  private void refresh(MessageStore store) {
-    List<DestinationInfo> all = store.destinations();
+  private void refresh(List<DestinationInfo> all) {
     deadLetters.update(store, all);
     Set<Destination> queues =
         all.stream()
@@ -106,34 +98,35 @@ public final class QueueMeters implements MeterBinder, AutoCloseable {
 
   private Binding<?> bind(MeterRegistry registry, Destination queue) {
     Binding<MessageStore> levee =
-        new Binding<>(registry, source, tags.and("queue", PlainText.of(queue.name())));
+        new Binding<>(
+            registry, () -> Optional.of(store), tags.and("queue", PlainText.of(queue.name())));
     levee
         .about("Jobs that wait, run, or wait for a retry")
-        .gauge("queue.depth", reading(queue, (store, info) -> info.messageCount()));
+        .gauge("queue.depth", reading(queue, DestinationInfo::messageCount));
     levee
         .about("Delayed jobs that have not joined the queue")
-        .gauge("queue.delayed", reading(queue, (store, info) -> info.delayedCount()));
+        .gauge("queue.delayed", reading(queue, DestinationInfo::delayedCount));
     levee
         .about("Dead letters that came from the queue, in all channels")
-        .gauge("queue.dead.letters", reading(queue, (store, info) -> deadLetters.from(queue)));
+        .gauge("queue.dead.letters", reading(queue, info -> deadLetters.from(queue)));
     levee
         .about("Time since the oldest job became due; 0 without one")
-        .nanos("queue.oldest.age", reading(queue, QueueMeters::oldestAgeNanos));
+        .nanos("queue.oldest.age", reading(queue, this::oldestAgeNanos));
     return levee;
   }
 
   private static ToDoubleFunction<MessageStore> reading(
-      Destination queue, ToDoubleBiFunction<MessageStore, DestinationInfo> value) {
+      Destination queue, ToDoubleFunction<DestinationInfo> value) {
     return store -> {
       try {
-        return store.find(queue).map(info -> value.applyAsDouble(store, info)).orElse(Double.NaN);
+        return store.find(queue).map(value::applyAsDouble).orElse(Double.NaN);
       } catch (StoreException e) {
         return Double.NaN;
       }
     };
   }
 
-  private static double oldestAgeNanos(MessageStore store, DestinationInfo info) {
+  private double oldestAgeNanos(DestinationInfo info) {
     long now = System.currentTimeMillis();
     long oldest = now;
     for (int lane = 0; info.messageCount() > 0 && lane < info.options().lanes(); lane++) {

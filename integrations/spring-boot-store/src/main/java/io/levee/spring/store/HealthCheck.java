@@ -8,17 +8,19 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.springframework.beans.factory.ObjectProvider;
 
-/** Reports whether jobs can be enqueued and processed. */
-record HealthCheck(MessageStore store, JobStore jobs, ObjectProvider<ListenerContainer> listeners) {
+/** Reports whether jobs can be enqueued and processed, from memory and without the database. */
+record HealthCheck(
+    Supplier<MessageStore> store, JobStore jobs, ObjectProvider<ListenerContainer> listeners) {
 
   record Report(String status, Map<String, Object> details) {}
 
   Report report() {
     StoreMetrics metrics;
     try {
-      metrics = store.metrics();
+      metrics = store.get().metrics();
     } catch (StoreException e) {
       return new Report("DOWN", Map.of("reason", e.getMessage()));
     }

@@ -1,6 +1,5 @@
 package io.levee.spring.store;
 
-import io.levee.store.MessageStore;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.Map;
@@ -45,7 +44,7 @@ record HealthRegistrar(BeanFactory beans, Environment environment, ClassLoader l
   private InvocationHandler indicator() {
     HealthCheck check =
         new HealthCheck(
-            beans.getBean(MessageStore.class),
+            LeveeStoreAutoConfiguration.lazyStore((ConfigurableListableBeanFactory) beans, NAME),
             beans.getBean(JobStore.class),
             beans.getBeanProvider(ListenerContainer.class));
     return (proxy, method, arguments) -> {

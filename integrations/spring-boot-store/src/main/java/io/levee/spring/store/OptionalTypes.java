@@ -24,11 +24,6 @@ record OptionalTypes(ConfigurableListableBeanFactory beans) {
     return find(names).map(type -> beans.getBeanProvider(type).getIfAvailable());
   }
 
-  boolean hasJpa() {
-    return find("jakarta.persistence.EntityManager").isPresent()
-        && find("org.springframework.orm.jpa.EntityManagerHolder").isPresent();
-  }
-
   static Object call(Object target, String name) {
     Method method = ClassUtils.getMethod(target.getClass(), name);
     ReflectionUtils.makeAccessible(method);
