@@ -3,6 +3,7 @@ package io.levee.spring.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.levee.store.Bytes;
+import io.levee.store.PlainText;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.HashMap;
@@ -54,6 +55,11 @@ final class JobHeaders {
   }
 
   private static String escape(String text) {
+    if (!UTF_8.newEncoder().canEncode(text)) {
+      throw new IllegalArgumentException(
+          "A job's header must be valid Unicode, and this has half of a surrogate pair: '%.80s'"
+              .formatted(PlainText.of(text)));
+    }
     return URLEncoder.encode(text, UTF_8);
   }
 }

@@ -109,6 +109,9 @@ final class ListenerMethod implements QueueHandler {
     RuleBasedTransactionAttribute attribute = transactionAttribute(beans, declared, type);
     boolean joins =
         settings.transactional() && !OUTSIDE.contains(attribute.getPropagationBehavior());
+    require(
+        joins || attribute.getPropagationBehavior() != TransactionDefinition.PROPAGATION_MANDATORY,
+        "Every job would fail for lack of a transaction. Remove MANDATORY or transactional = false.");
     transaction = joins ? Optional.of(definition(beans, manager, attribute)) : Optional.empty();
     int seconds =
         attribute.getTimeout() <= 0
@@ -129,7 +132,7 @@ final class ListenerMethod implements QueueHandler {
               Stream.of(delays.split(",", -1))
                   .map(delay -> DurationStyle.detectAndParse(delay.strip()).toMillis())
                   .toList());
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException | ArithmeticException e) {
       throw new IllegalArgumentException(
           "Its backoff must be delays such as \"10s,1m\", the last one above 0, not \"%s\"."
               .formatted(delays),
@@ -244,7 +247,7 @@ final class ListenerMethod implements QueueHandler {
   /** Returns the queue for a new consumer. */
   WorkQueue workQueue(MessageStore store) {
     endedBy = null;
-    return Priorities.workQueue(store, Job.declare(store, Destination.queue(queue)), retries);
+    return store.workQueue(Job.declare(store, Destination.queue(queue)), retries);
   }
 
   @Override
