@@ -19,7 +19,7 @@ final class BranchFaults {
   private static final long NOTABLE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final Set<String> SESSION_ENDED =
-      Set.of("57P01", "57P02", "57P03", "57P04", "57P05", "25P03", "25P04", "25S03");
+      Set.of("57P01", "57P02", "57P03", "57P04", "25S03");
   private static final String PROTOCOL_VIOLATION = "08P01"; // also caused by a bad parameter
   private static final Set<String> DISK_FAULT = Set.of("53100", "58030");
   private static final String NO_SLOT_TO_PREPARE = "53200";
@@ -40,9 +40,11 @@ final class BranchFaults {
   private final boolean connectedReadOnly;
   private final boolean cannotPrepare;
   private final DatabaseHealth health;
+  private final IdleTimer idle;
   private final long beginNanos;
   private long waitedNanos;
   private SQLException lost;
+  private boolean lostWhileIdle;
   private SQLException serverFault;
   private SQLException refusedWrite;
   private SQLException fullTable;
@@ -52,12 +54,13 @@ final class BranchFaults {
   private boolean troubledAtEnd;
 
   /** {@code beginNanos} is the time before the connection was borrowed. */
-  BranchFaults(String database, Session session, DatabaseHealth health, long beginNanos) {
+  BranchFaults(String database, Session session, DatabaseHealth health, IdleTimer idle, long beginNanos) {
     this.database = database;
     this.dialect = session.dialect();
     this.connectedReadOnly = session.isReadOnly();
     this.cannotPrepare = session.cannotPrepare().isPresent();
     this.health = health;
+    this.idle = idle;
     this.beginNanos = beginNanos;
     this.waitedNanos = System.nanoTime() - beginNanos;
   }
@@ -102,12 +105,21 @@ final class BranchFaults {
   private static boolean isConnectionError(SQLException error, String state) {
     return (state.startsWith("08") && !state.equals(PROTOCOL_VIOLATION))
         || SESSION_ENDED.contains(state)
+        || IdleTimer.TIMEOUTS.contains(state)
         || error instanceof SQLRecoverableException
         || error instanceof SQLNonTransientConnectionException;
   }
 
   synchronized void noteLost(SQLException cause) {
-    lost = Objects.requireNonNullElse(lost, cause);
+    if (lost == null) {
+      lost = cause;
+      lostWhileIdle = idle.explains(cause);
+    }
+  }
+
+  /** Notes that an error only had the SQL state of a lost connection. */
+  synchronized void noteStillConnected() {
+    lost = null;
   }
 
   synchronized boolean isLost() {
@@ -156,7 +168,7 @@ final class BranchFaults {
     if (serverFault != null) {
       return serverFault().map(message -> new Outage(message, serverFault, true));
     }
-    if (lost != null) {
+    if (lost != null && !lostWhileIdle) {
       String message =
           "A connection has failed in the database %s: %s".formatted(database, lost.getMessage());
       return Optional.of(new Outage(message, lost, false));

@@ -7,7 +7,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.transaction.xa.XAException;
@@ -23,10 +22,7 @@ public final class DatabaseBranch extends NamedResource {
   private static final System.Logger log = System.getLogger(DatabaseBranch.class.getName());
   private static final String TRANSACTION_ROLLBACK_CLASS = "40"; // of SQL states
   private static final String CONNECTION_FAILURE = "08006";
-
-  /** The SQL states and classes with which the transaction's own work fails. */
-  private static final Set<String> REFUSALS =
-      Set.of("0A", "21", "22", "40001", "40P01", "42", "55P03", "P0");
+  private static final String IDLE_IN_TRANSACTION = "25P03";
 
   /** Lets a transaction's timeout cancel a statement before the socket's timeout does. */
   private static final int CANCEL_MARGIN_SECONDS = 5;
@@ -36,6 +32,7 @@ public final class DatabaseBranch extends NamedResource {
   private final NetworkTimeout networkTimeout;
   private final SecondPhase secondPhase;
   private final DatabaseHealth health;
+  private final IdleTimer idle;
   private final BranchFaults faults;
   private final CallGate gate = new CallGate();
   private final Connection connection;
@@ -75,7 +72,8 @@ public final class DatabaseBranch extends NamedResource {
     this.networkTimeout = known.timeout();
     this.secondPhase = secondPhase;
     this.health = health;
-    this.faults = new BranchFaults(name, session, health, beginNanos);
+    this.idle = new IdleTimer(name, session.idleLimits());
+    this.faults = new BranchFaults(name, session, health, idle, beginNanos);
     this.connection = JdbcGuard.connection(this, pooled);
   }
 
@@ -136,6 +134,10 @@ public final class DatabaseBranch extends NamedResource {
     return gate;
   }
 
+  IdleTimer idle() {
+    return idle;
+  }
+
   void statementCreated() {
     hasStatements = true;
   }
@@ -146,6 +148,7 @@ public final class DatabaseBranch extends NamedResource {
 
   void driverObjectExposed() {
     exposed = true;
+    idle.stop();
   }
 
   /** The connection is not reused. Restoring a schema, for one, would cut short a search path. */
@@ -202,6 +205,7 @@ public final class DatabaseBranch extends NamedResource {
       faults.note(e);
       throw e;
     }
+    idle.answered(session.dialect() == Dialect.MARIADB); // PostgreSQL begins at the first statement
     networkTimeout.set(workSeconds);
   }
 
@@ -325,17 +329,32 @@ public final class DatabaseBranch extends NamedResource {
   /**
    * PostgreSQL has rolled back after a serialization failure or a deferred trigger's error, but its
    * driver reports that like a lost connection. In one phase, Narayana would log an unknown
-   * outcome.
+   * outcome. A trigger can choose any SQL state, so what counts is that the session lives on.
    */
   private void noteRefusal(XAException failure) {
     if (session.dialect() == Dialect.POSTGRESQL
         && failure.errorCode == XAException.XAER_RMFAIL
-        && failure.getCause() instanceof SQLException error
-        && REFUSALS.stream().anyMatch(String.valueOf(error.getSQLState())::startsWith)) {
-      failure.errorCode = XAException.XA_RBROLLBACK;
+        && failure.getCause() instanceof SQLException error) {
+      if (isAnswerOfOpenSession(error)) {
+        faults.noteStillConnected();
+        failure.errorCode = XAException.XA_RBROLLBACK;
+      } else if (IDLE_IN_TRANSACTION.equals(error.getSQLState())) {
+        failure.errorCode = XAException.XA_RBROLLBACK; // before the commit arrived
+      }
     }
     refused =
         failure.errorCode >= XAException.XA_RBBASE && failure.errorCode <= XAException.XA_RBEND;
+  }
+
+  /** The driver closes its connection after an error that ends the session. */
+  private boolean isAnswerOfOpenSession(SQLException error) {
+    try {
+      return error.getClass().getMethod("getServerErrorMessage").invoke(error) != null
+          && !driverConnection().isClosed();
+    } catch (ReflectiveOperationException | SQLException e) {
+      log.log(Level.DEBUG, "The driver does not tell whether an error is from the server", e);
+      return false;
+    }
   }
 
   private void complete(Xid xid, SecondPhase.Call call) throws XAException {
@@ -489,6 +508,7 @@ public final class DatabaseBranch extends NamedResource {
       faults.noteLost(new SQLException("the server did not answer a cancel"));
     }
     faults.noteEndOfWork(gate.busyNanos());
+    idle.calling();
     if (!disconnected) {
       limitXaCall();
     }

@@ -222,9 +222,10 @@ public final class DatabasePool implements AutoCloseable {
     long begin = System.nanoTime();
     ConnectionWrapper pooled = take(localPool(), acquire());
     Session session = inspect(pooled).session();
+    IdleTimer idle = new IdleTimer(name, session.idleLimits());
     Consumer<SQLException> failures =
         failure -> {
-          BranchFaults faults = new BranchFaults(name, session, health, begin);
+          BranchFaults faults = new BranchFaults(name, session, health, idle, begin);
           faults.note(failure);
           faults.noteEndOfWork(0);
           faults.askServer(pooled);
@@ -233,7 +234,7 @@ public final class DatabasePool implements AutoCloseable {
           }
           faults.outage(false).ifPresent(outages);
         };
-    return LocalConnection.of(name, pooled, inTransaction, failures);
+    return LocalConnection.of(name, pooled, idle, inTransaction, failures);
   }
 
   private synchronized AgroalDataSource localPool() throws SQLException {

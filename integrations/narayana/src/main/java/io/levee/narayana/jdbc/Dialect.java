@@ -11,7 +11,9 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -35,7 +37,10 @@ enum Dialect {
             ceil(extract(epoch from pg_last_xact_replay_timestamp()) * 1000)::bigint,
             current_setting('max_prepared_transactions')::int, pg_backend_pid(),
             (select extract(epoch from backend_start)::text from pg_stat_activity
-              where pid = pg_backend_pid())
+              where pid = pg_backend_pid()),
+            (select setting::bigint from pg_settings
+              where name = 'idle_in_transaction_session_timeout'),
+            (select setting::bigint from pg_settings where name = 'idle_session_timeout')
           """;
       try (Statement statement = connection.createStatement();
           ResultSet row = statement.executeQuery(query)) {
@@ -56,7 +61,8 @@ enum Dialect {
             standby || row.getBoolean(5),
             row.getLong(6),
             Optional.ofNullable(problem),
-            handle(connection, "getBackendPID", row.getLong(8), row.getString(9)));
+            handle(connection, "getBackendPID", row.getLong(8), row.getString(9)),
+ new IdleTimer.Limits(row.getLong(10), row.getLong(11)));
       }
     }
 
@@ -135,6 +141,7 @@ enum Dialect {
     @Override
     Session inspect(Connection connection, String address) throws SQLException {
       String uid = serverUid(connection);
+      IdleTimer.Limits idleLimits = idleLimits(connection);
       String query =
           "select current_user(), concat(@@hostname, ':', @@port, ':', @@datadir), @@read_only,"
               + " connection_id(), "
@@ -150,8 +157,31 @@ enum Dialect {
             readOnly,
             0,
             Optional.empty(),
-            handle(connection, "getThreadId", row.getLong(4), row.getString(5)));
+            handle(connection, "getThreadId", row.getLong(4), row.getString(5)), idleLimits);
       }
+    }
+
+    /** Takes the shorter of the limits for reading and for writing transactions. */
+    private IdleTimer.Limits idleLimits(Connection connection) throws SQLException {
+      String query =
+          "show session variables where variable_name = 'wait_timeout'"
+              + " or variable_name like 'idle%transaction_timeout'";
+      Map<String, Long> millis = new HashMap<>();
+      try (Statement statement = connection.createStatement();
+          ResultSet row = statement.executeQuery(query)) {
+        while (row.next()) {
+          if (row.getLong(2) > 0) {
+            millis.put(row.getString(1), row.getLong(2) * 1_000);
+          }
+        }
+      }
+      long outside = millis.getOrDefault("wait_timeout", 0L);
+      long inside = millis.getOrDefault("idle_transaction_timeout", outside);
+      return new IdleTimer.Limits(
+          Math.min(
+              millis.getOrDefault("idle_readonly_transaction_timeout", inside),
+              millis.getOrDefault("idle_write_transaction_timeout", inside)),
+          outside);
     }
 
     /** Containers of different clusters can share their host name, port and directory. */
@@ -238,7 +268,7 @@ enum Dialect {
     String catalog =
         Objects.toString(connection.getCatalog(), ""); // some URLs have it as an option
     Location location = new Location(user, address + "#" + catalog, "", "", 0);
-    return new Session(this, location, false, false, 0, Optional.empty(), Optional.empty());
+    return new Session(this, location, false, false, 0, Optional.empty(), Optional.empty(), IdleTimer.Limits.NONE);
   }
 
   List<PreparedBranch> list(Connection connection, XAResource resource)

@@ -180,14 +180,30 @@ final class JdbcGuard implements InvocationHandler {
         arguments[i] = guard.target; // drivers cast their own arrays and large objects
       }
     }
+    branch.idle().calling();
     try {
-      return method.invoke(target, arguments);
+      Object result = method.invoke(target, arguments);
+      if (hasReachedServer(method.getName(), result)) {
+        branch.idle().answered(true);
+      }
+      return result;
     } catch (InvocationTargetException e) {
       if (e.getCause() instanceof SQLException failure) {
         branch.callFailed(failure);
+        branch.idle().answered(true);
       }
       throw e.getCause();
     }
+  }
+
+  /** Most calls stay in the driver, also the reading of rows that it has fetched in one piece. */
+  private boolean hasReachedServer(String call, Object result) throws SQLException {
+    return switch (call) {
+      case "isValid" -> Boolean.TRUE.equals(result);
+      case "next" ->
+          Boolean.TRUE.equals(result) && target instanceof ResultSet rows && rows.getFetchSize() > 0;
+      default -> call.startsWith("execute");
+    };
   }
 
   private Object guard(Object proxy, Method method, Object[] arguments, Object result) {

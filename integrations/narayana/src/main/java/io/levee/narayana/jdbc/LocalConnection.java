@@ -41,6 +41,7 @@ final class LocalConnection {
 
   private final String database;
   private final ConnectionWrapper pooled;
+  private final IdleTimer idle;
   private final BooleanSupplier inTransaction;
   private final Consumer<SQLException> failures;
   private final AtomicBoolean returned = new AtomicBoolean();
@@ -50,10 +51,12 @@ final class LocalConnection {
   private LocalConnection(
       String database,
       ConnectionWrapper pooled,
+      IdleTimer idle,
       BooleanSupplier inTransaction,
       Consumer<SQLException> failures) {
     this.database = database;
     this.pooled = pooled;
+    this.idle = idle;
     this.inTransaction = inTransaction;
     this.failures = failures;
     this.connection = (Connection) guard(Connection.class, pooled);
@@ -62,9 +65,10 @@ final class LocalConnection {
   static Connection of(
       String database,
       ConnectionWrapper pooled,
+      IdleTimer idle,
       BooleanSupplier inTransaction,
       Consumer<SQLException> failures) {
-    return new LocalConnection(database, pooled, inTransaction, failures).connection;
+    return new LocalConnection(database, pooled, idle, inTransaction, failures).connection;
   }
 
   private Object guard(Class<?> type, Object target) {
@@ -112,9 +116,17 @@ final class LocalConnection {
         reportAtClose();
       }
     }
+    boolean ends = name.equals("commit") || name.equals("rollback");
+    boolean reachesServer = ends || name.startsWith("execute");
+    if (reachesServer) {
+      idle.calling();
+    }
     Object result;
     try {
       result = method.invoke(target, arguments);
+      if (reachesServer) {
+        idle.answered(!ends && !pooled.getAutoCommit());
+      }
     } catch (InvocationTargetException e) {
       if (e.getCause() instanceof SQLException failure && !returned.get()) {
         lastFailure = failure;

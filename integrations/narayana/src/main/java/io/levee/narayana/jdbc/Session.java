@@ -23,6 +23,7 @@ public final class Session {
   private final long replayedMillis;
   private final Optional<String> cannotPrepare;
   private final Optional<Handle> handle;
+  private final IdleTimer.Limits idleLimits;
 
   /**
    * @param replica whether the server may lag behind another, and cannot complete its branches
@@ -35,7 +36,8 @@ public final class Session {
       boolean readOnly,
       long replayedMillis,
       Optional<String> cannotPrepare,
-      Optional<Handle> handle) {
+      Optional<Handle> handle,
+      IdleTimer.Limits idleLimits) {
     this.dialect = dialect;
     this.location = location;
     this.loggedPrefix = location.prefix();
@@ -44,6 +46,7 @@ public final class Session {
     this.replayedMillis = replayedMillis;
     this.cannotPrepare = cannotPrepare;
     this.handle = handle;
+    this.idleLimits = idleLimits;
   }
 
   public Location location() {
@@ -118,6 +121,10 @@ public final class Session {
 
   Optional<Handle> handle() {
     return handle;
+  }
+
+  IdleTimer.Limits idleLimits() {
+    return idleLimits;
   }
 
   long createdNanos() {

@@ -15,6 +15,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Properties;
@@ -24,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import javax.sql.XAConnection;
 import javax.transaction.xa.XAException;
@@ -45,6 +47,87 @@ abstract class DatabaseEventsContract<S extends SqlServer> extends ServerCase<S>
 
   /** Returns a statement that makes this transaction wait for a lock for at most a second. */
   abstract String shortLockTimeout();
+
+  /** Returns what to append to a URL, so that the server ends a transaction that is idle. */
+  abstract String idleTimeoutOption(int seconds);
+
+  abstract String ownSessionQuery();
+
+  abstract String sessionsQuery();
+
+  /** Each job meets the closed connection in another call. */
+  @Test
+  void aConnectionThatTheJobHasLeftIdleCostsAnAttempt() throws Exception {
+    useNewSessions(url() + idleTimeoutOption(1));
+    send(4);
+
+    consume(
+            (job, tx) -> {
+              if (number(job) == 3) {
+                Transaction outer = narayana.transactionManager().suspend();
+                try (Connection ordinary = narayana.dataSource(shop.source).getConnection()) {
+                  ordinary.setAutoCommit(false);
+                  idleUntilClosed(ordinary);
+                  ordinary.createStatement().execute("select 1");
+                } finally {
+                  narayana.transactionManager().resume(outer);
+                }
+              }
+              idleUntilClosed(narayana.connection(shop.source));
+              if (number(job) > 0) { // a long statement fails in its write, without a reason
+                execute("select '" + "x".repeat(number(job) == 1 ? 1 : 1_000_000) + "'");
+              }
+              return Settlement.ACKNOWLEDGE;
+            })
+        .drain();
+
+    assertThat(runs).hasValue(4);
+    assertThat(deadLetters()).hasSize(4);
+    store.purge(FAILED);
+    useNewSessions(url());
+    send(1);
+    consume(this::book);
+    assertBooked(1);
+  }
+
+  /** Reading the fetched row again and again does not reach the server. */
+  private void idleUntilClosed(Connection connection) throws SQLException {
+    try (var query = connection.createStatement()) {
+      query.execute("select * from stock");
+      ResultSet own = query.executeQuery(ownSessionQuery());
+      own.next();
+      await().pollInSameThread().until(() -> !admin(sessionsQuery()).contains(own.getString(1)));
+    }
+  }
+
+  @Test
+  void anOutageCostsNoAttemptIfTheJobWasBusyForLongerThanTheIdleTimeout() throws Exception {
+    useNewSessions(url() + idleTimeoutOption(2));
+    AtomicInteger statements = new AtomicInteger();
+    send(1);
+
+    consume(
+        (job, tx) -> {
+          while (runs.get() == 1) {
+            execute("select * from stock");
+            statements.incrementAndGet();
+            Thread.sleep(100);
+          }
+          return book(job, tx);
+        });
+    await().until(() -> statements.get() > 22);
+    server.crash();
+    await().until(() -> runs.get() > 1 || !deadLetters().isEmpty());
+    shop.url = url();
+    server.start();
+
+    assertBooked(1);
+  }
+
+  private void useNewSessions(String url) throws SQLException {
+    shop.url = url;
+    killSessions();
+  }
 
   @ParameterizedTest
   @ValueSource(

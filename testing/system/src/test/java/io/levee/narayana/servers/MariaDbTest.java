@@ -69,6 +69,21 @@ final class MariaDbTest extends DatabaseEventsContract<MariaDbServer> {
     return "set innodb_lock_wait_timeout = 1";
   }
 
+  @Override
+  String idleTimeoutOption(int seconds) {
+    return "&sessionVariables=idle_transaction_timeout=" + seconds;
+  }
+
+  @Override
+  String ownSessionQuery() {
+    return "select connection_id()";
+  }
+
+  @Override
+  String sessionsQuery() {
+    return "select id from information_schema.processlist";
+  }
+
   @Test
   void theDriversPoolIsRefusedBecauseItSharesAnOpenConnection() throws SQLException {
     try (MariaDbPoolDataSource pooled = new MariaDbPoolDataSource(url() + "&maxPoolSize=1")) {

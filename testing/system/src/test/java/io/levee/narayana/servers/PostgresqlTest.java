@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.levee.narayana.Narayana;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.Message;
 import io.levee.store.topic.Settlement;
 import io.levee.testkit.process.database.PostgresServer;
+import jakarta.transaction.HeuristicMixedException;
 import jakarta.transaction.RollbackException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,9 +21,13 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
 final class PostgresqlTest extends DatabaseEventsContract<PostgresServer> {
+
+  private static final String IN_TRANSACTION =
+      "select pid from pg_stat_activity where state = 'idle in transaction'";
 
   @Override
   PostgresServer createServer(Path files) throws IOException {
@@ -47,6 +53,21 @@ final class PostgresqlTest extends DatabaseEventsContract<PostgresServer> {
   @Override
   String shortLockTimeout() {
     return "set local lock_timeout = 300";
+  }
+
+  @Override
+  String idleTimeoutOption(int seconds) {
+    return "&options=-c%20idle_in_transaction_session_timeout%3D" + seconds + "s";
+  }
+
+  @Override
+  String ownSessionQuery() {
+    return "select pg_backend_pid()";
+  }
+
+  @Override
+  String sessionsQuery() {
+    return "select pid from pg_stat_activity";
   }
 
   @Test
@@ -157,8 +178,8 @@ final class PostgresqlTest extends DatabaseEventsContract<PostgresServer> {
   }
 
   @ParameterizedTest
-  @CsvSource({"40001, false", "40001, true", "P0001, false"})
-  void anErrorAtTheCommitIsAPlainRollback(String state, boolean twoPhases) throws SQLException {
+  @ValueSource(strings = {"40001", "P0001", "BL001", "XX000", "08006", "57P01"})
+  void anErrorAtTheCommitIsAPlainRollback(String state) throws SQLException {
     admin(
         """
         create function refuse() returns trigger language plpgsql
@@ -168,19 +189,25 @@ final class PostgresqlTest extends DatabaseEventsContract<PostgresServer> {
         """
             .formatted(state));
     try {
-      assertThatThrownBy(
-              () ->
-                  narayana.transact(
-                      () -> {
-                        execute("insert into bookings values (1)");
-                        if (twoPhases) {
-                          narayana
-                              .transaction(store)
-                              .enqueue(JOBS, Message.of(Bytes.EMPTY, Bytes.EMPTY));
-                        }
-                      }))
-          .isInstanceOf(RollbackException.class)
-          .hasStackTraceContaining("refused at the commit");
+      for (boolean twoPhases : List.of(false, true)) {
+        Narayana.Work work =
+            () -> {
+              execute("insert into bookings values (1)");
+              if (twoPhases) {
+                narayana.transaction(store).enqueue(JOBS, Message.of(Bytes.EMPTY, Bytes.EMPTY));
+              }
+            };
+        assertThatThrownBy(() -> narayana.transact(work))
+            .isInstanceOf(RollbackException.class)
+            .hasStackTraceContaining("refused at the commit");
+        assertThat(decisions()).isEmpty();
+      }
+
+      send(1);
+      consume(this::book).drain();
+      assertThat(runs).hasValue(1);
+      assertThat(deadLetters()).singleElement().asString().contains("refused at the commit");
+      store.purge(FAILED);
     } finally {
       admin("drop function refuse cascade");
     }
@@ -188,6 +215,38 @@ final class PostgresqlTest extends DatabaseEventsContract<PostgresServer> {
     send(1);
     consume(this::book);
     assertBooked(1);
+  }
+
+  /** The server sends this error too, but it can also come after the commit is durable. */
+  @Test
+  void aSessionThatEndsDuringItsOnlyCommitHasAnUnknownOutcome() throws Exception {
+    admin(
+        """
+        create function quit() returns trigger language plpgsql
+          as $$ begin perform pg_terminate_backend(pg_backend_pid()), pg_sleep(60); end $$;
+        create constraint trigger late after insert on bookings initially deferred
+          for each row execute function quit()
+        """);
+    try {
+      assertThatThrownBy(() -> narayana.transact(() -> execute("insert into bookings values (1)")))
+          .isInstanceOf(HeuristicMixedException.class);
+    } finally {
+      admin("drop function quit cascade");
+      for (Path heuristic : decisions()) {
+        Files.delete(heuristic);
+      }
+    }
+  }
+
+  @Test
+  void anIdleTimeoutBeforeTheOnlyCommitIsAPlainRollback() {
+    Narayana.Work work =
+        () -> {
+          execute("set local idle_in_transaction_session_timeout = 200");
+          await().until(() -> admin(IN_TRANSACTION).isEmpty());
+        };
+
+    assertThatThrownBy(() -> narayana.transact(work)).isInstanceOf(RollbackException.class);
   }
 
   @Test
