@@ -57,6 +57,9 @@ public final class Narayana implements AutoCloseable {
   /** How long a thread waits at the connection limit by default. */
   public static final Duration DEFAULT_MAX_WAIT = Duration.ofSeconds(30);
 
+  /** With what follows it, this fits into the 30 seconds that Kubernetes gives a container. */
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(20);
+
   /** The body of a transaction. */
   @FunctionalInterface
   public interface Work {
@@ -249,6 +252,7 @@ public final class Narayana implements AutoCloseable {
   private final NodeManager manager;
   private final Demarcation demarcation;
   private final Enlistments enlistments;
+  private Shutdown shutdown; // null before the first close; guarded by consumers
   private volatile boolean closed;
   private volatile boolean stopped; // closed, and the running transactions have completed
 
@@ -536,17 +540,28 @@ public final class Narayana implements AutoCloseable {
     return manager;
   }
 
+  /** Calls {@link #close(Duration)} with 20 seconds. */
+  @Override
+  public void close() throws SQLException {
+    close(CLOSE_TIMEOUT);
+  }
+
   /**
-   * Closes the {@linkplain #consume consumers}, stops recovery, waits for the running transactions,
+   * Closes the {@linkplain #consume consumers}, waits for the running transactions, stops recovery
    * and closes the database connections. A new instance can then use its log and node identifier.
    * If a handler or a {@link Work} has called {@code System.exit}, its transaction is rolled back,
    * so a shutdown hook may call this method. After five seconds, and then every minute, it logs
    * what it is waiting for.
    *
+   * <p>After {@code timeout}, or an interrupt, it interrupts the handlers and rolls back every
+   * transaction that has not begun to prepare. Their jobs use up no attempt. It returns at most
+   * five seconds later. If a resource has still not answered, it logs that, and the close continues
+   * in the background.
+   *
    * @throws IllegalStateException if a handler or a {@link Work} calls it; nothing is closed
    */
-  @Override
-  public void close() throws SQLException {
+  public void close(Duration timeout) {
+    Objects.requireNonNull(timeout, "timeout");
     if (running.includesThisThread()) {
       throw new IllegalStateException(
           "Cannot close Narayana in a handler or inside transact: it would wait for this thread's"
@@ -554,17 +569,23 @@ public final class Narayana implements AutoCloseable {
     }
     Thread watcher = running.watchClose();
     try {
-      consumers.forEach(QueueConsumer::close); // without the lock, which a handler may need
-      stop();
+      shutdown().await(timeout);
     } finally {
       watcher.interrupt();
     }
   }
 
-  private synchronized void stop() {
-    if (closed) {
-      return;
+  /** Avoids this object's lock, which a slow {@link #registerStore} may hold. */
+  private Shutdown shutdown() {
+    synchronized (consumers) {
+      if (shutdown == null) {
+        shutdown = new Shutdown(consumers, runtime, this::stop);
+      }
+      return shutdown;
     }
+  }
+
+  private synchronized void stop() {
     closed = true;
     running.await();
     runtime.stop();

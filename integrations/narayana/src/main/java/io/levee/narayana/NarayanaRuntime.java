@@ -1,10 +1,12 @@
 package io.levee.narayana;
 
+import com.arjuna.ats.arjuna.AtomicAction;
 import com.arjuna.ats.arjuna.common.CoordinatorEnvironmentBean;
 import com.arjuna.ats.arjuna.common.CoreEnvironmentBean;
 import com.arjuna.ats.arjuna.common.CoreEnvironmentBeanException;
 import com.arjuna.ats.arjuna.common.RecoveryEnvironmentBean;
 import com.arjuna.ats.arjuna.coordinator.ActionManager;
+import com.arjuna.ats.arjuna.coordinator.ActionStatus;
 import com.arjuna.ats.arjuna.coordinator.TransactionReaper;
 import com.arjuna.ats.arjuna.coordinator.TxControl;
 import com.arjuna.ats.arjuna.recovery.RecoveryManager;
@@ -32,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -257,14 +260,31 @@ final class NarayanaRuntime {
     }
   }
 
+  /**
+   * Admits no more work, and rolls back as a timeout does. Each rollback can block, so it is a task
+   * for {@code threads}. Returns their number.
+   */
+  int cancelTransactions(Executor threads) {
+    stopping = true;
+    int count = 0;
+    for (var each : Map.copyOf(TransactionImple.getTransactions()).entrySet()) {
+      if (owns(each.getValue())
+          && ActionManager.manager().get(each.getKey()) instanceof AtomicAction action
+          && (action.status() == ActionStatus.RUNNING
+              || action.status() == ActionStatus.ABORT_ONLY)) {
+        threads.execute(action::cancel);
+        count++;
+      }
+    }
+    return count;
+  }
+
   /** Waits for those that are running now. */
   private void awaitTransactions() {
     Map.copyOf(TransactionImple.getTransactions())
         .forEach(
             (id, transaction) -> {
-              while (owns(transaction)
-                  && ActionManager.manager().get(id) != null
-                  && !Thread.currentThread().isInterrupted()) {
+              while (owns(transaction) && ActionManager.manager().get(id) != null) {
                 LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
               }
             });

@@ -81,6 +81,10 @@ final class NodeManager extends SuspendingManager {
     }
   }
 
+  boolean isStopping() {
+    return runtime.isStopping();
+  }
+
   /** Returns that of this thread's transaction, or null. */
   DatabasePool.Reservation reservation(DatabasePool pool) {
     return TransactionImple.getTransaction() instanceof NodeTransaction own

@@ -34,7 +34,7 @@ final class RunningWork {
 
   /** Waits until none is active. Rolls back those whose thread has called {@code System.exit}. */
   void await() {
-    while (anyCanFinish() && !Thread.currentThread().isInterrupted()) {
+    while (anyCanFinish()) {
       LockSupport.parkNanos(CHECK_NANOS);
     }
   }
@@ -72,7 +72,7 @@ final class RunningWork {
             .toList();
     return names.isEmpty()
         ? "a consumer, a transaction or a recovery scan to end. A thread dump shows which."
-        : "the XA transactions of the threads %s. A thread dump shows where they are. To stop a job, call close(timeout) on its consumer."
+        : "the XA transactions of the threads %s. A thread dump shows where they are."
             .formatted(names);
   }
 

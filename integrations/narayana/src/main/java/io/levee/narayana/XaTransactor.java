@@ -2,6 +2,7 @@ package io.levee.narayana;
 
 import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionImple;
 import io.levee.narayana.jdbc.DatabaseBranch;
+import io.levee.narayana.jdbc.Outage;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.Destination;
@@ -24,7 +25,6 @@ import jakarta.transaction.RollbackException;
 import jakarta.transaction.Status;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
-import jakarta.transaction.TransactionManager;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -44,7 +44,7 @@ final class XaTransactor implements Transactor {
 
   private final Map<Thread, JobBranch> handling = new ConcurrentHashMap<>(); // until the commit
   private final LostRuns lostRuns = new LostRuns();
-  private final TransactionManager manager;
+  private final NodeManager manager;
   private final Enlistments enlistments;
   private final RunningWork running;
   private final BooleanSupplier closed;
@@ -54,7 +54,7 @@ final class XaTransactor implements Transactor {
   private final int timeoutSeconds;
 
   XaTransactor(
-      TransactionManager manager,
+      NodeManager manager,
       Demarcation demarcation,
       Enlistments enlistments,
       RunningWork running,
@@ -240,6 +240,9 @@ final class XaTransactor implements Transactor {
       }
       lostRuns.forget(job.position());
     } catch (RollbackException | HeuristicRollbackException e) {
+      if (manager.isStopping()) {
+        job.note(new Outage("Narayana was closed before the job had committed.", null, true));
+      }
       throw job.refusal()
           .<RuntimeException>map(this::afterHold)
           .or(() -> excuse(job, e, timedOut))

@@ -54,7 +54,8 @@ final class BranchFaults {
   private boolean troubledAtEnd;
 
   /** {@code beginNanos} is the time before the connection was borrowed. */
-  BranchFaults(String database, Session session, DatabaseHealth health, IdleTimer idle, long beginNanos) {
+  BranchFaults(
+      String database, Session session, DatabaseHealth health, IdleTimer idle, long beginNanos) {
     this.database = database;
     this.dialect = session.dialect();
     this.connectedReadOnly = session.isReadOnly();

@@ -33,6 +33,7 @@ public final class DatabasePool implements AutoCloseable {
 
   private final Map<ConnectionHandler, Known> known =
       Collections.synchronizedMap(new WeakHashMap<>());
+  private final CallGate statements = new CallGate(); // those of the ordinary connections
   private final DatabaseHealth health = new DatabaseHealth();
   private final String name;
   private final Connector connector;
@@ -234,7 +235,7 @@ public final class DatabasePool implements AutoCloseable {
           }
           faults.outage(false).ifPresent(outages);
         };
-    return LocalConnection.of(name, pooled, idle, inTransaction, failures);
+    return LocalConnection.of(name, pooled, idle, statements, inTransaction, failures);
   }
 
   private synchronized AgroalDataSource localPool() throws SQLException {
@@ -251,10 +252,11 @@ public final class DatabasePool implements AutoCloseable {
     return RecoveryConnection.open(connector, health);
   }
 
-  /** Closes every pooled connection, also the borrowed ones. */
+  /** Closes every pooled connection, also the borrowed ones, whose statements it cancels. */
   @Override
   public synchronized void close() {
     closed = true;
+    statements.close(() -> false); // the drivers wait for a running one before they close
     pool.close();
     if (localPool != null) {
       localPool.close();

@@ -62,7 +62,7 @@ enum Dialect {
             row.getLong(6),
             Optional.ofNullable(problem),
             handle(connection, "getBackendPID", row.getLong(8), row.getString(9)),
- new IdleTimer.Limits(row.getLong(10), row.getLong(11)));
+            new IdleTimer.Limits(row.getLong(10), row.getLong(11)));
       }
     }
 
@@ -157,7 +157,8 @@ enum Dialect {
             readOnly,
             0,
             Optional.empty(),
-            handle(connection, "getThreadId", row.getLong(4), row.getString(5)), idleLimits);
+            handle(connection, "getThreadId", row.getLong(4), row.getString(5)),
+            idleLimits);
       }
     }
 
@@ -268,7 +269,8 @@ enum Dialect {
     String catalog =
         Objects.toString(connection.getCatalog(), ""); // some URLs have it as an option
     Location location = new Location(user, address + "#" + catalog, "", "", 0);
-    return new Session(this, location, false, false, 0, Optional.empty(), Optional.empty(), IdleTimer.Limits.NONE);
+    return new Session(
+        this, location, false, false, 0, Optional.empty(), Optional.empty(), IdleTimer.Limits.NONE);
   }
 
   List<PreparedBranch> list(Connection connection, XAResource resource)

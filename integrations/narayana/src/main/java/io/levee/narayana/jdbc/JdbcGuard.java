@@ -201,7 +201,9 @@ final class JdbcGuard implements InvocationHandler {
     return switch (call) {
       case "isValid" -> Boolean.TRUE.equals(result);
       case "next" ->
-          Boolean.TRUE.equals(result) && target instanceof ResultSet rows && rows.getFetchSize() > 0;
+          Boolean.TRUE.equals(result)
+              && target instanceof ResultSet rows
+              && rows.getFetchSize() > 0;
       default -> call.startsWith("execute");
     };
   }

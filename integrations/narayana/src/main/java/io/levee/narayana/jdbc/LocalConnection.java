@@ -42,6 +42,7 @@ final class LocalConnection {
   private final String database;
   private final ConnectionWrapper pooled;
   private final IdleTimer idle;
+  private final CallGate statements;
   private final BooleanSupplier inTransaction;
   private final Consumer<SQLException> failures;
   private final AtomicBoolean returned = new AtomicBoolean();
@@ -52,11 +53,13 @@ final class LocalConnection {
       String database,
       ConnectionWrapper pooled,
       IdleTimer idle,
+      CallGate statements,
       BooleanSupplier inTransaction,
       Consumer<SQLException> failures) {
     this.database = database;
     this.pooled = pooled;
     this.idle = idle;
+    this.statements = statements;
     this.inTransaction = inTransaction;
     this.failures = failures;
     this.connection = (Connection) guard(Connection.class, pooled);
@@ -66,9 +69,11 @@ final class LocalConnection {
       String database,
       ConnectionWrapper pooled,
       IdleTimer idle,
+      CallGate statements,
       BooleanSupplier inTransaction,
       Consumer<SQLException> failures) {
-    return new LocalConnection(database, pooled, idle, inTransaction, failures).connection;
+    return new LocalConnection(database, pooled, idle, statements, inTransaction, failures)
+        .connection;
   }
 
   private Object guard(Class<?> type, Object target) {
@@ -123,7 +128,10 @@ final class LocalConnection {
     }
     Object result;
     try {
-      result = method.invoke(target, arguments);
+      result =
+          name.startsWith("execute")
+              ? execute(target, method, arguments)
+              : method.invoke(target, arguments);
       if (reachesServer) {
         idle.answered(!ends && !pooled.getAutoCommit());
       }
@@ -138,5 +146,17 @@ final class LocalConnection {
       return guard(method.getReturnType(), result);
     }
     return method.getReturnType() == Connection.class ? connection : result;
+  }
+
+  private Object execute(Object statement, Method method, Object[] arguments) throws Throwable {
+    var call = new CallGate.Call(Thread.currentThread(), statement, false);
+    if (!statements.enter(call)) {
+      throw new SQLException("Cannot use %s: Narayana is closed.".formatted(database), "08003");
+    }
+    try {
+      return method.invoke(statement, arguments);
+    } finally {
+      statements.exit(call);
+    }
   }
 }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.levee.narayana.Narayana;
 import io.levee.store.BranchId;
+import io.levee.store.QueueConsumer;
 import io.levee.store.topic.Settlement;
 import io.levee.testkit.process.Relay;
 import io.levee.testkit.process.database.SqlServer;
@@ -14,12 +15,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
@@ -124,6 +128,75 @@ abstract class DatabaseEventsContract<S extends SqlServer> extends ServerCase<S>
     assertBooked(1);
   }
 
+  /** A job, a request and an ordinary connection wait for a lock that is never released. */
+  @Test
+  void aCloseRollsBackWhatOutlastsItsTimeout() throws Exception {
+    String blocked = "update stock set sold = 7 where id = 0";
+    CountDownLatch waiting = new CountDownLatch(4);
+    CompletableFuture<Void> closed = new CompletableFuture<>();
+    Narayana closing = narayana;
+    Narayana.Work work =
+        () -> {
+          execute("insert into bookings values (7)");
+          waiting.countDown();
+          execute(blocked);
+        };
+    try (Connection holder = DriverManager.getConnection(url());
+        Connection ordinary = closing.dataSource(shop.source).getConnection()) {
+      holder.setAutoCommit(false);
+      holder.createStatement().execute(blocked);
+      ordinary.setAutoCommit(false);
+      FutureTask<Void> request = onAnotherThread(() -> closing.transact(work));
+      FutureTask<Void> query =
+          onAnotherThread(
+              () -> {
+                waiting.countDown();
+                ordinary.createStatement().execute(blocked);
+              });
+      send(2);
+      QueueConsumer consumer =
+          consume(
+              (job, tx) -> {
+                if (number(job) == 0) {
+                  work.run();
+                } else {
+                  execute("insert into bookings values (7)");
+                  waiting.countDown();
+                  closed.join(); // ignores the interrupt
+                }
+                return Settlement.ACKNOWLEDGE;
+              });
+      waiting.await();
+
+      try {
+        closing.close(Duration.ofMillis(300));
+        for (FutureTask<Void> each : List.of(request, query)) {
+          assertThatThrownBy(each::get)
+              .hasMessageFindingMatch("cancel|interrupted|ended|is closed");
+        }
+        closing.close(); // waits only on a machine that has needed more than five seconds
+        startNarayana();
+      } finally {
+        closed.complete(null);
+      }
+      consumer.close();
+    }
+
+    consume(this::book);
+    assertBooked(2);
+  }
+
+  static FutureTask<Void> onAnotherThread(Narayana.Work work) {
+    FutureTask<Void> task =
+        new FutureTask<>(
+            () -> {
+              work.run();
+              return null;
+            });
+    new Thread(task).start();
+    return task;
+  }
+
   private void useNewSessions(String url) throws SQLException {
     shop.url = url;
     killSessions();
@@ -180,14 +253,7 @@ abstract class DatabaseEventsContract<S extends SqlServer> extends ServerCase<S>
     consume(
         (job, tx) -> {
           if (kind.endsWith("thread")) {
-            FutureTask<Void> task =
-                new FutureTask<>(
-                    () -> {
-                      audit.run();
-                      return null;
-                    });
-            new Thread(task).start();
-            task.get();
+            onAnotherThread(audit).get();
             return book(job, tx);
           }
           Transaction outer = narayana.transactionManager().suspend();

@@ -17,7 +17,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -247,6 +250,42 @@ final class PostgresqlTest extends DatabaseEventsContract<PostgresServer> {
         };
 
     assertThatThrownBy(() -> narayana.transact(work)).isInstanceOf(RollbackException.class);
+  }
+
+  @Test
+  void aCloseNeitherWaitsForAHungCommitNorDisturbsIt() throws Exception {
+    CountDownLatch prepared = new CountDownLatch(1);
+    CountDownLatch answer = new CountDownLatch(1);
+    shop.after =
+        method -> {
+          if (method.equals("prepare")) {
+            prepared.countDown();
+            answer.await();
+          }
+        };
+    FutureTask<Void> request =
+        onAnotherThread(
+            () ->
+                narayana.transact(
+                    () -> {
+                      execute("insert into bookings values (1)");
+                      narayana
+                          .transaction(store)
+                          .enqueue(JOBS, Message.of(Bytes.EMPTY, Bytes.EMPTY));
+                    }));
+    prepared.await();
+
+    try {
+      narayana.close(Duration.ZERO);
+      assertThatThrownBy(this::startNarayana).hasMessageContaining("already started");
+    } finally {
+      answer.countDown();
+    }
+
+    request.get();
+    restartWith(url());
+    assertThat(admin("select job from bookings")).containsExactly("1");
+    assertThat(store.find(JOBS).orElseThrow().messageCount()).isOne();
   }
 
   @Test
