@@ -8,7 +8,7 @@ import java.util.List;
  * @param unavailableDatabases for each database that is unreachable, or cannot prepare or write,
  *     the reason
  * @param pendingBranches how many branches recovery has yet to complete, in databases or in a store
- *     that another has replaced
+ *     that another has replaced. It includes those that another node has left prepared
  * @param blockedBranches for each pending branch that needs an operator, what to do
  */
 public record XaRecoveryStatus(

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -115,6 +116,18 @@ enum Dialect {
       return branches;
     }
 
+    @Override
+    Optional<String> completion(String verb, Xid xid) {
+      Base64.Encoder base64 = Base64.getEncoder();
+      return Optional.of(
+          "%s PREPARED '%s_%s_%s';"
+              .formatted(
+                  verb,
+                  xid.getFormatId(),
+                  base64.encodeToString(xid.getGlobalTransactionId()),
+                  base64.encodeToString(xid.getBranchQualifier())));
+    }
+
     /** A session that waits for a standby is left alone, or its commit could be lost. */
     @Override
     boolean terminate(Connection connection, Handle session) throws SQLException {
@@ -192,6 +205,17 @@ enum Dialect {
           ResultSet row = statement.executeQuery(query)) {
         return row.next() ? ":" + row.getString(2) : "";
       }
+    }
+
+    @Override
+    Optional<String> completion(String verb, Xid xid) {
+      return Optional.of(
+          "XA %s X'%s',X'%s',%s;"
+              .formatted(
+                  verb,
+                  HexFormat.of().formatHex(xid.getGlobalTransactionId()),
+                  HexFormat.of().formatHex(xid.getBranchQualifier()),
+                  xid.getFormatId()));
     }
 
     /** The server also calls a table in memory or a temporary one full. */
@@ -279,6 +303,10 @@ enum Dialect {
         .filter(Objects::nonNull)
         .map(xid -> new PreparedBranch(xid, Optional.empty(), Optional.empty(), false))
         .toList();
+  }
+
+  Optional<String> completion(String verb, Xid xid) {
+    return Optional.empty();
   }
 
   boolean meansFullDisk(Connection connection, SQLException tableFull) throws SQLException {

@@ -2,6 +2,7 @@ package io.levee.narayana.jdbc;
 
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import javax.transaction.xa.Xid;
 
 /** What a connection has learned about its server, at one moment. */
 public final class Session {
@@ -103,6 +104,11 @@ public final class Session {
     }
     return location.system().equals(other.system())
         && (sameAddress || replayedMillis >= other.serverMillis());
+  }
+
+  /** Returns the SQL that ends a prepared branch with {@code COMMIT} or {@code ROLLBACK}. */
+  public Optional<String> completion(String verb, Xid xid) {
+    return dialect.completion(verb, xid);
   }
 
   /** Returns the {@link Location} of a branch that begins now, in its logged form. */

@@ -2,12 +2,14 @@ package io.levee.narayana.recovery;
 
 import com.arjuna.ats.arjuna.common.Uid;
 import com.arjuna.ats.arjuna.exceptions.ObjectStoreException;
+import com.arjuna.ats.internal.jta.utils.XAUtils;
 import io.levee.narayana.jdbc.Location;
 import io.levee.narayana.jdbc.PreparedBranch;
 import io.levee.narayana.jdbc.Session;
 import io.levee.narayana.recovery.Problems.Kind;
 import io.levee.narayana.recovery.Problems.Problem;
 import io.levee.store.BranchId;
+import io.levee.store.PlainText;
 import io.levee.store.worker.ConsumerLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -267,6 +269,38 @@ final class DatabasePass {
     } catch (SQLException | XAException e) {
       problems.put(id, refusal(action, id, able.get(), e));
     }
+  }
+
+  /** Only the log of the other node can tell the outcome, so recovery never completes them. */
+  void reportForeign() {
+    for (Survey survey : surveys) {
+      if (isWritable(survey)) {
+        survey
+            .foreign()
+            .forEach(xid -> problems.putIfAbsent(Survey.idOf(xid), foreign(survey, xid)));
+      }
+    }
+  }
+
+  private static Problem foreign(Survey survey, Xid xid) {
+    Session session = survey.connection().session();
+    return new Problem(
+        Kind.FOREIGN,
+        ("The node '%s' has left an XA branch prepared in %s, where it keeps its rows locked. Start"
+                + " that node with its transaction log, and it completes the branch. If that log is"
+                + " lost, commit the branch if another part of its transaction has committed, and"
+                + " otherwise roll it back. As the database user that prepared it, %s")
+            .formatted(
+                PlainText.of(String.valueOf(XAUtils.getXANodeName(xid))),
+                survey.database().name(),
+                session
+                    .completion("COMMIT", xid)
+                    .map(
+                        sql ->
+                            "run %s or %s"
+                                .formatted(sql, session.completion("ROLLBACK", xid).orElseThrow()))
+                    .orElse(
+                        "end the XID %s with the database's tools.".formatted(Survey.idOf(xid)))));
   }
 
   private static boolean isWritable(Survey survey) {

@@ -19,6 +19,8 @@ final class Problems {
     WAITING,
     /** The database has refused to complete it, which may pass. */
     FAILED,
+    /** Another node has prepared it, and usually completes it within milliseconds. */
+    FOREIGN,
     /** An operator must act. */
     BLOCKED
   }
@@ -33,12 +35,13 @@ final class Problems {
   private static final class Tracked {
     final long sinceNanos = System.nanoTime();
     Problem problem;
+    int passes;
     boolean logged;
     long loggedNanos;
 
     boolean needsOperator() {
       return problem.kind() == Kind.BLOCKED
-          || (problem.kind() == Kind.FAILED && System.nanoTime() - sinceNanos > PATIENCE_NANOS);
+          || (problem.kind() != Kind.WAITING && System.nanoTime() - sinceNanos > PATIENCE_NANOS);
     }
   }
 
@@ -58,6 +61,7 @@ final class Problems {
             tracked.put(branch, known);
           }
           known.problem = problem;
+          known.passes++;
           long now = System.nanoTime();
           if (known.needsOperator() && (!known.logged || now - known.loggedNanos > REPEAT_NANOS)) {
             ConsumerLog.error(problem.message(), null);
@@ -67,8 +71,22 @@ final class Problems {
         });
   }
 
+  /** Leaves out the branches that another node may be committing right now. */
   int count() {
-    return tracked.size();
+    return (int)
+        tracked.values().stream()
+            .filter(known -> known.problem.kind() != Kind.FOREIGN || known.needsOperator())
+            .count();
+  }
+
+  boolean isEmpty() {
+    return tracked.isEmpty();
+  }
+
+  /** A busy node always has some branch prepared, but not the same one in two passes. */
+  boolean isUrgent() {
+    return tracked.values().stream()
+        .anyMatch(known -> known.problem.kind() != Kind.FOREIGN || known.passes > 1);
   }
 
   List<String> needingOperator() {

@@ -97,9 +97,11 @@ public final class Recovery {
   /** This node's part of Narayana's scan. */
   void scan() {
     connectAll();
-    pass(Scope.ALL);
-    if (branches.pendingBranches() > 0) {
-      databases.forEach(database -> database.timer().request());
+    synchronized (lock) {
+      pass(Scope.ALL);
+      if (!problems.isEmpty()) {
+        databases.forEach(database -> database.timer().request());
+      }
     }
   }
 
@@ -121,8 +123,10 @@ public final class Recovery {
   }
 
   private boolean recoverDatabases() {
-    pass(Scope.DATABASES);
-    return branches.pendingBranches() > 0;
+    synchronized (lock) {
+      pass(Scope.DATABASES);
+      return problems.isUrgent();
+    }
   }
 
   private boolean recoverOtherResources() {
@@ -142,6 +146,7 @@ public final class Recovery {
         scopes.keySet().retainAll(decisions);
         decisions.stream().filter(each -> isDue(each, scope)).forEach(this::tryReplay);
         current.completeOrphans();
+        current.reportForeign();
         publish(checks);
       } catch (ObjectStoreException | IOException | RuntimeException e) {
         ConsumerLog.error("XA recovery with the log in %s has failed.".formatted(log), e);

@@ -10,6 +10,7 @@ import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,9 +21,13 @@ import javax.transaction.xa.Xid;
  * What one reachable database holds in doubt.
  *
  * @param branches those of this node or of a logged decision, whose transaction is not running
+ * @param foreign those of other Narayana nodes
  */
 record Survey(
-    DatabaseWatch database, RecoveryConnection connection, Map<BranchId, PreparedBranch> branches) {
+    DatabaseWatch database,
+    RecoveryConnection connection,
+    Map<BranchId, PreparedBranch> branches,
+    List<Xid> foreign) {
 
   /** Returns empty if the database cannot be asked. */
   static Optional<Survey> take(DatabaseWatch database, String node, Set<Uid> decisions) {
@@ -32,32 +37,42 @@ record Survey(
     }
     try {
       connection.terminateAbandoned();
-      Map<BranchId, PreparedBranch> branches = list(connection, node, decisions);
+      List<PreparedBranch> all = connection.list();
+      Map<BranchId, PreparedBranch> branches = own(all, node, decisions);
+      List<Xid> foreign =
+          all.stream()
+              .filter(branch -> !branch.inOtherDatabase())
+              .map(PreparedBranch::xid)
+              .filter(xid -> isNarayanas(xid) && !branches.containsKey(idOf(xid)))
+              .toList();
       branches.values().removeIf(branch -> Decision.isRunning(transactionOf(branch.xid())));
       if (!branches.isEmpty()) { // a transaction may have ended since the first list
-        branches.keySet().retainAll(list(connection, node, decisions).keySet());
+        branches.keySet().retainAll(own(connection.list(), node, decisions).keySet());
       }
       database.succeeded();
-      return Optional.of(new Survey(database, connection, branches));
+      return Optional.of(new Survey(database, connection, branches, foreign));
     } catch (SQLException | XAException | RuntimeException e) {
       database.failed(e);
       return Optional.empty();
     }
   }
 
-  private static Map<BranchId, PreparedBranch> list(
-      RecoveryConnection connection, String node, Set<Uid> decisions)
-      throws SQLException, XAException {
+  private static Map<BranchId, PreparedBranch> own(
+      List<PreparedBranch> all, String node, Set<Uid> decisions) {
     Map<BranchId, PreparedBranch> branches = new LinkedHashMap<>();
-    for (PreparedBranch branch : connection.list()) {
+    for (PreparedBranch branch : all) {
       Xid xid = branch.xid();
-      if (xid.getFormatId() == XATxConverter.FORMAT_ID
+      if (isNarayanas(xid)
           && (decisions.contains(transactionOf(xid))
               || (!branch.inOtherDatabase() && node.equals(XAUtils.getXANodeName(xid))))) {
         branches.put(idOf(xid), branch);
       }
     }
     return branches;
+  }
+
+  private static boolean isNarayanas(Xid xid) {
+    return xid.getFormatId() == XATxConverter.FORMAT_ID;
   }
 
   static Uid transactionOf(Xid xid) {

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.arjuna.ats.arjuna.common.Uid;
+import com.arjuna.ats.jta.xa.XATxConverter;
 import io.levee.narayana.Narayana;
 import io.levee.store.BranchId;
+import io.levee.store.Bytes;
 import io.levee.store.QueueConsumer;
 import io.levee.store.topic.Settlement;
 import io.levee.testkit.process.Relay;
@@ -13,6 +16,7 @@ import io.levee.testkit.process.database.SqlServer;
 import jakarta.transaction.Transaction;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -20,6 +24,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import java.util.Set;
@@ -508,14 +513,33 @@ abstract class DatabaseEventsContract<S extends SqlServer> extends ServerCase<S>
     assertBooked(1);
   }
 
+  /** Prepares a booking of each of two rows, as the node "gone" would. */
+  List<Xid> prepareForAnotherNode() throws SQLException, XAException {
+    List<Xid> branches = new ArrayList<>();
+    for (int row = 0; row < 2; row++) {
+      ByteBuffer global = ByteBuffer.allocate(Uid.UID_SIZE + 4);
+      global.put(new Uid().getBytes()).put(Bytes.utf8("gone").toArray());
+      var branch =
+          new BranchId(XATxConverter.FORMAT_ID, Bytes.copyOf(global.array()), Bytes.utf8("b"));
+      prepare(branch, row).close();
+      branches.add(new FixtureXid(branch));
+    }
+    killSessions();
+    return branches;
+  }
+
   /** Prepares one booking, and returns the open connection. */
   XAConnection prepare(BranchId branch) throws SQLException, XAException {
+    return prepare(branch, 0);
+  }
+
+  private XAConnection prepare(BranchId branch, int row) throws SQLException, XAException {
     Xid xid = new FixtureXid(branch);
     XAConnection connection = HookedSource.driver(url()).getXAConnection();
     try (var statement = connection.getConnection().createStatement()) {
       connection.getXAResource().start(xid, XAResource.TMNOFLAGS);
       statement.execute("insert into bookings values (0)");
-      statement.execute("update stock set sold = 1 where id = 0");
+      statement.execute("update stock set sold = 1 where id = " + row);
       connection.getXAResource().end(xid, XAResource.TMSUCCESS);
       connection.getXAResource().prepare(xid);
     }

@@ -7,12 +7,14 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.levee.narayana.Narayana;
+import io.levee.narayana.jdbc.DatabasePool;
 import io.levee.store.topic.Settlement;
 import io.levee.testkit.process.Relay;
 import io.levee.testkit.process.database.MariaDbServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CyclicBarrier;
@@ -21,6 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
 import javax.transaction.xa.XAException;
+import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -97,6 +100,22 @@ final class MariaDbTest extends DatabaseEventsContract<MariaDbServer> {
           .isThrownBy(() -> Narayana.builder(directory, "pooled").database("shop", pooled))
           .withMessageContaining("Use MariaDbDataSource");
     }
+  }
+
+  @Test
+  void theSqlForTheBranchOfAnotherNodeEndsIt() throws Exception {
+    stopNarayana();
+    List<Xid> branches = prepareForAnotherNode();
+    startNarayana();
+    assertThat(prepared()).isEqualTo(2);
+
+    try (var pool = new DatabasePool("shop", shop.source, 3, Duration.ZERO);
+        var recovery = pool.connectForRecovery()) {
+      admin(recovery.session().completion("COMMIT", branches.get(0)).orElseThrow());
+      admin(recovery.session().completion("ROLLBACK", branches.get(1)).orElseThrow());
+    }
+
+    assertBooked(1);
   }
 
   /** The server refuses to end the branch of the victim, although it has a rollback to do. */

@@ -10,6 +10,7 @@ import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.Message;
 import io.levee.store.topic.Settlement;
+import io.levee.store.worker.ConsumerLog;
 import io.levee.testkit.process.database.PostgresServer;
 import jakarta.transaction.HeuristicMixedException;
 import jakarta.transaction.RollbackException;
@@ -19,8 +20,10 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -286,6 +289,36 @@ final class PostgresqlTest extends DatabaseEventsContract<PostgresServer> {
     restartWith(url());
     assertThat(admin("select job from bookings")).containsExactly("1");
     assertThat(store.find(JOBS).orElseThrow().messageCount()).isOne();
+  }
+
+  /** The other node's log is lost. The operator commits one branch, and rolls back the other. */
+  @Test
+  void theOldBranchesOfAnotherNodeAreReportedWithTheSqlThatEndsThem() throws Exception {
+    List<String> logged = new CopyOnWriteArrayList<>();
+    Logger log = Logger.getLogger(ConsumerLog.NAME);
+    stopNarayana();
+    prepareForAnotherNode();
+    log.setFilter(entry -> logged.add(entry.getLevel() + " " + entry.getMessage()));
+    try {
+      startNarayana();
+      await().until(() -> narayana.recoveryStatus().blockedBranches().size() == 2);
+    } finally {
+      log.setFilter(null);
+    }
+
+    List<String> reports = narayana.recoveryStatus().blockedBranches();
+    assertThat(narayana.recoveryStatus().pendingBranches()).isEqualTo(2);
+    assertThat(reports)
+        .allMatch(report -> report.contains("'gone'") && logged.contains("SEVERE " + report));
+    assertThat(prepared()).isEqualTo(2);
+
+    admin(reports.get(0).replaceAll(".* run (.*;) or .*", "$1"));
+    admin(reports.get(1).replaceAll(".* or (.*;)", "$1"));
+
+    assertBooked(1);
+    send(2);
+    consume((job, tx) -> book(job, number(job)));
+    assertBooked(3);
   }
 
   @Test
