@@ -47,14 +47,12 @@ interface Demarcation {
   }
 
   static Demarcation of(TransactionManager manager, boolean throughSpring) {
-    if (throughSpring) {
-      return SpringTransactions.implicit(manager);
-    }
+    Demarcation plain = throughSpring ? SpringTransactions.implicit(manager) : direct(manager);
     return isPresent("org.springframework.orm.jpa.EntityManagerHolder")
             && isPresent("jakarta.persistence.EntityManager")
             && hasSpring()
-        ? SharedPersistenceContext.around(direct(manager))
-        : direct(manager);
+        ? SharedPersistenceContext.around(plain, throughSpring)
+        : plain;
   }
 
   private static boolean isPresent(String className) {

@@ -1,5 +1,6 @@
 package io.levee.narayana;
 
+import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionImple;
 import com.arjuna.ats.jta.common.jtaPropertyManager;
 import io.levee.dtx.XaSession;
 import io.levee.dtx.narayana.NamedResource;
@@ -17,6 +18,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.transaction.xa.XAException;
 
 /** Enlists a resource at its first use in a transaction, and releases it when that completes. */
 final class Enlistments {
@@ -100,7 +102,7 @@ final class Enlistments {
       JobOutages.report(job, Outage.ofBorrow(pool.name(), e));
       throw e;
     }
-    if (current.getTransactionStatus() != Status.STATUS_ACTIVE) {
+    if (!acceptsWork()) {
       String message = "The transaction has timed out while it waited for a connection to ";
       JobOutages.report(job, new Outage(message + pool.name(), null, false));
     }
@@ -130,22 +132,40 @@ final class Enlistments {
     }
   }
 
+  /** As with a local transaction, code that has caught a failure can still read. */
+  private boolean acceptsWork() {
+    return current.getTransactionStatus() == Status.STATUS_ACTIVE || rollbackOnly().isPresent();
+  }
+
+  private static Optional<NodeTransaction> rollbackOnly() {
+    return TransactionImple.getTransaction() instanceof NodeTransaction own && own.isRollbackOnly()
+        ? Optional.of(own)
+        : Optional.empty();
+  }
+
   private void requireActive(String name) {
-    int status = current.getTransactionStatus();
-    if (status == Status.STATUS_NO_TRANSACTION) {
+    if (!acceptsWork()) {
       throw new IllegalStateException(
-          "Cannot use %s: this thread has no XA transaction. Call it inside transact."
-              .formatted(name));
-    }
-    if (status != Status.STATUS_ACTIVE) {
-      throw new IllegalStateException(
-          "Cannot use %s: the XA transaction has timed out, has ended or is marked for rollback."
-              .formatted(name));
+          current.getTransactionStatus() == Status.STATUS_NO_TRANSACTION
+              ? "Cannot use %s: this thread has no XA transaction. Call it inside transact."
+                  .formatted(name)
+              : "Cannot use %s: the XA transaction has timed out, has ended or is marked for rollback."
+                  .formatted(name));
     }
     manager.requireOwnTransaction(name);
   }
 
   private void enlist(NamedResource resource, Runnable release) {
+    Optional<NodeTransaction> doomed = rollbackOnly();
+    if (doomed.isPresent()) {
+      try {
+        doomed.get().startUntilRollback(resource, release);
+        return;
+      } catch (XAException | RuntimeException e) {
+        release.run();
+        throw cannotEnlist(resource, e);
+      }
+    }
     try {
       // Interposed, because no other kind can be added once JPA flushes in its beforeCompletion.
       current.registerInterposedSynchronization(new AfterCompletion(release));

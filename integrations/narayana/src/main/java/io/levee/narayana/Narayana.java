@@ -477,7 +477,7 @@ public final class Narayana implements AutoCloseable {
   /**
    * Returns a pooling data source for {@code database}, for frameworks such as {@code JdbcTemplate}
    * and Hibernate. In an XA transaction, its {@code getConnection} returns the transaction's {@link
-   * #connection}, and throws {@link SQLException} once that transaction cannot commit.
+   * #connection}, and throws {@link SQLException} once that transaction has timed out or ended.
    *
    * <p>Outside a transaction it returns an ordinary connection in auto-commit mode, which the
    * caller must close. That rolls back unfinished work. Such a connection never joins an XA

@@ -66,8 +66,8 @@ final class NodeManager extends SuspendingManager {
       }
       NodeTransaction transaction = NodeTransaction.begin(runtime, seconds);
       transaction.reservations = reservations;
-      transaction.registerSynchronization(new Enlistments.AfterCompletion(cancel));
-    } catch (SQLException | RollbackException | SystemException | RuntimeException e) {
+      var unused = transaction.completed.thenRun(cancel);
+    } catch (SQLException | RuntimeException e) {
       cancel.run();
       if (TIMEOUT_FROM_SPRING.get()) {
         setTransactionTimeout(0);

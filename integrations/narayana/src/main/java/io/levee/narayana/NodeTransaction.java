@@ -1,20 +1,25 @@
 package io.levee.narayana;
 
+import com.arjuna.ats.arjuna.AtomicAction;
 import com.arjuna.ats.arjuna.common.Uid;
 import com.arjuna.ats.arjuna.coordinator.ActionStatus;
 import com.arjuna.ats.arjuna.coordinator.BasicAction;
 import com.arjuna.ats.arjuna.exceptions.ObjectStoreException;
+import com.arjuna.ats.internal.jta.resources.arjunacore.SynchronizationImple;
 import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionImple;
 import com.arjuna.ats.internal.jta.xa.XID;
 import com.arjuna.ats.jta.xa.XAModifier;
 import com.arjuna.ats.jta.xa.XidImple;
 import io.levee.narayana.jdbc.DatabasePool;
+import io.levee.store.worker.ConsumerLog;
 import jakarta.transaction.SystemException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
@@ -23,6 +28,9 @@ final class NodeTransaction extends TransactionImple {
 
   private final BasicAction action = BasicAction.Current();
   final NarayanaRuntime runtime;
+
+  /** Unlike a synchronization, this takes actions also once the transaction is rollback-only. */
+  final CompletableFuture<Void> completed = new CompletableFuture<>();
 
   /** Empty unless the manager reserves connections. */
   volatile Map<DatabasePool, DatabasePool.Reservation> reservations = Map.of();
@@ -46,6 +54,9 @@ final class NodeTransaction extends TransactionImple {
   static NodeTransaction begin(NarayanaRuntime runtime, int timeoutSeconds) {
     NodeTransaction transaction = new NodeTransaction(runtime, timeoutSeconds);
     putTransaction(transaction);
+    Runnable complete = () -> transaction.completed.complete(null);
+    ((AtomicAction) transaction.action)
+        .addSynchronization(new SynchronizationImple(new Enlistments.AfterCompletion(complete)));
     return transaction;
   }
 
@@ -53,6 +64,37 @@ final class NodeTransaction extends TransactionImple {
   public int getStatus() throws SystemException {
     onStatus.run();
     return super.getStatus();
+  }
+
+  boolean isRollbackOnly() {
+    return action.status() == ActionStatus.ABORT_ONLY;
+  }
+
+  /**
+   * Stands in for the enlistment, which Narayana refuses once the transaction is rollback-only. The
+   * branch is rolled back with the transaction, and then {@code release} runs.
+   */
+  void startUntilRollback(XAResource resource, Runnable release) throws XAException {
+    Xid xid = new XidImple(get_uid(), true, 0); // never prepared, so no recovery sees it
+    resource.setTransactionTimeout(((AtomicAction) action).getTimeout());
+    resource.start(xid, XAResource.TMNOFLAGS);
+    var unused =
+        completed.thenRun(() -> rollBack(resource, xid)).whenComplete((none, e) -> release.run());
+  }
+
+  private static void rollBack(XAResource resource, Xid xid) {
+    try {
+      try {
+        resource.end(xid, XAResource.TMFAIL);
+      } catch (XAException e) {
+        if (e.errorCode != XAException.XA_RBROLLBACK) { // the usual answer of a store
+          throw e;
+        }
+      }
+      resource.rollback(xid);
+    } catch (XAException | RuntimeException e) {
+      ConsumerLog.warn("Cannot roll back in %s, but nothing commits there.".formatted(resource), e);
+    }
   }
 
   boolean isActiveOnThisThread() {

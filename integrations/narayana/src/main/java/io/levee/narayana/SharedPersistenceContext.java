@@ -6,39 +6,49 @@ import jakarta.persistence.FlushModeType;
 import jakarta.transaction.SystemException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
 
 /**
- * Keeps a persistence context bound until the end of a transaction that Spring has not begun, by
- * taking over its synchronization. Spring would close it unflushed after each
- * {@code @Transactional} call, so the next call would read stale rows and overwrite the updates.
+ * Keeps a persistence context bound until the end of a transaction, by taking over its
+ * synchronization. If Spring has not begun the transaction, it would close the context unflushed
+ * after each {@code @Transactional} call, so the next call would read stale rows and overwrite the
+ * updates. If it has, it would swap the context for another during a transaction of a second
+ * manager, and never flush that one if that transaction is read-only.
  */
 final class SharedPersistenceContext implements Demarcation.Scope, TransactionSynchronization {
 
   private final Thread thread = Thread.currentThread();
   private final List<TransactionSynchronization> contexts = new ArrayList<>();
-  private final Demarcation.Scope direct;
+  private final Demarcation.Scope scope;
+  private final boolean throughSpring;
   private final NodeTransaction transaction;
+  private final Supplier<Runnable> suspendScope;
   private Runnable resumeCall = () -> {};
   private boolean unbound;
   private boolean adopting; // a provider may read the status again
+  private boolean returned; // Spring completes the contexts
 
-  private SharedPersistenceContext(Demarcation.Scope direct, NodeTransaction transaction) {
-    this.direct = direct;
+  private SharedPersistenceContext(
+      Demarcation.Scope scope, boolean throughSpring, NodeTransaction transaction) {
+    this.scope = scope;
+    this.throughSpring = throughSpring;
     this.transaction = transaction;
+    this.suspendScope = transaction.onSuspend;
   }
 
-  static Demarcation around(Demarcation direct) {
+  static Demarcation around(Demarcation plain, boolean throughSpring) {
     return seconds -> {
-      Demarcation.Scope scope = direct.begin(seconds);
-      if (TransactionSynchronizationManager.isSynchronizationActive() // which outlasts the calls
+      Demarcation.Scope scope = plain.begin(seconds);
+      // An outer synchronization outlasts the calls.
+      if ((!throughSpring && TransactionSynchronizationManager.isSynchronizationActive())
           || !(TransactionImple.getTransaction() instanceof NodeTransaction begun)) {
         return scope;
       }
-      SharedPersistenceContext shared = new SharedPersistenceContext(scope, begun);
+      SharedPersistenceContext shared = new SharedPersistenceContext(scope, throughSpring, begun);
       begun.onStatus = shared::adopt;
       begun.onSuspend = shared::unbind;
       return shared;
@@ -49,6 +59,7 @@ final class SharedPersistenceContext implements Demarcation.Scope, TransactionSy
     if (!thread.equals(Thread.currentThread())
         || unbound
         || adopting
+        || returned
         || !transaction.isActiveOnThisThread()
         || !TransactionSynchronizationManager.isSynchronizationActive()) {
       return;
@@ -56,6 +67,9 @@ final class SharedPersistenceContext implements Demarcation.Scope, TransactionSy
     adopting = true;
     try {
       TransactionSynchronizationManager.registerSynchronization(this); // Spring ignores a repeat
+      if (boundContexts() <= contexts.size()) {
+        return; // spares each call of the provider a sort of all synchronizations
+      }
       List<TransactionSynchronization> all =
           TransactionSynchronizationManager.getSynchronizations();
       for (TransactionSynchronization each : all) {
@@ -75,6 +89,12 @@ final class SharedPersistenceContext implements Demarcation.Scope, TransactionSy
     } finally {
       adopting = false;
     }
+  }
+
+  private static long boundContexts() {
+    return TransactionSynchronizationManager.getResourceMap().values().stream()
+        .filter(EntityManagerHolder.class::isInstance)
+        .count();
   }
 
   /** Returns null for another kind. A synchronization shows its resource only by unbinding it. */
@@ -111,7 +131,7 @@ final class SharedPersistenceContext implements Demarcation.Scope, TransactionSy
     resumeCall =
         !contexts.isEmpty() && TransactionSynchronizationManager.isSynchronizationActive()
             ? SpringTransactions.suspendSynchronizations()
-            : () -> {};
+            : suspendScope.get();
     return this::bind;
   }
 
@@ -125,9 +145,9 @@ final class SharedPersistenceContext implements Demarcation.Scope, TransactionSy
 
   @Override
   public void commit() throws Exception {
-    unbind(); // an AFTER_COMMIT listener may begin a transaction of its own
     try {
-      direct.commit();
+      leave();
+      scope.commit();
     } finally {
       release();
     }
@@ -135,11 +155,22 @@ final class SharedPersistenceContext implements Demarcation.Scope, TransactionSy
 
   @Override
   public void rollback() throws SystemException {
-    unbind();
     try {
-      direct.rollback();
+      leave();
+      scope.rollback();
     } finally {
       release();
+    }
+  }
+
+  private void leave() {
+    if (throughSpring) {
+      bind(); // a BEFORE_COMMIT listener shares the contexts
+      returned = true;
+      contexts.forEach(TransactionSynchronizationManager::registerSynchronization);
+      contexts.clear();
+    } else {
+      unbind(); // an AFTER_COMMIT listener may begin a transaction of its own
     }
   }
 

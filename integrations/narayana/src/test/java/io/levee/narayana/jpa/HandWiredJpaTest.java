@@ -13,15 +13,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.h2.jdbcx.JdbcDataSource;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
@@ -29,32 +34,38 @@ import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** JPA in transactions that Spring has not begun. */
+/** JPA in {@code transact}, which is a Spring transaction or one that Spring has not begun. */
 @Tag("slow")
+@ParameterizedClass
+@ValueSource(booleans = {false, true})
 final class HandWiredJpaTest {
 
   private static final List<EntityManager> opened = new ArrayList<>();
+  private static final JdbcDataSource database = new JdbcDataSource();
   private static Narayana narayana;
   private static EntityManagerFactory factory;
 
+  @Parameter boolean springTransactions;
+
   private final EntityManager entities =
       SharedEntityManagerCreator.createSharedEntityManager(factory);
+  private final JdbcTemplate jdbc = new JdbcTemplate(narayana.dataSource(database));
   private final JtaTransactionManager spring =
       new JtaTransactionManager(narayana.transactionManager());
 
-  @BeforeAll
-  static void start(@TempDir Path directory) throws Exception {
-    JdbcDataSource database = new JdbcDataSource();
+  @BeforeParameterizedClassInvocation
+  static void start(boolean springTransactions, @TempDir Path directory) throws Exception {
     database.setURL("jdbc:h2:mem:hand-wired");
     narayana =
         Narayana.builder(directory, "hand-wired")
             .database("bank", database)
-            .springTransactions(false)
+            .springTransactions(springTransactions)
             .start();
     var bean = new LocalContainerEntityManagerFactoryBean();
     bean.setJtaDataSource(narayana.dataSource(database));
@@ -68,7 +79,7 @@ final class HandWiredJpaTest {
     factory = bean.getObject();
   }
 
-  @AfterAll
+  @AfterParameterizedClassInvocation(injectArguments = false)
   static void close() throws Exception {
     factory.close();
     narayana.close();
@@ -221,6 +232,64 @@ final class HandWiredJpaTest {
                     }))
         .hasMessage("cannot book");
 
+    assertThat(balance(1)).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReadOnlyTransactionOfAnotherDatabaseLosesNoWrite(boolean usedBefore) throws Exception {
+    var legacy =
+        new TransactionTemplate(
+            new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
+    legacy.setReadOnly(true);
+
+    narayana.transact(
+        () ->
+            call(
+                () -> {
+                  if (usedBefore) {
+                    deposit(1);
+                  }
+                  legacy.executeWithoutResult(
+                      status -> {
+                        call(() -> entities.persist(new Account(2, "imported")));
+                        call(() -> deposit(1));
+                      });
+                  deposit(1);
+                }));
+
+    assertThat(entities.find(Account.class, 2L)).isNotNull();
+    assertThat(balance(1)).isEqualTo(usedBefore ? 3 : 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTransactionCanReadAfterItHasCaughtTheFailureOfACall(boolean usedBefore) {
+    List<Integer> read = new ArrayList<>();
+    String total = "select sum(balance) from Account";
+    Runnable body =
+        () -> {
+          if (usedBefore) {
+            entities.createQuery("update Account set balance = 5").executeUpdate();
+          }
+          assertThatThrownBy(
+              () ->
+                  call(
+                      () -> {
+                        throw new IllegalArgumentException("negative");
+                      }));
+          read.add(entities.createQuery(total, Long.class).getSingleResult().intValue());
+          jdbc.update("update Account set balance = balance + 1");
+          read.add(jdbc.queryForObject(total, Integer.class));
+        };
+
+    assertThatThrownBy(() -> narayana.transact(() -> call(body)))
+        .isInstanceOf(RollbackException.class);
+    assertThatThrownBy(() -> call(body)).isInstanceOf(UnexpectedRollbackException.class);
+
+    assertThat(read).isEqualTo(usedBefore ? List.of(5, 6, 5, 6) : List.of(0, 1, 0, 1));
+    assertThat(narayana.poolStatus(database).active()).isZero();
+    call(() -> deposit(1));
     assertThat(balance(1)).isOne();
   }
 

@@ -9,10 +9,12 @@ import com.arjuna.ats.jta.xa.XATxConverter;
 import io.levee.narayana.Narayana;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
+import io.levee.store.Message;
 import io.levee.store.QueueConsumer;
 import io.levee.store.topic.Settlement;
 import io.levee.testkit.process.Relay;
 import io.levee.testkit.process.database.SqlServer;
+import jakarta.transaction.RollbackException;
 import jakarta.transaction.Transaction;
 import java.io.IOException;
 import java.io.InputStream;
@@ -200,6 +202,24 @@ abstract class DatabaseEventsContract<S extends SqlServer> extends ServerCase<S>
             });
     new Thread(task).start();
     return task;
+  }
+
+  @Test
+  void aRollbackOnlyTransactionCanBeginToUseAResourceButLeavesNothing() throws Exception {
+    Narayana.Work work =
+        () -> {
+          narayana.transactionManager().setRollbackOnly();
+          execute("insert into bookings values (7)");
+          execute("update stock set sold = 7");
+          narayana.transaction(store).enqueue(JOBS, Message.of(Bytes.EMPTY, Bytes.utf8("7")));
+        };
+
+    assertThatThrownBy(() -> narayana.transact(work)).isInstanceOf(RollbackException.class);
+
+    assertThat(narayana.poolStatus(shop.source).active()).isZero();
+    send(1);
+    consume(this::book);
+    assertBooked(1);
   }
 
   private void useNewSessions(String url) throws SQLException {
