@@ -23,12 +23,7 @@ import javax.transaction.xa.XAException;
 /** Enlists a resource at its first use in a transaction, and releases it when that completes. */
 final class Enlistments {
 
-  /** The databases of one transaction. */
-  private static final class Databases {
-    final List<DatabaseBranch> branches = new CopyOnWriteArrayList<>();
-    volatile boolean readOnly;
-    volatile int isolation = -1;
-  }
+  private record Databases(List<DatabaseBranch> branches) {}
 
   private final NodeManager manager;
   private final TransactionSynchronizationRegistry current =
@@ -50,7 +45,7 @@ final class Enlistments {
       return enlisted.transaction();
     }
     XaSession session = store.manager().openSession();
-    StoreBranch branch = new StoreBranch(store, session.resource(), databases().branches);
+    StoreBranch branch = new StoreBranch(store, session.resource(), databases());
     enlist(branch, session::close);
     branch.orderLast();
     current.putResource(store.manager(), session);
@@ -61,27 +56,21 @@ final class Enlistments {
   JobBranch job(RegisteredStore store) {
     requireActive(store.name());
     XaSession session = store.manager().openConsumerSession();
-    JobBranch job = new JobBranch(store, session.resource(), databases().branches);
+    JobBranch job = new JobBranch(store, session.resource(), databases());
     enlist(job, session::close);
     current.putResource(store.manager(), session);
     current.putResource(JobBranch.class, job);
     return job;
   }
 
-  void configure(boolean readOnly, int isolation) {
-    requireActive("the databases");
-    Databases databases = databases();
-    databases.readOnly = readOnly;
-    databases.isolation = isolation;
-  }
-
-  private Databases databases() {
+  /** Returns the databases of this thread's transaction, for the caller to add to. */
+  private List<DatabaseBranch> databases() {
     if (current.getResource(Databases.class) instanceof Databases known) {
-      return known;
+      return known.branches();
     }
-    Databases first = new Databases();
+    Databases first = new Databases(new CopyOnWriteArrayList<>());
     current.putResource(Databases.class, first);
-    return first;
+    return first.branches();
   }
 
   Connection connection(DatabasePool pool) throws SQLException {
@@ -89,7 +78,6 @@ final class Enlistments {
     if (current.getResource(pool) instanceof Connection enlisted) {
       return enlisted;
     }
-    Databases databases = databases();
     Optional<JobBranch> own = Optional.ofNullable((JobBranch) current.getResource(JobBranch.class));
     Optional<JobBranch> job = own.or(JobOutages::job);
     DatabaseBranch branch;
@@ -106,8 +94,7 @@ final class Enlistments {
       String message = "The transaction has timed out while it waited for a connection to ";
       JobOutages.report(job, new Outage(message + pool.name(), null, false));
     }
-    branch.configure(databases.readOnly, databases.isolation);
-    databases.branches.add(branch);
+    databases().add(branch);
     enlist(branch, own.isPresent() ? branch::release : watch(branch, job));
     current.putResource(pool, branch.connection());
     return branch.connection();

@@ -7,7 +7,6 @@ import io.levee.dtx.narayana.NarayanaRecovery;
 import io.levee.narayana.jdbc.DatabasePool;
 import io.levee.store.ConnectionPoolStatus;
 import io.levee.store.ConsumerOptions;
-import io.levee.store.Internal;
 import io.levee.store.MessageStore;
 import io.levee.store.QueueConsumer;
 import io.levee.store.QueueHandler;
@@ -401,6 +400,7 @@ public final class Narayana implements AutoCloseable {
    *       timeout at the connection limit. The worker pauses for up to four seconds, and calls the
    *       handler again. A job that loses its connection in ten runs is taken for the cause. {@code
    *       REJECT} always applies.
+   *   <li>A connection that the server has ended because the job left it idle is a failed attempt.
    *   <li>The transaction times out one to two seconds after {@link ConsumerOptions#maxRunMillis},
    *       which cancels a running statement.
    *   <li>Once {@link QueueConsumer#close(java.time.Duration)} has interrupted a handler, any call
@@ -416,17 +416,7 @@ public final class Narayana implements AutoCloseable {
    * @throws IllegalArgumentException if the store is not registered
    * @throws IllegalStateException if this instance is closed
    */
-  public QueueConsumer consume(
-      MessageStore store,
-      WorkQueue queue,
-      int workers,
-      ConsumerOptions options,
-      QueueHandler handler) {
-    return consume(demarcation, store, queue, workers, options, handler);
-  }
-
-  synchronized QueueConsumer consume(
-      Demarcation jobs,
+  public synchronized QueueConsumer consume(
       MessageStore store,
       WorkQueue queue,
       int workers,
@@ -435,7 +425,13 @@ public final class Narayana implements AutoCloseable {
     RegisteredStore registered = registered(find(store), "store", "Builder.store or registerStore");
     XaTransactor transactor =
         new XaTransactor(
-            manager, jobs, enlistments, running, () -> closed, registered, options.maxRunMillis());
+            manager,
+            demarcation,
+            enlistments,
+            running,
+            () -> closed,
+            registered,
+            options.maxRunMillis());
     QueueConsumer consumer =
         QueueConsumer.start(
             store, queue, workers, options, transactor, transactor.observing(handler));
@@ -487,21 +483,6 @@ public final class Narayana implements AutoCloseable {
    */
   public DataSource dataSource(XADataSource database) {
     return registered(dataSources.get(database), "database", "Builder.database");
-  }
-
-  /**
-   * Not API: the Spring Boot starter passes on the attributes of a transaction that it has just
-   * begun. {@code isolation} is a JDBC level, or -1 for the default.
-   */
-  @Internal
-  public void configureConnections(boolean readOnly, int isolation) {
-    enlistments.configure(readOnly, isolation);
-  }
-
-  /** Not API: turns {@link Builder#reserveAtBegin} on for each database that has no setting. */
-  @Internal
-  public void reserveConnectionsAtBegin() {
-    pools.values().forEach(pool -> pool.policy().configure(true));
   }
 
   /**

@@ -1,18 +1,11 @@
 package io.levee.narayana;
 
-import io.levee.store.ConsumerOptions;
-import io.levee.store.Internal;
-import io.levee.store.MessageStore;
-import io.levee.store.QueueConsumer;
-import io.levee.store.QueueHandler;
-import io.levee.store.WorkQueue;
 import jakarta.transaction.NotSupportedException;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.TransactionManager;
 import java.util.List;
 import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
@@ -20,40 +13,17 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Not API: begins transactions through Spring. In a JTA transaction that Spring has not begun, each
- * {@code @Transactional} call gets its own persistence context, and they overwrite each other's
- * updates. Only this class and {@link SharedPersistenceContext} need Spring.
+ * Begins transactions through Spring. Only this class and {@link SharedPersistenceContext} need it.
  */
-@Internal
-public final class SpringTransactions {
+final class SpringTransactions {
 
   private SpringTransactions() {}
-
-  /**
-   * Like {@link Narayana#consume}, but {@code spring} begins each job with {@code definition}.
-   *
-   * @param spring must use {@link Narayana#transactionManager}
-   */
-  public static QueueConsumer consume(
-      Narayana narayana,
-      PlatformTransactionManager spring,
-      TransactionDefinition definition,
-      MessageStore store,
-      WorkQueue queue,
-      int workers,
-      ConsumerOptions options,
-      QueueHandler handler) {
-    Demarcation demarcation =
-        seconds -> new SpringScope(narayana.transactionManager(), spring, definition, seconds);
-    return narayana.consume(demarcation, store, queue, workers, options, handler);
-  }
 
   /** Spring's state belongs to the thread, so the application's own manager joins this one. */
   static Demarcation implicit(TransactionManager manager) {
     JtaTransactionManager spring = new JtaTransactionManager(manager);
     return seconds -> {
-      SpringScope scope =
-          new SpringScope(manager, spring, TransactionDefinition.withDefaults(), seconds);
+      SpringScope scope = new SpringScope(manager, spring, seconds);
       scope.transaction.onSuspend = scope::suspend;
       return scope;
     };
@@ -87,17 +57,13 @@ public final class SpringTransactions {
     private final NodeTransaction transaction;
     private Runnable suspended; // null unless suspended through JTA
 
-    SpringScope(
-        TransactionManager manager,
-        PlatformTransactionManager spring,
-        TransactionDefinition definition,
-        int timeoutSeconds)
+    SpringScope(TransactionManager manager, PlatformTransactionManager spring, int timeoutSeconds)
         throws NotSupportedException, SystemException {
       if (manager.getTransaction() != null) {
         throw new NotSupportedException("This thread already has a transaction. Suspend it first.");
       }
-      DefaultTransactionDefinition timed = new DefaultTransactionDefinition(definition);
-      if (timeoutSeconds > 0 && timed.getTimeout() == TransactionDefinition.TIMEOUT_DEFAULT) {
+      DefaultTransactionDefinition timed = new DefaultTransactionDefinition();
+      if (timeoutSeconds > 0) {
         timed.setTimeout(timeoutSeconds);
       }
       this.spring = spring;

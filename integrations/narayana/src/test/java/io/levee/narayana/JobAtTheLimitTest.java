@@ -40,6 +40,7 @@ final class JobAtTheLimitTest {
   @TempDir Path directory;
   private MessageStore store;
   private Narayana narayana;
+  private boolean reserveAtBegin;
 
   @AfterEach
   void close() throws Exception {
@@ -65,8 +66,8 @@ final class JobAtTheLimitTest {
 
   @Test
   void aJobWithAReservationWaitsBeforeItsHandlerRuns() throws Exception {
+    reserveAtBegin = true;
     Connection held = startAndBorrow(Duration.ZERO);
-    narayana.reserveConnectionsAtBegin();
     FutureTask<Void> release =
         new FutureTask<>(
             () -> {
@@ -93,8 +94,8 @@ final class JobAtTheLimitTest {
 
   @Test
   void aTransactionReservesInEveryDatabaseOrInNone() throws Exception {
+    reserveAtBegin = true;
     startAndBorrow(Duration.ZERO).close();
-    narayana.reserveConnectionsAtBegin();
     for (JdbcDataSource full : List.of(database, other)) {
       FutureTask<Connection> held = new FutureTask<>(narayana.dataSource(full)::getConnection);
       new Thread(held).start();
@@ -118,8 +119,8 @@ final class JobAtTheLimitTest {
 
   @Test
   void aFailedBorrowKeepsTheReservationAndTheNestedReserve() throws Exception {
+    reserveAtBegin = true;
     startAndBorrow(Duration.ZERO).close();
-    narayana.reserveConnectionsAtBegin();
     for (JdbcDataSource down : List.of(database, other)) {
       down.setURL("jdbc:h2:mem:absent;IFEXISTS=TRUE");
       narayana.transact(
@@ -182,6 +183,8 @@ final class JobAtTheLimitTest {
             .store("jobs", store)
             .database("rows", database, 3, maxWait)
             .database("other", other, 3, maxWait)
+            .reserveAtBegin(database, reserveAtBegin)
+            .reserveAtBegin(other, reserveAtBegin)
             .start();
     narayana.transact(
         () -> narayana.transaction(store).enqueue(JOBS, Message.of(Bytes.EMPTY, Bytes.EMPTY)));

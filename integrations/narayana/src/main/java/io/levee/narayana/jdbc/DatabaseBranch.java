@@ -5,7 +5,6 @@ import io.levee.dtx.narayana.NamedResource;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -53,8 +52,6 @@ public final class DatabaseBranch extends NamedResource {
   private volatile boolean completed;
   private volatile boolean committed;
   private volatile boolean awaitsRecovery;
-  private volatile boolean readOnly;
-  private volatile int isolation = -1;
   private volatile boolean missingIsHazard;
   private volatile long workSeconds; // the network timeout of the application's calls; 0 for none
   private volatile long xaSeconds; // that of the XA calls, if it is lower
@@ -92,12 +89,6 @@ public final class DatabaseBranch extends NamedResource {
   /** Gives up the connection if an XA call takes longer. The caller must be able to retry. */
   public void limitXaCalls(long seconds) {
     xaSeconds = seconds;
-  }
-
-  /** Call it before the start. {@code isolation} is a JDBC level, or -1 for the default. */
-  public void configure(boolean readOnly, int isolation) {
-    this.readOnly = readOnly;
-    this.isolation = isolation;
   }
 
   /** Returns whether the commit has failed, and recovery will repeat it. */
@@ -194,10 +185,9 @@ public final class DatabaseBranch extends NamedResource {
     started = true;
     try {
       if (flags == TMNOFLAGS) {
-        begin(xid);
-      } else {
-        super.start(xid, flags);
+        driverConnection().setAutoCommit(false);
       }
+      super.start(xid, flags);
     } catch (SQLException e) {
       faults.note(e);
       throw SecondPhase.exception(XAException.XAER_RMFAIL, "Cannot start a branch in " + this, e);
@@ -207,24 +197,6 @@ public final class DatabaseBranch extends NamedResource {
     }
     idle.answered(session.dialect() == Dialect.MARIADB); // PostgreSQL begins at the first statement
     networkTimeout.set(workSeconds);
-  }
-
-  /** PostgreSQL's driver ignores {@code setReadOnly} in a branch. MariaDB's may change servers. */
-  private void begin(Xid xid) throws SQLException, XAException {
-    boolean postgresql = session.dialect() == Dialect.POSTGRESQL;
-    if (isolation >= 0) {
-      pooled.setTransactionIsolation(isolation);
-    }
-    if (readOnly && !postgresql && !session.mayMove()) {
-      pooled.setReadOnly(true);
-    }
-    driverConnection().setAutoCommit(false);
-    super.start(xid, TMNOFLAGS);
-    if (readOnly && postgresql) {
-      try (Statement statement = driverConnection().createStatement()) {
-        statement.execute("set transaction read only");
-      }
-    }
   }
 
   private void limitXaCall() {

@@ -19,11 +19,8 @@ public final class ReservationPolicy {
 
   ReservationPolicy() {}
 
-  /** The first call wins, so the application's setting overrides the starter's. */
-  public synchronized void configure(boolean reserve) {
-    if (configured == null) {
-      configured = reserve;
-    }
+  public void configure(boolean reserve) {
+    configured = reserve;
   }
 
   public boolean reservesAtBegin() {

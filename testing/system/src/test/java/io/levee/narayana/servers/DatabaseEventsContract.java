@@ -297,31 +297,6 @@ abstract class DatabaseEventsContract<S extends SqlServer> extends ServerCase<S>
   }
 
   @Test
-  void theSettingsOfATransactionEndWithIt() throws Exception {
-    narayana.transact(
-        () -> {
-          narayana.configureConnections(true, Connection.TRANSACTION_SERIALIZABLE);
-          assertThat(narayana.connection(shop.source).getTransactionIsolation())
-              .isEqualTo(Connection.TRANSACTION_SERIALIZABLE);
-        });
-    assertThatThrownBy(
-            () ->
-                narayana.transact(
-                    () -> {
-                      narayana.configureConnections(true, -1);
-                      execute("delete from stock");
-                    }))
-        .hasMessageFindingMatch("(?i)read.only");
-
-    narayana.transact(
-        () -> {
-          execute("insert into bookings values (1)");
-          assertThat(narayana.connection(shop.source).getTransactionIsolation())
-              .isLessThan(Connection.TRANSACTION_SERIALIZABLE);
-        });
-  }
-
-  @Test
   void aDatabaseThatCrashesAndStartsAfterTheServiceIsRecovered() throws Exception {
     crashAtTheCommit(false);
     server.crash();
