@@ -110,9 +110,10 @@ enum Dialect {
             .formatted(schema, id, longName, text, engine));
     statements.add(
         """
-        create table if not exists %s.levee_adopted (
-          id %s not null primary key,
-          adopted_at bigint not null)%s\
+        create table if not exists %1$s.levee_adopted (
+          id %2$s not null primary key,
+          job %2$s,
+          adopted_at bigint not null)%3$s\
         """
             .formatted(schema, id, engine));
     return statements;

@@ -21,7 +21,8 @@ import org.springframework.core.env.Environment;
 /**
  * Upgrades a directory of 1.2 as soon as the application's {@code DataSource} exists, because
  * Flyway, Hibernate or any other bean could block on the locks of a prepared branch. It leaves any
- * other directory alone, and then opens neither the store nor a connection.
+ * other directory alone, and then opens neither the store nor a connection. It also shows {@link
+ * Adoption} the store before anything changes it.
  */
 final class DirectoryUpgrade
     implements BeanPostProcessor, SmartInitializingSingleton, BeanFactoryAware, EnvironmentAware {
@@ -42,8 +43,15 @@ final class DirectoryUpgrade
 
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
-    if (pending && bean instanceof DataSource database && isInjectedByDefault(name)) {
+    if (pending
+        && bean instanceof DataSource database
+        && isInjectedByDefault(DataSource.class, name)) {
       upgrade(Optional.of(database));
+    }
+    if (bean instanceof MessageStore store
+        && isInjectedByDefault(MessageStore.class, name)
+        && beans.containsBean(RowConfiguration.class.getName())) {
+      Adoption.opened(store);
     }
     return bean;
   }
@@ -57,9 +65,9 @@ final class DirectoryUpgrade
   }
 
   /** Spring cannot be asked, because the bean is still being created. */
-  private boolean isInjectedByDefault(String name) {
+  private boolean isInjectedByDefault(Class<?> type, String name) {
     List<String> candidates =
-        Stream.of(beans.getBeanNamesForType(DataSource.class, true, false))
+        Stream.of(beans.getBeanNamesForType(type, true, false))
             .filter(beans::containsBeanDefinition)
             .filter(each -> isCandidate(beans.getMergedBeanDefinition(each)))
             .toList();

@@ -29,11 +29,6 @@ final class JobIds {
     return producer + last.incrementAndGet();
   }
 
-  /** Returns the same id for the same {@code source}, in every process. */
-  static String derive(String source, long number) {
-    return PREFIX + hash(source).substring(0, RANDOM_CHARACTERS) + ":" + number;
-  }
-
   static String random() {
     byte[] bytes = new byte[RANDOM_CHARACTERS / 2];
     new SecureRandom().nextBytes(bytes);
@@ -56,8 +51,11 @@ final class JobIds {
 
   /** Returns empty for a message that was not made from a row. */
   static Optional<String> of(StoredMessage message) {
-    return message
-        .identity()
+    return of(message.identity());
+  }
+
+  static Optional<String> of(Optional<MessageIdentity> stored) {
+    return stored
         .filter(identity -> identity.producer().size() == PREFIX.length() + RANDOM_CHARACTERS)
         .map(identity -> identity.producer().toUtf8() + ":" + identity.sequence())
         .filter(id -> id.startsWith(PREFIX));

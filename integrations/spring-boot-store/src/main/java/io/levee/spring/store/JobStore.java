@@ -21,6 +21,9 @@ interface JobStore {
   /** See {@link QueueTemplate#cancel}. */
   boolean cancel(String queue, String key);
 
+  /** Announces, before the start, the queues that have a listener, also one that is not started. */
+  default void declare(List<String> queues) {}
+
   /** Announces the listeners that run or are about to, or none once they have stopped. */
   default void listening(List<ListenerMethod> listeners) {}
 

@@ -230,7 +230,7 @@ final class JobTable {
             ids.toArray());
   }
 
-  private static String in(Collection<String> ids) {
+  static String in(Collection<String> ids) {
     return "id in (" + String.join(", ", Collections.nCopies(ids.size(), "?")) + ")";
   }
 

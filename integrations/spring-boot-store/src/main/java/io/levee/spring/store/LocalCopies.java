@@ -81,7 +81,7 @@ final class LocalCopies {
     } else {
       message = message.inLane(Priorities.lane(store, queue, row.priority()));
       if (row.attempts() > 0) {
-        transaction.enqueueFailed(queue, message, row.attempts());
+        transaction.enqueueFailed(queue, message, row.attempts(), row.dueMillis());
       } else if (row.dueMillis() <= System.currentTimeMillis()) {
         transaction.enqueue(queue, message, StoreTransaction.OnDuplicate.KEEP_STORED);
       } else {

@@ -66,6 +66,7 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
   private final AtomicBoolean copyFailed = new AtomicBoolean();
   private final Object connecting = new Object();
   private volatile List<ListenerMethod> listeners = List.of();
+  private volatile List<String> declared = List.of();
   private volatile Rows rows;
   private volatile String unreachable;
   private volatile boolean running;
@@ -150,6 +151,11 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
             PlainText.of(e.getMessage()));
       }
     }
+  }
+
+  @Override
+  public void declare(List<String> queues) {
+    declared = queues;
   }
 
   @Override
@@ -255,6 +261,7 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
   private boolean tryToConnect(MessageStore opened, boolean starting) {
     try {
       connect(opened);
+      rows.adoption().adoptAll(declared); // before the web server, so that new jobs come later
       return true;
     } catch (RuntimeException e) {
       if (starting && !Outages.isUnreachable(e)) {

@@ -10,9 +10,6 @@ import io.levee.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -21,14 +18,13 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.StringUtils;
 
-/** The directory with the store, the transaction log and the node identifier. */
+/** The directory with the store, and a file that tells it from a broker's. */
 final class ServiceDirectory implements AutoCloseable {
 
   /** The name of a bean that only the contexts of Spring's test framework have. */
   static final String TEST_MARKER = "leveeTestContext";
 
   private static final Logger LOG = LoggerFactory.getLogger(ServiceDirectory.class);
-  private static final int NODE_ID_BYTES = 12;
 
   private final Path path;
   private final boolean temporary;
@@ -48,7 +44,7 @@ final class ServiceDirectory implements AutoCloseable {
     }
     if (!StringUtils.hasText(name)) {
       throw new IllegalStateException(
-          "levee.directory is not set. Name a directory on a persistent disk, such as data/levee.");
+          "levee.directory is not set. Name a directory for this instance, such as data/levee.");
     }
     Path path = Path.of(name).toAbsolutePath();
     for (String file :
@@ -114,36 +110,6 @@ final class ServiceDirectory implements AutoCloseable {
               .formatted(path),
           e);
     }
-  }
-
-  Path transactionLog() {
-    return path.resolve("transaction-log");
-  }
-
-  /**
-   * Returns the node identifier, which the first call generates. The store must be open, for its
-   * lock.
-   */
-  String nodeId() throws IOException {
-    Path file = path.resolve(BrokerLayout.XA_NODE_FILE);
-    if (!Files.exists(file) && !Files.exists(transactionLog())) {
-      byte[] random = new byte[NODE_ID_BYTES];
-      new SecureRandom().nextBytes(random);
-      Path draft = Files.createDirectories(path).resolve(BrokerLayout.XA_NODE_FILE + ".new");
-      Files.writeString(draft, HexFormat.of().formatHex(random) + "\n");
-      DurableFiles.sync(draft);
-      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-      DurableFiles.sync(path);
-    }
-    String id = Files.exists(file) ? Files.readString(file).strip() : "";
-    if (id.isEmpty()) {
-      throw new IllegalStateException(
-          ("%s is missing or empty, so in-doubt XA branches cannot be recovered. Restore it. If no"
-                  + " branch is in doubt, you can instead delete it and %s.")
-              .formatted(file, transactionLog()));
-    }
-    LOG.info("Using {} with the XA node identifier {}", path, id);
-    return id;
   }
 
   @Override

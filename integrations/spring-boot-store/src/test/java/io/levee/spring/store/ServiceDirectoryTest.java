@@ -35,13 +35,6 @@ final class ServiceDirectoryTest {
   }
 
   @Test
-  void eachDirectoryKeepsItsOwnNodeId() throws IOException {
-    assertThat(at(path).nodeId())
-        .isEqualTo(at(path).nodeId())
-        .isNotEqualTo(at(path.resolve("other")).nodeId());
-  }
-
-  @Test
   @DisabledOnOs(OS.WINDOWS)
   void otherUsersCannotReadANewDirectory() throws IOException {
     Path service = path.resolve("data/levee");
@@ -50,13 +43,6 @@ final class ServiceDirectoryTest {
 
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(service)))
         .endsWith("---");
-  }
-
-  @Test
-  void aLostNodeIdIsNotReplaced() throws IOException {
-    Files.createDirectory(at(path).transactionLog());
-
-    assertThatThrownBy(() -> at(path).nodeId()).hasMessageContaining("Restore it");
   }
 
   @Test
@@ -92,13 +78,13 @@ final class ServiceDirectoryTest {
     temporary.openStore(StoreOptions.DEFAULT.withArchive(path.resolve("archive"))).close();
     temporary.close();
     assertThat(path).isEmptyDirectory();
-    assertThat(temporary.transactionLog().getParent()).doesNotExist();
+    assertThat(temporary.path()).doesNotExist();
 
     TestPropertySourceUtils.addInlinedPropertiesToEnvironment(environment, "levee.directory=set");
     try (ServiceDirectory named = at(path)) {
-      named.nodeId();
+      named.openStore(StoreOptions.DEFAULT).close();
     }
-    assertThat(path.resolve("node-id")).exists();
+    assertThat(path.resolve("store")).exists();
   }
 
   @Test
