@@ -44,6 +44,7 @@ final class RowListener implements QueueHandler, Transactor {
 
   /** What a worker knows of its current attempt. */
   private static final class Run {
+    QueueDelivery delivery;
     String id;
     String freedKey = "";
     long calledNanos;
@@ -166,6 +167,7 @@ final class RowListener implements QueueHandler, Transactor {
       throws Exception {
     Rows open = rows.get();
     Run run = runs.get();
+    run.delivery = delivery;
     run.id = JobIds.of(delivery.message()).orElseThrow(() -> new Unclaimed(delivery));
     if (!deletesFirst) {
       run.freedKey =
@@ -304,11 +306,13 @@ final class RowListener implements QueueHandler, Transactor {
   /** Writes the failure to the row first, so that a takeover neither forgets nor repeats it. */
   @Override
   public Settlement failed(QueueDelivery delivery, Throwable cause) {
-    Settlement settlement = listener.failed(delivery, cause);
     Run run = runs.get();
-    if (run == null || !run.called) {
-      return settlement;
+    if (run == null || !run.called || !delivery.equals(run.delivery)) {
+      boolean dropped = // cancelled, or stale, before it began
+          cause instanceof StoreException e && e.code() == StoreException.Code.DELIVERY_LAPSED;
+      return dropped ? Settlement.RETRY : listener.failed(delivery, cause);
     }
+    Settlement settlement = listener.failed(delivery, cause);
     Rows open = rows.get();
     boolean dead =
         settlement.equals(Settlement.REJECT) || delivery.attempt() >= listener.attempts();
