@@ -32,6 +32,7 @@ final class Backlog {
   private final AdminSession session;
   private final Findings findings;
   private final int jobs;
+  private long lastOrder;
 
   private Backlog(
       SqlServer server,
@@ -72,7 +73,7 @@ final class Backlog {
   private void compareIdleLoad(Instance service, boolean freshStatistics) throws Exception {
     service.start();
     statistics.analyzeOnce();
-    book(service, 1);
+    bookMany(service); // PostgreSQL's driver and server then keep the plans for an empty table
     Load none = measureIdle(service, "without jobs");
 
     long begin = System.nanoTime();
@@ -86,10 +87,11 @@ final class Backlog {
     }
     statistics.logPlans(true);
     expectNoMore(none, measureIdle(service, "with the jobs"));
+    bookMany(service);
 
     service.stop();
     service.start();
-    book(service, 2);
+    book(service);
     expectNoMore(none, measureIdle(service, "after a restart"));
   }
 
@@ -115,11 +117,11 @@ final class Backlog {
 
   private void takeOver(Instance dying, Instance heir) throws Exception {
     heir.start();
-    book(heir, 3);
+    book(heir);
     String owner = server.sql("select owner from levee_jobs %s limit 1".formatted(OWN));
     // The last job to be enqueued becomes due before its owner's death is noticed.
-    server.sql("insert into orders values (4, 1, 1)");
-    enqueue(dying, 4, 1, Duration.ofSeconds(10));
+    server.sql("insert into orders values (0, 1, 1)");
+    enqueue(dying, 0, 1, Duration.ofSeconds(10));
     dying.kill();
     long killed = System.nanoTime();
     Load before = statistics.load();
@@ -128,9 +130,9 @@ final class Backlog {
     Duration slowestOrder = Duration.ZERO;
     long left = jobs + 1L;
     long progress = killed;
-    for (long order = 5; left > 0 || dueJob == null; order++) {
-      slowestOrder = Collections.max(List.of(slowestOrder, book(heir, order)));
-      if (dueJob == null && isBooked(4)) {
+    while (left > 0 || dueJob == null) {
+      slowestOrder = Collections.max(List.of(slowestOrder, book(heir)));
+      if (dueJob == null && isBooked(0)) {
         dueJob = Await.since(killed);
       }
       // Counting a million rows is expensive, so the pause grows with the rows.
@@ -179,8 +181,16 @@ final class Backlog {
     }
   }
 
+  private void bookMany(Instance service) throws Exception {
+    for (int i = 0; i < 100; i++) {
+      requireOk(service.order(++lastOrder, 1, 1));
+    }
+    Await.until("100 bookings", () -> session.count("bookings") == lastOrder);
+  }
+
   /** Returns how long it took from the request to the booking. */
-  private Duration book(Instance service, long order) throws Exception {
+  private Duration book(Instance service) throws Exception {
+    long order = ++lastOrder;
     long begin = System.nanoTime();
     service.requireAlive();
     requireOk(service.order(order, 1, 1));

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -25,6 +26,9 @@ final class ServerStatistics {
   /** How the plans of both servers state the rows that a step has read. */
   private static final Pattern ROWS_READ =
       Pattern.compile("(?:actual rows=|Rows Removed by [\\w ]+: |Rows_examined: )(\\d+)");
+
+  private static final Pattern ID_LIST = Pattern.compile("id in \\([^)]*");
+  private static final Pattern LONG_LIST = Pattern.compile("[^(){}\\n]{500,}");
 
   private final boolean postgres;
   private final SqlServer server;
@@ -95,12 +99,15 @@ final class ServerStatistics {
     String text = Files.readString(log, StandardCharsets.ISO_8859_1);
     return Stream.of(text.split(postgres ? "LOG:  duration: " : "# User@Host: "))
         .filter(plan -> !plan.contains(marker))
-        .filter(
-            plan ->
-                ROWS_READ
-                    .matcher(plan)
-                    .results()
-                    .anyMatch(rows -> Long.parseLong(rows.group(1)) >= SCAN_ROWS))
+        .filter(ServerStatistics::isScan)
+        .map(plan -> LONG_LIST.matcher(plan).replaceAll("..."))
         .toList();
+  }
+
+  /** A planner rightly scans a table of which a statement names every hundredth row or more. */
+  private static boolean isScan(String plan) {
+    Matcher ids = ID_LIST.matcher(plan);
+    long limit = Math.max(SCAN_ROWS, ids.find() ? 100L * ids.group().split(",", -1).length : 0);
+    return ROWS_READ.matcher(plan).results().anyMatch(n -> Long.parseLong(n.group(1)) >= limit);
   }
 }
