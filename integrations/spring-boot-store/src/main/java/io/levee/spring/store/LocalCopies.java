@@ -7,6 +7,7 @@ import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
 import io.levee.store.MessageStore;
+import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
 import java.util.List;
 import java.util.Map;
@@ -145,9 +146,17 @@ final class LocalCopies {
   /** Returns whether a destination holds the job, delayed or not. */
   boolean holds(Destination destination, String id) {
     MessageIdentity identity = JobIds.identity(id);
-    return store.find(destination).isPresent()
-        && (store.delays().findJob(destination, identity).isPresent()
-            || store.locate(destination, identity).isPresent());
+    try {
+      return store.find(destination).isPresent()
+          && (store.delays().findJob(destination, identity).isPresent()
+              || store.locate(destination, identity).isPresent());
+    } catch (StoreException e) {
+      if (e.code() != StoreException.Code.CORRUPT) {
+        throw e;
+      }
+      return true; // damaged, not deleted: the store reports it, and a repair restores it from its
+                   // row
+    }
   }
 
   /** Commits without an fsync, because the rows restore what a power cut takes. */

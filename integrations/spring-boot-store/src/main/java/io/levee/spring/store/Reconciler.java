@@ -24,6 +24,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.core.NestedExceptionUtils;
 
 /**
  * The background thread that keeps the store in step with the table. Each tick sends a heartbeat
@@ -165,7 +166,9 @@ final class Reconciler {
           "Cannot reconcile the job table with the store. No job is lost, and this is retried.",
           PlainText.trace(failure));
     }
-    problem = "Cannot reconcile the job table with the store: " + failure;
+    problem =
+        "Cannot reconcile the job table with the store: "
+            + NestedExceptionUtils.getMostSpecificCause(failure);
   }
 
   /** An instance whose disk is at the reserve leaves its queues to the others. */

@@ -37,6 +37,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 final class RowListener implements QueueHandler, Transactor {
 
   private static final long POLL_MILLIS = 250;
+  private static final ThreadLocal<Run> RUNS = new ThreadLocal<>();
 
   private interface Work<E extends Exception> {
     void run() throws E;
@@ -56,7 +57,6 @@ final class RowListener implements QueueHandler, Transactor {
   private final PlatformTransactionManager manager;
   private final Semaphore connections;
   private final boolean deletesFirst;
-  private final ThreadLocal<Run> runs = new ThreadLocal<>();
   private volatile QueueConsumer consumer;
 
   RowListener(
@@ -92,7 +92,7 @@ final class RowListener implements QueueHandler, Transactor {
     }
     for (boolean again = true; again; ) {
       Run run = new Run();
-      runs.set(run);
+      RUNS.set(run);
       try {
         again = attempt(open, run, work);
       } catch (ResourceUnavailableException | StoreException e) {
@@ -166,7 +166,7 @@ final class RowListener implements QueueHandler, Transactor {
   public Settlement handle(QueueDelivery delivery, StoreTransaction acknowledgement)
       throws Exception {
     Rows open = rows.get();
-    Run run = runs.get();
+    Run run = RUNS.get();
     run.delivery = delivery;
     run.id = JobIds.of(delivery.message()).orElseThrow(() -> new Unclaimed(delivery));
     if (!deletesFirst) {
@@ -306,7 +306,7 @@ final class RowListener implements QueueHandler, Transactor {
   /** Writes the failure to the row first, so that a takeover neither forgets nor repeats it. */
   @Override
   public Settlement failed(QueueDelivery delivery, Throwable cause) {
-    Run run = runs.get();
+    Run run = RUNS.get();
     if (run == null || !run.called || !delivery.equals(run.delivery)) {
       boolean dropped = // cancelled, or stale, before it began
           cause instanceof StoreException e && e.code() == StoreException.Code.DELIVERY_LAPSED;
