@@ -1,27 +1,26 @@
 package io.levee.spring.store;
 
-import static org.springframework.transaction.support.TransactionSynchronizationManager.bindResource;
 import static org.springframework.transaction.support.TransactionSynchronizationManager.getResource;
+import static org.springframework.transaction.support.TransactionSynchronizationManager.getSynchronizations;
 import static org.springframework.transaction.support.TransactionSynchronizationManager.isActualTransactionActive;
 import static org.springframework.transaction.support.TransactionSynchronizationManager.isCurrentTransactionReadOnly;
 import static org.springframework.transaction.support.TransactionSynchronizationManager.isSynchronizationActive;
 import static org.springframework.transaction.support.TransactionSynchronizationManager.registerSynchronization;
-import static org.springframework.transaction.support.TransactionSynchronizationManager.unbindResourceIfPossible;
 
 import io.levee.store.StoreTransaction;
-import java.util.ArrayDeque;
+import java.sql.Connection;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.springframework.core.Ordered;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -40,8 +39,11 @@ final class CallerTransactions {
   private static final long MAX_PENDING_BYTES = 16 << 20;
 
   private static final int BYTES_PER_CHANGE = 500;
+  private static final long MIN_MILLIS_LEFT = 1_000;
   private static final TransactionDefinition SUPPORTS =
       new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_SUPPORTS);
+  private static final TransactionDefinition REQUIRES_NEW =
+      new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
 
   private final DataSource source;
   private final PlatformTransactionManager manager;
@@ -49,9 +51,8 @@ final class CallerTransactions {
   private final Consumer<List<Consumer<StoreTransaction>>> committed;
   private final Runnable uncertain;
 
-  /** The connection holders of this thread's transactions that are committing or rolling back. */
-  private final ThreadLocal<Deque<Optional<Object>>> ending =
-      ThreadLocal.withInitial(ArrayDeque::new);
+  /** The thread's innermost transaction that a {@link Watcher} has seen. */
+  private final ThreadLocal<Watched> innermost = new ThreadLocal<>();
 
   /**
    * Must be called before the manager is in use, because it adds a listener to it.
@@ -69,20 +70,38 @@ final class CallerTransactions {
     this.plain = new DataSourceTransactionManager(source);
     this.committed = committed;
     this.uncertain = uncertain;
-    if (manager instanceof ConfigurableTransactionManager configurable) {
-      configurable.addListener(new EndWatcher());
+    watch(manager);
+  }
+
+  /** Follows the transactions that {@code candidate} has on the DataSource, if any. */
+  void watch(PlatformTransactionManager candidate) {
+    if (candidate instanceof ConfigurableTransactionManager configurable) {
+      configurable.addListener(new Watcher(candidate));
     }
   }
 
   /** Runs {@code statements} in the caller's transaction, or commits them if there is none. */
   boolean write(String queue, Function<Pending, Boolean> statements) {
-    if (isActualTransactionActive() && !isSynchronizationActive()) { // an AFTER_COMMIT listener
-      if (hasEnded() && !isCurrentTransactionReadOnly()) {
-        return alone(statements); // a second connection could exhaust the pool
+    Watched current = innermost.get();
+    if (current == null || current.holder == null || current.holder != getResource(source)) {
+      return writeUnwatched(queue, statements);
+    }
+    if (!current.ended) {
+      if (current.transaction.isReadOnly()) {
+        throw JobStore.refusal(queue, JobStore.READ_ONLY);
       }
-      TransactionTemplate own = new TransactionTemplate(manager);
-      own.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
-      return own.execute(status -> statements.apply(pending()));
+      return statements.apply(current);
+    }
+    // The caller still holds its connection, and to wait for a second could exhaust the pool.
+    return current.isReusable()
+        ? alone(statements, this::commitBound)
+        : alone(statements, inNewTransaction(current.owner));
+  }
+
+  /** Without a transaction, or in one of JTA or of a manager that is not a bean. */
+  private boolean writeUnwatched(String queue, Function<Pending, Boolean> statements) {
+    if (isActualTransactionActive() && !isSynchronizationActive()) { // an AFTER_COMMIT listener
+      return alone(statements, inNewTransaction(getResource(source) == null ? manager : plain));
     }
     // Another manager on the same DataSource is as good as the primary one.
     for (PlatformTransactionManager candidate : List.of(manager, plain)) {
@@ -101,64 +120,65 @@ final class CallerTransactions {
     if (isActualTransactionActive()) {
       throw JobStore.refusal(queue, JobStore.FOREIGN);
     }
-    return alone(statements);
+    // The application's manager would flush an open JPA view. A connection that a scope without a
+    // transaction has bound is used only if that commits no statement of the caller's.
+    return getResource(source) != null && onConnection(Connection::getAutoCommit)
+        ? alone(statements, Supplier::get)
+        : alone(statements, inNewTransaction(plain));
   }
 
-  /** Leaves the application's manager out, which would flush an open JPA view. */
-  private boolean alone(Function<Pending, Boolean> statements) {
+  private boolean alone(Function<Pending, Boolean> statements, Committer committer) {
     Pending pending = new Pending();
     boolean result;
     try {
-      result =
-          getResource(source) == null
-              ? new TransactionTemplate(plain).execute(status -> statements.apply(pending))
-              : commitBound(statements.apply(pending));
+      result = committer.commit(() -> statements.apply(pending));
     } catch (RuntimeException e) {
-      if (!pending.changes.isEmpty()) {
-        uncertain.run();
-      }
+      pending.afterCompletion(TransactionSynchronization.STATUS_UNKNOWN);
       throw e;
     }
     pending.publish();
     return result;
   }
 
-  private boolean commitBound(boolean result) {
-    return new JdbcTemplate(source)
-        .execute(
-            (ConnectionCallback<Boolean>)
-                connection -> {
-                  if (!connection.getAutoCommit()) {
-                    connection.commit();
-                  }
-                  return result;
-                });
+  private static Committer inNewTransaction(PlatformTransactionManager of) {
+    return work -> new TransactionTemplate(of, REQUIRES_NEW).execute(status -> work.get());
   }
 
-  /** Whether the thread's connection belongs to the transaction that is ending. */
-  private boolean hasEnded() {
-    Optional<Object> holder = Optional.ofNullable(getResource(source));
-    return holder.isPresent() && holder.equals(ending.get().peek());
+  private boolean commitBound(Supplier<Boolean> work) {
+    boolean result = work.get();
+    return onConnection(
+        connection -> {
+          if (!connection.getAutoCommit()) {
+            connection.commit();
+          }
+          return result;
+        });
+  }
+
+  private boolean onConnection(ConnectionCallback<Boolean> work) {
+    return new JdbcTemplate(source).execute(work);
   }
 
   private Pending pending() {
-    if (getResource(this) instanceof Pending bound) {
-      return bound;
-    }
     Pending pending = new Pending();
-    if (isSynchronizationActive()) { // otherwise the sweep finds the row
-      registerSynchronization(pending);
-      pending.resume();
+    if (!isSynchronizationActive()) {
+      return pending; // the sweep finds the row
     }
+    for (TransactionSynchronization each : getSynchronizations()) {
+      if (each instanceof Pending known && known.isOpenIn(this)) {
+        return known;
+      }
+    }
+    registerSynchronization(pending);
     return pending;
   }
 
   /** What one transaction will change in the store. */
-  final class Pending implements TransactionSynchronization {
+  class Pending implements TransactionSynchronization {
     private final List<Consumer<StoreTransaction>> changes = new ArrayList<>();
     private Map<Object, Integer> savepoints;
     private long bytes;
-    private boolean published;
+    boolean ended;
 
     void add(long size, Consumer<StoreTransaction> change) {
       bytes += size + BYTES_PER_CHANGE;
@@ -167,30 +187,24 @@ final class CallerTransactions {
       }
     }
 
+    private boolean isOpenIn(CallerTransactions callers) {
+      return !ended && callers == CallerTransactions.this;
+    }
+
     private void publish() {
-      published = true;
-      committed.accept(changes);
+      ended = true;
+      if (!changes.isEmpty()) {
+        committed.accept(changes);
+      }
       if (bytes > MAX_PENDING_BYTES) {
         uncertain.run();
       }
     }
 
-    /** First, so that an enqueue in another synchronization's callback starts anew. */
+    /** First, so that an enqueue in another synchronization's callback finds it ended. */
     @Override
     public int getOrder() {
       return Ordered.HIGHEST_PRECEDENCE;
-    }
-
-    @Override
-    public void suspend() {
-      unbindResourceIfPossible(CallerTransactions.this);
-    }
-
-    @Override
-    public void resume() {
-      if (!published) {
-        bindResource(CallerTransactions.this, this);
-      }
     }
 
     @Override
@@ -209,51 +223,103 @@ final class CallerTransactions {
 
     @Override
     public void afterCommit() {
-      suspend();
       publish();
     }
 
     @Override
     public void afterCompletion(int status) {
-      if (published) {
-        return;
-      }
-      suspend();
-      if (status == STATUS_COMMITTED) { // enqueued in an afterCommit callback
-        if (hasEnded()) {
-          commitBound(true);
-        }
+      if (status == STATUS_COMMITTED && !ended) { // Spring has skipped afterCommit
         publish();
-      } else if (status == STATUS_UNKNOWN) {
+      } else if (status == STATUS_UNKNOWN && !changes.isEmpty()) {
         uncertain.run();
       }
+      ended = true;
     }
   }
 
-  /** Spring calls the synchronizations between a listener's {@code before} and {@code after}. */
-  private final class EndWatcher implements TransactionExecutionListener {
+  /**
+   * A transaction that is followed from its begin. Spring's thread-local flags cannot tell whether
+   * it is open: they describe the innermost scope, which may be a second database's transaction, or
+   * may have joined this one after its commit.
+   */
+  private final class Watched extends Pending {
+    final PlatformTransactionManager owner;
+    final TransactionExecution transaction;
+    final Watched outer = innermost.get();
+    ConnectionHolder holder;
+    private boolean outcomeUnknown;
+
+    Watched(PlatformTransactionManager owner, TransactionExecution transaction) {
+      this.owner = owner;
+      this.transaction = transaction;
+    }
+
     @Override
-    public void beforeCommit(TransactionExecution transaction) {
-      if (transaction.isNewTransaction()) {
-        ending.get().push(Optional.ofNullable(getResource(source)));
+    public void afterCompletion(int status) {
+      outcomeUnknown = status == STATUS_UNKNOWN;
+      super.afterCompletion(status);
+    }
+
+    /** Whether its connection can write and commit after its end. The deadline still applies. */
+    boolean isReusable() {
+      return !outcomeUnknown
+          && !transaction.isReadOnly()
+          && !(holder.hasTimeout()
+              && holder.getDeadline().getTime() - System.currentTimeMillis() < MIN_MILLIS_LEFT);
+    }
+  }
+
+  /** Spring calls a transaction's synchronizations before {@code afterCommit} of a listener. */
+  private final class Watcher implements TransactionExecutionListener {
+    private final PlatformTransactionManager owner;
+
+    Watcher(PlatformTransactionManager owner) {
+      this.owner = owner;
+    }
+
+    @Override
+    public void beforeBegin(TransactionExecution transaction) {
+      if (transaction.isNewTransaction() && getResource(source) == null) {
+        innermost.set(new Watched(owner, transaction));
+      }
+    }
+
+    @Override
+    public void afterBegin(TransactionExecution transaction, Throwable failure) {
+      if (isInnermost(transaction)
+          && failure == null
+          && isSynchronizationActive()
+          && getResource(source) instanceof ConnectionHolder holder) {
+        innermost.get().holder = holder;
+        registerSynchronization(innermost.get());
+      } else {
+        forget(transaction);
       }
     }
 
     @Override
     public void afterCommit(TransactionExecution transaction, Throwable failure) {
-      if (transaction.isNewTransaction()) {
-        ending.get().poll();
-      }
-    }
-
-    @Override
-    public void beforeRollback(TransactionExecution transaction) {
-      beforeCommit(transaction);
+      forget(transaction);
     }
 
     @Override
     public void afterRollback(TransactionExecution transaction, Throwable failure) {
-      afterCommit(transaction, failure);
+      forget(transaction);
     }
+
+    private boolean isInnermost(TransactionExecution transaction) {
+      return innermost.get() != null && innermost.get().transaction == transaction;
+    }
+
+    private void forget(TransactionExecution transaction) {
+      if (isInnermost(transaction)) {
+        innermost.set(innermost.get().outer);
+      }
+    }
+  }
+
+  /** Runs statements and commits them. */
+  private interface Committer {
+    boolean commit(Supplier<Boolean> work);
   }
 }
