@@ -4,8 +4,6 @@ import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
 import io.levee.store.PriorityLanes;
-import io.levee.store.WorkQueue;
-import io.levee.store.WorkQueueOptions;
 
 /**
  * Maps the priorities of jobs to the lanes of their queue. Normal jobs use lane 0, like every other
@@ -29,9 +27,5 @@ final class Priorities {
       return info.options().lanes() - 1;
     }
     return PriorityLanes.wereAdded(store, info) ? PriorityLanes.HIGH : 0;
-  }
-
-  static WorkQueue workQueue(MessageStore store, Destination queue, WorkQueueOptions options) {
-    return store.workQueue(queue, options);
   }
 }
