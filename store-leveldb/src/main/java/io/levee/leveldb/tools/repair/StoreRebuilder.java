@@ -24,6 +24,7 @@ import io.levee.store.RepairReport;
 import io.levee.store.RepairReport.Kind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -79,8 +80,12 @@ public final class StoreRebuilder {
     new LogTopicRebuilder(rebuild, branches).run();
     new CollectionRebuilder(rebuild, branches).run();
     DestinationRebuilder destinations = new DestinationRebuilder(rebuild, branches);
-    new BranchRebuilder(rebuild, destinations.run()).run(branches);
+    Map<Integer, DestinationState> kept = destinations.run();
+    new BranchRebuilder(rebuild, kept).run(branches);
     noteUnlisted(source, report, destinations.mayMissJobs());
+    if (report.showsDamage() || !uncertain.isEmpty()) {
+      new JobMarkRebuilder(rebuild).run(kept.values());
+    }
     ledger.clear();
 
     target.put(Keys.store(HeadRecord.NAME), head.toRecord()::toBytes);

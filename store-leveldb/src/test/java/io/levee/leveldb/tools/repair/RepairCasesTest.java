@@ -462,6 +462,88 @@ class RepairCasesTest {
     }
   }
 
+  private static final String MARKS = "levee.jobs/queue://orders";
+  private static final String JOB = "job-0123456789abcdef0123";
+  private static final Bytes OWNER = Bytes.utf8("owner");
+
+  /** Job 1 waits, job 2 is delayed, and job 3 was imported, so it has no mark. */
+  private void givenJobsOfTheSpringStarter() {
+    given(
+        store -> {
+          store.declare(ORDERS);
+          store.collections().declare("levee.jobs");
+          store.collections().declare(MARKS);
+          commit(
+              store,
+              tx -> {
+                tx.put("levee.jobs", OWNER, Bytes.utf8("me 1 app"));
+                tx.enqueue(ORDERS, job(1));
+                tx.enqueueAfter(ORDERS, job(2), 86_400_000);
+                tx.enqueue(ORDERS, job(3));
+                List.of(1, 2).forEach(number -> tx.put(MARKS, mark(number), Bytes.utf8("me")));
+              });
+        });
+  }
+
+  private static Message job(int number) {
+    return message(10).withIdentity(MessageIdentity.of(JOB, number));
+  }
+
+  private static Bytes mark(int number) {
+    return Bytes.utf8(JOB + ":" + number);
+  }
+
+  private List<Integer> markedAfter(UnaryOperator<Damage> faults) {
+    try (MessageStore store = repair(faults)) {
+      assertThat(store.collections().get("levee.jobs", OWNER)).isEmpty();
+      return IntStream.of(1, 2, 3)
+          .filter(number -> store.collections().get(MARKS, mark(number)).isPresent())
+          .boxed()
+          .toList();
+    }
+  }
+
+  @Test
+  void theSpringStarterKeepsItsOwnerIdOnlyIfNothingIsLost() {
+    givenJobsOfTheSpringStarter();
+
+    try (MessageStore store = repair(damage -> damage)) {
+      assertThat(store.collections().get("levee.jobs", OWNER)).isPresent();
+    }
+    assertThat(markedAfter(damage -> damage.corrupt(Keys.entry(1, 0, 1)))).containsExactly(1, 2);
+  }
+
+  @Test
+  void onlyAMarkThatMayBeLostIsWrittenAgain() {
+    givenJobsOfTheSpringStarter();
+
+    assertThat(markedAfter(it -> it.corrupt(Keys.item(2, mark(1))).drop(Keys.item(2, mark(2)))))
+        .containsExactly(1, 2);
+    assertThat(markedAfter(it -> it.corrupt(Keys.collection(2)))).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void aFinishedJobThatComesBackGetsItsMarkBack() {
+    givenJobsOfTheSpringStarter();
+    int before = original.writes();
+    given(
+        store ->
+            commit(
+                store,
+                tx -> {
+                  tx.acknowledge(new Position(1, 0, 1));
+                  tx.delete(MARKS, mark(1));
+                }));
+
+    UnaryOperator<Damage> comesBack =
+        damage ->
+            damage
+                .undelete(Keys.entries(1, 0, 1, 1))
+                .undelete(Keys.family(KeyFamily.IDENTITY))
+                .revert(Keys.family(KeyFamily.COUNTERS), () -> before, "revert");
+    assertThat(markedAfter(comesBack)).containsExactly(1, 2);
+  }
+
   @Test
   void aNewerFormatIsRefused() {
     given(store -> {});

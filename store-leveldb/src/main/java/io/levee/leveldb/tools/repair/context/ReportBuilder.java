@@ -80,6 +80,11 @@ public final class ReportBuilder {
     }
   }
 
+  /** Whether anything so far was lost, changed or is in doubt, if only a name. */
+  public boolean showsDamage() {
+    return listed > 0 || entries.stream().anyMatch(Entry::affected);
+  }
+
   /** Notes that messages may be lost which no entry accounts for. */
   public void markInexact() {
     exact = false;
