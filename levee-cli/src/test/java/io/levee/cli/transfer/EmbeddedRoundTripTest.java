@@ -69,6 +69,29 @@ final class EmbeddedRoundTripTest {
         .isEqualTo(Transfers.renumbered(Transfers.records(root.resolve("source"), options)));
   }
 
+  /** A mark whose message a filter or damage has left out would make the starter delete a row. */
+  @Test
+  void theMarksOfTheSpringStarterAreNeitherExportedNorImported() throws IOException {
+    try (MessageStore store = open("source")) {
+      for (String name : List.of("levee.jobs", "levee.jobs/queue://work", "levee.jobs2")) {
+        store.collections().declare(name);
+        commit(store, tx -> tx.put(name, BINARY, BINARY));
+      }
+    }
+    assertThat(Transfers.records(root.resolve("source")))
+        .hasSize(2)
+        .allMatch(line -> line.contains("collection://levee.jobs2"));
+
+    Path older =
+        Transfers.write(
+            root,
+            "{'type':'item','destination':'collection://levee.jobs','key':'owner','body':'a 1 b'}");
+    succeed("import", older, root.resolve("source"));
+    try (MessageStore store = open("source")) {
+      assertThat(store.collections().get("levee.jobs", Bytes.utf8("owner"))).isEmpty();
+    }
+  }
+
   private static void commit(MessageStore store, Consumer<StoreTransaction> work) {
     StoreTransaction transaction = store.begin();
     work.accept(transaction);

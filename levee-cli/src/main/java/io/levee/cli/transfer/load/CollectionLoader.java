@@ -9,22 +9,16 @@ import io.levee.cli.transfer.format.Totals;
 import io.levee.leveldb.damage.DamagedMessages;
 import io.levee.store.Bytes;
 import io.levee.store.Item;
+import io.levee.store.JobMarks;
 import io.levee.store.MessageStore;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** Stores the items of collections. It never replaces a value. */
 final class CollectionLoader {
-
-  /**
-   * Release 1.2 exports these as an application's. They name positions, which an import changes.
-   */
-  private static final Set<String> LEFT_OUT =
-      Set.of(BrokerCollections.DELIVERED, DamagedMessages.SET_ASIDE);
 
   private final LoadContext context;
   private final MessageStore store;
@@ -42,7 +36,7 @@ final class CollectionLoader {
 
   void declare(Fields in) throws IOException {
     Address collection = address(in);
-    if (!LEFT_OUT.contains(collection.name())) {
+    if (!isLeftOut(collection)) {
       open(collection);
     }
   }
@@ -50,7 +44,7 @@ final class CollectionLoader {
   void item(Fields in) throws IOException {
     Address collection = address(in);
     Item item = new Item(in.required("key").bytes(), LoadContext.value(in.body()));
-    if (LEFT_OUT.contains(collection.name())) {
+    if (isLeftOut(collection)) {
       return;
     }
     Optional<Bytes> existing = putIfAbsent(collection, item);
@@ -72,9 +66,17 @@ final class CollectionLoader {
     putIfAbsent(new Address(Address.Kind.COLLECTION, BrokerCollections.MIGRATION), note);
   }
 
+  /** Release 1.2 exports these as an application's. They hold only in the store that wrote them. */
+  private static boolean isLeftOut(Address collection) {
+    String name = collection.name();
+    return name.equals(BrokerCollections.DELIVERED)
+        || name.equals(DamagedMessages.SET_ASIDE)
+        || JobMarks.contains(name);
+  }
+
   private static Address address(Fields in) {
     Address collection = in.address(Address.Kind.COLLECTION);
-    if (ToolCollections.contains(collection.name()) && !LEFT_OUT.contains(collection.name())) {
+    if (ToolCollections.contains(collection.name()) && !isLeftOut(collection)) {
       throw new IllegalArgumentException(collection + " is reserved for Levee. Use another name.");
     }
     return collection;
