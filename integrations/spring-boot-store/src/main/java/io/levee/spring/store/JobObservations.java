@@ -15,6 +15,7 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -22,6 +23,10 @@ import org.springframework.util.function.SingletonSupplier;
  * the trace context into the job's headers, and continue it from there.
  */
 final class JobObservations {
+
+  /** Without tracing an enqueue has nothing to hand on, and is not worth a timer. */
+  private static final boolean TRACING =
+      ClassUtils.isPresent("io.micrometer.tracing.Tracer", JobObservations.class.getClassLoader());
 
   private final Supplier<ObservationRegistry> registry;
 
@@ -37,6 +42,9 @@ final class JobObservations {
   /** Calls {@code enqueue} with the headers to store. */
   boolean enqueue(
       String queue, Map<String, String> headers, Predicate<Map<String, String>> enqueue) {
+    if (!TRACING) {
+      return enqueue.test(headers);
+    }
     Map<String, String> carrier = new HashMap<>(headers);
     SenderContext<Map<String, String>> context = new SenderContext<>(Map::put, Kind.PRODUCER);
     context.setCarrier(carrier);
