@@ -207,6 +207,13 @@ final class LocalJobsTest {
     return store.find(Destination.queue(queue)).orElseThrow().delayedCount();
   }
 
+  private StoreTransaction makeDue(String name) {
+    Destination queue = Destination.queue(name);
+    StoreTransaction due = store.begin();
+    due.runJobNow(queue, store.delays().jobs(queue, 1).items().get(0).key());
+    return due;
+  }
+
   private void awaitRetries(String queue, long retries) {
     soon().until(() -> store.delays().retryCount(Destination.queue(queue)) == retries);
   }
@@ -414,7 +421,7 @@ final class LocalJobsTest {
     listen((payload, job) -> new CountDownLatch(1).await()); // declares the other queues
     soon().until(() -> ran.size() == 1);
     close();
-    start(String.valueOf(2 * Files.getFileStore(directory).getUsableSpace()));
+    start(String.valueOf(Files.getFileStore(directory).getUsableSpace() * 3 / 2));
 
     listen((payload, job) -> send(payload));
     soon().until(() -> ran.size() >= 3);
@@ -613,10 +620,7 @@ final class LocalJobsTest {
     service.inTransaction(
         () -> {
           assertThat(queues.cancel("jobs", "k")).isTrue();
-          Destination jobs = Destination.queue("jobs");
-          StoreTransaction due = store.begin();
-          due.runJobNow(jobs, store.delays().jobs(jobs, 1).items().get(0).key());
-          due.commit();
+          makeDue("jobs").commit();
           awaitRetries("jobs", 1);
         });
 
@@ -626,18 +630,19 @@ final class LocalJobsTest {
 
   @Test
   void aKeyStaysTakenWhileItsJobBecomesDue() throws Exception {
-    race(
-        thread -> {
-          for (int i = 0; i < 40; i++) {
-            JobOptions options = KEY.withKey(thread + " " + i);
-            queues.enqueue("out", "job", options.withDelay(Duration.ofMillis(2)));
-            for (int again = 0; again < 10; again++) {
-              assertThat(queues.enqueue("out", "duplicate", options)).isFalse();
-            }
-          }
-        });
+    queues.enqueue("out", "job", LATER);
+    StoreTransaction due = makeDue("out");
+    Semaphore confirm = new Semaphore(0);
+    due.beforeVisible(receipt -> confirm.acquireUninterruptibly());
+    Future<?> committed = CompletableFuture.runAsync(due::commit);
+    soon().until(confirm::hasQueuedThreads);
 
-    assertThat(count(store, "out") + delayed("out")).isEqualTo(160);
+    Future<Boolean> duplicate = blocked(() -> queues.enqueue("out", "duplicate", KEY));
+    confirm.release();
+
+    assertThat(duplicate.get()).isFalse();
+    committed.get();
+    assertThat(stored("out")).containsExactly("job");
   }
 
   @Test
