@@ -166,7 +166,7 @@ final class BorrowLimit {
     return new ExceededException(
         ("Cannot get a connection to %s: %s. In use: %d. Waiting threads: %d. The limit is %d, with"
                 + " 1 reserved for recovery and %d for nested transactions. Close connections"
-                + " sooner, or raise maxConnections (levee.datasource.max-connections).%s")
+                + " sooner, or raise maxConnections in Builder.database.%s")
             .formatted(
                 database,
                 reason,
