@@ -6,6 +6,7 @@ import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -59,6 +60,13 @@ final class RowConfiguration {
         source,
         manager,
         new RowJobs.Settings(application, temporary, properties.jobs(), maxConnections));
+  }
+
+  @Bean
+  SmartInitializingSingleton leveeOtherManagers(
+      RowJobs jobs, ConfigurableListableBeanFactory beans) {
+    return () ->
+        beans.getBeansOfType(PlatformTransactionManager.class).values().forEach(jobs::watch);
   }
 
   /** Also registers the dependency, so that the bean is closed after the jobs have stopped. */

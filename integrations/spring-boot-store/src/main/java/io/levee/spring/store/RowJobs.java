@@ -87,6 +87,13 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
         new CallerTransactions(source, manager, this::copy, () -> rows.reconciler().checkAll());
   }
 
+  /** Lets jobs commit with the transactions that another manager has on the DataSource. */
+  void watch(PlatformTransactionManager other) {
+    if (!other.equals(manager)) {
+      callers.watch(other);
+    }
+  }
+
   private static void requireStorable(String what, String name) {
     if (name.indexOf('\0') >= 0
         || (name.length() > MAX_NAME_BYTES / 3 && name.getBytes(UTF_8).length > MAX_NAME_BYTES)) {
