@@ -64,6 +64,7 @@ final class ListenerContainer implements SmartInitializingSingleton, SmartLifecy
         annotatedMethods(type).forEach(method -> add(name, method));
       }
     }
+    jobs.declare(listeners.stream().map(ListenerMethod::queue).toList());
     if (isAutoStartup()) {
       jobs.listening(listeners);
     }
