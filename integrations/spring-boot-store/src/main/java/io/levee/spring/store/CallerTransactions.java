@@ -9,10 +9,10 @@ import static org.springframework.transaction.support.TransactionSynchronization
 
 import io.levee.store.StoreTransaction;
 import java.sql.Connection;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -39,7 +39,6 @@ final class CallerTransactions {
   private static final long MAX_PENDING_BYTES = 16 << 20;
 
   private static final int BYTES_PER_CHANGE = 500;
-  private static final long MIN_MILLIS_LEFT = 1_000;
   private static final TransactionDefinition SUPPORTS =
       new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_SUPPORTS);
   private static final TransactionDefinition REQUIRES_NEW =
@@ -52,6 +51,7 @@ final class CallerTransactions {
   private final Runnable uncertain;
 
   /** The thread's innermost transaction that a {@link Watcher} has seen. */
+  @SuppressWarnings("ThreadLocalUsage") // each application context has its own
   private final ThreadLocal<Watched> innermost = new ThreadLocal<>();
 
   /**
@@ -122,9 +122,8 @@ final class CallerTransactions {
     }
     // The application's manager would flush an open JPA view. A connection that a scope without a
     // transaction has bound is used only if that commits no statement of the caller's.
-    return getResource(source) != null && onConnection(Connection::getAutoCommit)
-        ? alone(statements, Supplier::get)
-        : alone(statements, inNewTransaction(plain));
+    boolean autoCommits = getResource(source) != null && onConnection(Connection::getAutoCommit);
+    return alone(statements, autoCommits ? Supplier::get : inNewTransaction(plain));
   }
 
   private boolean alone(Function<Pending, Boolean> statements, Committer committer) {
@@ -176,7 +175,7 @@ final class CallerTransactions {
   /** What one transaction will change in the store. */
   class Pending implements TransactionSynchronization {
     private final List<Consumer<StoreTransaction>> changes = new ArrayList<>();
-    private Map<Object, Integer> savepoints;
+    private IdentityHashMap<Object, Integer> savepoints;
     private long bytes;
     boolean ended;
 
@@ -265,7 +264,7 @@ final class CallerTransactions {
       return !outcomeUnknown
           && !transaction.isReadOnly()
           && !(holder.hasTimeout()
-              && holder.getDeadline().getTime() - System.currentTimeMillis() < MIN_MILLIS_LEFT);
+              && holder.getDeadline().toInstant().isBefore(Instant.now().plusSeconds(1)));
     }
   }
 
