@@ -60,6 +60,7 @@ final class Membership {
   private String storedApplication;
   private long beat;
   private long confirmedBeat;
+  private long recheckBeat = Long.MAX_VALUE;
   private long lookedNanos = System.nanoTime();
   private Map<String, Silence> silences = Map.of();
   private List<Instance> others = List.of();
@@ -116,6 +117,15 @@ final class Membership {
     } while (!write(
         all.stream().filter(it -> it.owner.equals(owner)).findAny(), queues, outOfStep));
     confirmedBeat = beat;
+    // After a pause the row can be intact, because it was locked when others tried to remove it.
+    if (System.nanoTime() - lookedNanos > period().toNanos() * 3
+        || all.stream().noneMatch(it -> it.owner.equals(owner))) {
+      recheckBeat = beat + 3; // by then the others have seen this heartbeat, and take no more
+    }
+    if (beat >= recheckBeat) {
+      recheckBeat = Long.MAX_VALUE;
+      outOfStep.run();
+    }
     if (!storedApplication.equals(application)) {
       database.run(() -> jobs.rename(storedApplication, owner));
       storedApplication = application;
