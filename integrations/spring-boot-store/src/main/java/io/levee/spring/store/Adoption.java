@@ -9,6 +9,7 @@ import io.levee.store.DeadLetter;
 import io.levee.store.DelayedJob;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
+import io.levee.store.JobMarks;
 import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
 import io.levee.store.PlainText;
@@ -54,7 +55,7 @@ final class Adoption {
   private static final Logger LOG = LoggerFactory.getLogger(Adoption.class);
 
   /** Has each queue's state at the opening, and the ordinals, until all jobs have their rows. */
-  private static final String PROGRESS = "levee.adopting";
+  private static final String PROGRESS = JobMarks.ADOPTION;
 
   private static final long BATCH_BYTES = 1 << 20;
   private static final int CONFLICTS = 20;
@@ -133,7 +134,7 @@ final class Adoption {
 
   private static boolean hasStrays(MessageStore store, DestinationInfo info) {
     Optional<CollectionInfo> marks =
-        store.collections().find(LocalCopies.MARKS + info.destination());
+        store.collections().find(JobMarks.collectionOf(info.destination()));
     return info.messageCount() + info.delayedCount() > marks.map(CollectionInfo::count).orElse(0L);
   }
 

@@ -5,23 +5,30 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.engine.directory.BrokerLayout;
+import io.levee.spring.store.LeveeStoreAutoConfiguration;
 import io.levee.spring.store.QueueListener;
 import io.levee.store.DeadLetter;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.util.FileSystemUtils;
 
 /** Starts a service on what {@link ServiceRecorder} has left with an earlier release. */
 @Tag("slow")
@@ -40,18 +47,22 @@ final class RecordedServiceTest {
 
     Service(JdbcTemplate database) {
       this.database = database;
+      // A migration at this point would wait for the locks of a prepared branch.
+      assertThat(database.queryForList("select * from information_schema.in_doubt")).isEmpty();
     }
 
     public static void main(String[] args) throws InterruptedException {
       try (var context = ServiceRecorder.start(Service.class)) {
         MessageStore store = context.getBean(MessageStore.class);
-        ServiceRecorder.await(() -> store.dtx().list(0, 1).items().isEmpty());
+        JdbcTemplate database = context.getBean(JdbcTemplate.class);
+        // The job that is due far away stays. So does the dead one, whose queue has no listener.
         ServiceRecorder.await(
             () ->
-                store.destinations().stream()
-                        .mapToLong(each -> each.messageCount() + each.delayedCount())
-                        .sum()
-                    == 2); // the dead job, and the one that is due far away
+                database.queryForObject("select count(*) from levee_jobs", Long.class) == 1
+                    && store.destinations().stream()
+                            .mapToLong(each -> each.messageCount() + each.delayedCount())
+                            .sum()
+                        == 2);
       }
     }
 
@@ -114,6 +125,41 @@ final class RecordedServiceTest {
     }
     assertThat(rowsAfterARun()).containsExactlyInAnyOrderElementsOf(expected);
     assertThat(query("select transaction_name from information_schema.in_doubt")).isEmpty();
+    assertTheOtherJobsStay();
+
+    // A copy finds the database's branches ended, and the jobs done.
+    Recording.unpack(recording, directory.resolve("copy"));
+    FileSystemUtils.deleteRecursively(directory.resolve("levee"));
+    Files.move(directory.resolve("copy/levee"), directory.resolve("levee"));
+    assertThat(rowsAfterARun()).containsExactlyInAnyOrderElementsOf(expected);
+    assertTheOtherJobsStay();
+  }
+
+  @ImportAutoConfiguration(LeveeStoreAutoConfiguration.class)
+  static class WithoutDatabase {
+    final List<String> jobs = new CopyOnWriteArrayList<>();
+
+    @QueueListener("waiting")
+    void waiting(String text) {
+      jobs.add(text);
+    }
+  }
+
+  @Test
+  void aServiceWithoutADatabaseKeepsItsJobs() throws Exception {
+    Recording.unpack(Recording.CLOSED, directory);
+    Path levee = directory.resolve("levee");
+    assertThat(BrokerLayout.isServicesStore(levee.resolve("store"))).isTrue();
+
+    try (var context = ServiceRecorder.start(WithoutDatabase.class, "levee.directory=" + levee)) {
+      List<String> jobs = context.getBean(WithoutDatabase.class).jobs;
+      ServiceRecorder.await(() -> jobs.size() == 2);
+      assertThat(jobs).containsExactly("text", "bytes");
+    }
+
+    assertThat(levee.toFile().list())
+        .containsExactlyInAnyOrder("store", "service", "node-id.old", "transaction-log.old");
+    assertThat(BrokerLayout.isServicesStore(levee.resolve("store"))).isTrue();
     assertTheOtherJobsStay();
   }
 
