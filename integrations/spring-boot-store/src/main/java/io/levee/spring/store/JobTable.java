@@ -40,6 +40,10 @@ final class JobTable {
   private final Dialect dialect;
   private final String application;
   private final String table;
+
+  /** With stale statistics, MariaDB would scan the table for a list of ids. */
+  private final String byPrimaryKey;
+
   private final String insert;
   private final String claim;
 
@@ -48,6 +52,7 @@ final class JobTable {
     this.dialect = database.dialect();
     this.application = application;
     this.table = database.table("levee_jobs");
+    this.byPrimaryKey = table + (dialect == Dialect.MYSQL ? " force index (primary)" : "");
     this.insert = INSERT.formatted(table);
     this.claim = "delete from " + table + " where id = ? and owner = ? and channel is null";
   }
@@ -172,9 +177,8 @@ final class JobTable {
   }
 
   void delete(Collection<String> ids) {
-    if (!ids.isEmpty()) {
-      jdbc.update("delete from " + table + " where " + in(ids), ids.toArray());
-    }
+    jdbc.batchUpdate(
+        "delete from " + table + " where id = ?", ids, PAGE, (row, id) -> row.setString(1, id));
   }
 
   void deleteAll() {
@@ -225,7 +229,7 @@ final class JobTable {
     return ids.isEmpty()
         ? List.of()
         : jdbc.query(
-            "select " + columns + " from " + table + " where " + in(ids) + suffix,
+            "select " + columns + " from " + byPrimaryKey + " where " + in(ids) + suffix,
             mapper,
             ids.toArray());
   }
@@ -245,7 +249,7 @@ final class JobTable {
     List<String> ids = rows.stream().map(Ref::id).toList();
     if (!ids.isEmpty()) {
       jdbc.update(
-          "update " + table + " set owner = ? where " + in(ids),
+          "update " + byPrimaryKey + " set owner = ? where " + in(ids),
           Stream.concat(Stream.of(to), ids.stream()).toArray());
     }
     return rows;

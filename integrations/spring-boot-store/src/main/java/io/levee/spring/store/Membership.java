@@ -119,7 +119,7 @@ final class Membership {
     confirmedBeat = beat;
     // After a pause the row can be intact, because it was locked when others tried to remove it.
     if (System.nanoTime() - lookedNanos > period().toNanos() * 3
-        || all.stream().noneMatch(it -> it.owner.equals(owner))) {
+        || (beat > 1 && all.stream().noneMatch(it -> it.owner.equals(owner)))) {
       recheckBeat = beat + 3; // by then the others have seen this heartbeat, and take no more
     }
     if (beat >= recheckBeat) {
