@@ -10,18 +10,19 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Turns payloads into jobs. */
 final class DefaultQueueTemplate implements QueueTemplate {
 
-  private final JobStore jobs;
+  private final Supplier<JobStore> jobs;
   private final PayloadConverter converter;
   private final JobObservations observations;
   private final Function<String, Optional<Type>> payloadTypes;
 
   /** {@code payloadTypes} returns the parameter type of this application's listener of a queue. */
   DefaultQueueTemplate(
-      JobStore jobs,
+      Supplier<JobStore> jobs,
       PayloadConverter converter,
       JobObservations observations,
       Function<String, Optional<Type>> payloadTypes) {
@@ -53,12 +54,12 @@ final class DefaultQueueTemplate implements QueueTemplate {
     return observations.enqueue(
         name,
         options.headers(),
-        headers -> jobs.enqueue(new Job(name, JobHeaders.encode(headers), body, options)));
+        headers -> jobs.get().enqueue(new Job(name, JobHeaders.encode(headers), body, options)));
   }
 
   @Override
   public boolean cancel(String queue, String key) {
-    return jobs.cancel(Destination.queue(queue).name(), Objects.requireNonNull(key, "key"));
+    return jobs.get().cancel(Destination.queue(queue).name(), Objects.requireNonNull(key, "key"));
   }
 
   private Bytes body(String queue, Object payload) {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.NamedBeanHolder;
@@ -113,15 +114,26 @@ public final class LeveeStoreAutoConfiguration {
     return new JobObservations(beans);
   }
 
+  /**
+   * Finds the jobs at its first use. They need the transaction manager, which with JPA needs the
+   * entity listeners, and those may inject this template.
+   */
   @Bean
   @ConditionalOnMissingBean
   QueueTemplate queueTemplate(
-      JobStore jobs,
+      ConfigurableListableBeanFactory beans,
+      ObjectProvider<JobStore> jobs,
       PayloadConverter converter,
       JobObservations observations,
-      Optional<ListenerContainer> listeners) {
+      ObjectProvider<ListenerContainer> container) {
+    beans.registerDependentBean("leveeJobs", "queueTemplate"); // its users are closed first
+    Supplier<Optional<ListenerContainer>> listeners =
+        SingletonSupplier.of(() -> Optional.ofNullable(container.getIfAvailable()));
     return new DefaultQueueTemplate(
-        jobs, converter, observations, queue -> listeners.flatMap(all -> all.payloadType(queue)));
+        SingletonSupplier.of(jobs::getObject),
+        converter,
+        observations,
+        queue -> listeners.get().flatMap(all -> all.payloadType(queue)));
   }
 
   @Bean
