@@ -16,6 +16,9 @@ public final class JobMarks {
   /** The collection with the owner id. Without it, the starter takes a new one. */
   public static final String OWNER = "levee.jobs";
 
+  /** With a destination's address, the name of the collection with its marks. */
+  public static final String PREFIX = OWNER + "/";
+
   /** The collection with the progress of giving rows to the jobs that have none. */
   public static final String ADOPTION = "levee.adopting";
 
@@ -29,14 +32,12 @@ public final class JobMarks {
 
   /** Returns the name of the collection with a destination's marks. */
   public static String collectionOf(Destination destination) {
-    return OWNER + "/" + destination;
+    return PREFIX + destination;
   }
 
   /** Whether the collection is one of the starter's, which hold only in their own store. */
   public static boolean contains(String collection) {
-    return collection.equals(OWNER)
-        || collection.equals(ADOPTION)
-        || collection.startsWith(OWNER + "/");
+    return collection.equals(OWNER) || collection.equals(ADOPTION) || collection.startsWith(PREFIX);
   }
 
   /** Returns the job's id, or empty for a message that was not made from a row. */

@@ -64,16 +64,7 @@ public interface StoreTransaction {
    * <p>Not supported in an XA branch ({@code NOT_IN_BRANCH}).
    *
    * @param redeliveries not negative
-   */
-  @Internal
-  default void enqueueFailed(Destination queue, Message message, int redeliveries) {
-    enqueueFailed(queue, message, redeliveries, 0);
-  }
-
-  /**
-   * Like {@link #enqueueFailed(Destination, Message, int)}, for a message that waits for its retry.
-   *
-   * @param retryAtMillis when the wait ends; a time that has passed means no wait
+   * @param retryAtMillis when its wait for a retry ends; a time that has passed means no wait
    * @throws StoreException {@code CLUSTER_NOT_UPGRADED} as in {@link #enqueueAt}
    */
   @Internal

@@ -41,7 +41,7 @@ class FailedElsewhereTest {
 
   @Test
   void earlierAttemptsCountTowardsTheLimit() {
-    commit(tx -> tx.enqueueFailed(ORDERS, job(1, 10), 2));
+    commit(tx -> tx.enqueueFailed(ORDERS, job(1, 10), 2, 0));
     session(
         store -> {
           WorkQueue queue =
@@ -80,10 +80,10 @@ class FailedElsewhereTest {
 
   @Test
   void aStoredMessageKeepsItsOwnCount() {
-    commit(tx -> tx.enqueueFailed(ORDERS, job(1, 10), 0));
+    commit(tx -> tx.enqueueFailed(ORDERS, job(1, 10), 0, 0));
     session(
         store -> {
-          Receipt receipt = commit(store, tx -> tx.enqueueFailed(ORDERS, job(1, 10), 5));
+          Receipt receipt = commit(store, tx -> tx.enqueueFailed(ORDERS, job(1, 10), 5, 0));
           assertThat(receipt.outcomes())
               .extracting(Receipt.Outcome::status)
               .containsExactly(Status.DUPLICATE);
@@ -138,7 +138,7 @@ class FailedElsewhereTest {
     session(
         store -> {
           assertThatIllegalArgumentException()
-              .isThrownBy(() -> store.begin().enqueueFailed(ORDERS, job, -1));
+              .isThrownBy(() -> store.begin().enqueueFailed(ORDERS, job, -1, 0));
           assertThatIllegalArgumentException()
               .isThrownBy(
                   () -> store.begin().enqueueDeadLetter(ORDERS, job, 0, "dead", "x".repeat(1025)));

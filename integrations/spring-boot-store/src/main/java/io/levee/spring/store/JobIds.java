@@ -2,6 +2,7 @@ package io.levee.spring.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.levee.store.JobMarks;
 import io.levee.store.MessageIdentity;
 import io.levee.store.StoredMessage;
 import java.security.MessageDigest;
@@ -17,10 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class JobIds {
 
-  private static final String PREFIX = "job-";
-  private static final int RANDOM_CHARACTERS = 20;
-
-  private final String producer = PREFIX + random() + ":";
+  private final String producer = JobMarks.PRODUCER_PREFIX + random() + ":";
 
   /** Numbers of equal length keep the ids in order, so the indexes grow at one end. */
   private final AtomicLong last = new AtomicLong(1_000_000_000);
@@ -30,7 +28,7 @@ final class JobIds {
   }
 
   static String random() {
-    byte[] bytes = new byte[RANDOM_CHARACTERS / 2];
+    byte[] bytes = new byte[JobMarks.RANDOM_CHARACTERS / 2];
     new SecureRandom().nextBytes(bytes);
     return HexFormat.of().formatHex(bytes);
   }
@@ -55,9 +53,6 @@ final class JobIds {
   }
 
   static Optional<String> of(Optional<MessageIdentity> stored) {
-    return stored
-        .filter(identity -> identity.producer().size() == PREFIX.length() + RANDOM_CHARACTERS)
-        .map(identity -> identity.producer().toUtf8() + ":" + identity.sequence())
-        .filter(id -> id.startsWith(PREFIX));
+    return stored.flatMap(JobMarks::idOf);
   }
 }

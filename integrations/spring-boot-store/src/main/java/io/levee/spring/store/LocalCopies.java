@@ -4,6 +4,7 @@ import io.levee.store.Bytes;
 import io.levee.store.CollectionInfo;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
+import io.levee.store.JobMarks;
 import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
 import io.levee.store.MessageStore;
@@ -26,7 +27,7 @@ import java.util.function.Supplier;
  */
 final class LocalCopies {
 
-  static final String MARKS = Membership.COLLECTION + "/";
+  static final String MARKS = JobMarks.PREFIX;
 
   /** A job's mark. It is not {@code current} if it was made under a former owner id. */
   record Mark(String id, Destination destination, boolean current) {}
@@ -155,7 +156,7 @@ final class LocalCopies {
         throw e;
       }
       return true; // damaged, not deleted: the store reports it, and a repair restores it from its
-                   // row
+      // row
     }
   }
 

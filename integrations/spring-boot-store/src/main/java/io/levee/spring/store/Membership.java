@@ -3,6 +3,7 @@ package io.levee.spring.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.levee.store.Bytes;
+import io.levee.store.JobMarks;
 import io.levee.store.MessageStore;
 import io.levee.store.PlainText;
 import io.levee.store.StoreTransaction;
@@ -32,7 +33,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 final class Membership {
 
   /** The store's collection with the owner id, the counter and the application's name. */
-  static final String COLLECTION = "levee.jobs";
+  static final String COLLECTION = JobMarks.OWNER;
 
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
   private static final Bytes KEY = Bytes.utf8("owner");
