@@ -71,7 +71,8 @@ enum Dialect {
     String id = name.formatted(64);
     String longName = name.formatted(MAX_NAME_BYTES);
     String due = "(application, queue, owner, due, id)";
-    String inline = ",\n  unique key levee_jobs_key (job_key),\n  key levee_jobs_due " + due;
+    String inline =
+        ",\n  unique key levee_jobs_key (job_key, application),\n  key levee_jobs_due " + due;
     String engine = this == MYSQL ? " engine = InnoDB" : "";
     List<String> statements = new ArrayList<>();
     statements.add(
@@ -93,7 +94,7 @@ enum Dialect {
             .formatted(schema, id, longName, text, bytes, this == MYSQL ? inline : "", engine));
     if (this != MYSQL) {
       statements.add(
-          "create unique index if not exists levee_jobs_key on %s.levee_jobs (job_key)%s"
+          "create unique index if not exists levee_jobs_key on %s.levee_jobs (job_key, application)%s"
               .formatted(schema, this == POSTGRESQL ? " where job_key is not null" : ""));
       statements.add(
           "create index if not exists levee_jobs_due on %s.levee_jobs %s".formatted(schema, due));

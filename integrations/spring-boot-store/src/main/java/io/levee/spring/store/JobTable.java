@@ -66,7 +66,10 @@ final class JobTable {
     try {
       return jdbc.update(sql, it -> bind(it, row, owner, key(row.queue(), key.get()))) > 0;
     } catch (DuplicateKeyException e) {
-      return false;
+      // H2 does not wait for a running job, whose commit frees the key.
+      return dialect == Dialect.H2
+          && withKey(key(row.queue(), key.get()), " for update").isEmpty()
+          && insert(row, owner, key);
     }
   }
 
@@ -91,9 +94,8 @@ final class JobTable {
   }
 
   /** A hash fits any index, and no collation can take two keys for one. */
-  private String key(String queue, String key) {
-    return JobIds.hash(
-        application.length() + ":" + queue.length() + ":" + application + queue + key);
+  private static String key(String queue, String key) {
+    return JobIds.hash(queue.length() + ":" + queue + key);
   }
 
   /** PostgreSQL's text has no NUL. */
@@ -134,11 +136,12 @@ final class JobTable {
   Optional<String> cancel(String queue, String key) {
     String stored = key(queue, key);
     String delete = "delete from " + table + " where id = ? and job_key = ?";
-    return jdbc
-        .queryForList("select id from " + table + " where job_key = ?", String.class, stored)
-        .stream()
-        .findFirst()
-        .filter(id -> jdbc.update(delete, id, stored) > 0);
+    return withKey(stored, "").filter(id -> jdbc.update(delete, id, stored) > 0);
+  }
+
+  private Optional<String> withKey(String storedKey, String suffix) {
+    String sql = "select id from " + table + " where job_key = ? and application = ?" + suffix;
+    return jdbc.queryForList(sql, String.class, storedKey, application).stream().findFirst();
   }
 
   /** Returns false if the row is gone or has another owner. */
@@ -323,6 +326,12 @@ final class JobTable {
 
   /** Moves an owner's rows from the application's former name to its present one. */
   void rename(String formerApplication, String owner) {
+    String clashes =
+        ("select a.id from %1$s a join %1$s b on a.job_key = b.job_key"
+                + " where a.application = ? and a.owner = ? and b.application = ?")
+            .formatted(table);
+    jdbc.queryForList(clashes, String.class, formerApplication, owner, application)
+        .forEach(id -> setKey(id, null));
     String sql = "update " + table + " set application = ? where application = ? and owner = ?";
     jdbc.update(sql, application, formerApplication, owner);
   }
