@@ -266,7 +266,7 @@ public final class InDoubtBranches {
     return commands.isEmpty()
         ? "Or check the transaction's rows; none of its branches is listed here."
         : ("Or end the open branches by hand, with these commands or their rollbacks, all of a"
-                + " transaction alike: %s.")
+                + " transaction alike. If a part has committed, commit the rest: %s.")
             .formatted(String.join("; ", commands));
   }
 

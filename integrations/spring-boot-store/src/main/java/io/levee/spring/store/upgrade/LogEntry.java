@@ -47,6 +47,10 @@ record LogEntry(boolean commit, Map<BranchId, String> awaited) {
   /** Throws {@link IllegalArgumentException} if the file is damaged. */
   static LogEntry read(Path file) throws IOException {
     ByteBuffer in = ByteBuffer.wrap(Files.readAllBytes(file));
+    require(
+        in.hasRemaining(),
+        "it is empty, and one branch has ended. An earlier upgrade of this directory or of a copy"
+            + " commits such a transaction");
     try {
       in.getLong(); // the buffer's header
       require(text(in).equals("#ARJUNA#"), "it has no header");
