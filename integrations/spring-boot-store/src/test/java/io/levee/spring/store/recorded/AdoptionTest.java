@@ -41,14 +41,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.JdbcTemplateAutoConfiguration;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.boot.transaction.autoconfigure.TransactionManagerCustomizationAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.TransactionExecution;
@@ -199,7 +199,7 @@ final class AdoptionTest {
               }
             }
           };
-      assertThatThrownBy(() -> with(death, "old", PAUSED).run())
+      assertThatThrownBy(() -> with(death, "old", PAUSED))
           .hasRootCauseInstanceOf(CancellationException.class);
     }
 
@@ -234,7 +234,7 @@ final class AdoptionTest {
     }
 
     StoreOptions later = OPTIONS.withClock(new ManualClock(Instant.ofEpochMilli(tomorrow + DAY)));
-    try (var second = with(later, "second").run()) {
+    try (var second = with(later, "second")) {
       second.getBean(QueueTemplate.class).enqueue("jobs", "new");
       awaitRows(0);
       assertThat(done()).containsExactly("same/1", "same/1", "same/1", "same/1", "new/1");
@@ -375,19 +375,23 @@ final class AdoptionTest {
   }
 
   private ConfigurableApplicationContext start(String name, String... properties) {
-    return with(OPTIONS, name, properties).run();
+    return with(OPTIONS, name, properties);
   }
 
-  private SpringApplicationBuilder with(Object bean, String name, String... properties) {
-    return new SpringApplicationBuilder(Service.class)
-        .web(WebApplicationType.NONE)
-        .initializers(context -> context.getBeanFactory().registerSingleton("extra", bean))
-        .properties(
+  /** Not a {@code SpringApplication}, since two of those cannot set up the logging at once. */
+  private ConfigurableApplicationContext with(Object bean, String name, String... properties) {
+    var context = new AnnotationConfigApplicationContext();
+    TestPropertyValues.of(
             "levee.directory=" + directory.resolve(name),
             "levee.disk-reserve=0",
-            "levee.jobs.takeover-after=2s",
+            "levee.jobs.takeover-after=1s",
             "spring.datasource.url=" + url)
-        .properties(properties);
+        .and(properties)
+        .applyTo(context);
+    context.getBeanFactory().registerSingleton("extra", bean);
+    context.register(Service.class);
+    context.refresh();
+    return context;
   }
 
   private void edit(String name, Consumer<MessageStore> work) {
