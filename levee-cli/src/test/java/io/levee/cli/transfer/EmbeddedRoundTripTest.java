@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.cli.BranchStore;
 import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
@@ -30,6 +31,7 @@ import io.levee.store.topic.TopicOptions;
 import io.levee.store.topic.TopicPage;
 import io.levee.testkit.ManualClock;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -90,6 +92,16 @@ final class EmbeddedRoundTripTest {
     try (MessageStore store = open("source")) {
       assertThat(store.collections().get("levee.jobs", Bytes.utf8("owner"))).isEmpty();
     }
+  }
+
+  /** Its jobs would all look undecodable, and be moved out of their queue. */
+  @Test
+  void skipRefusesTheStoreOfAService() throws IOException {
+    open("service/store").close();
+    Files.createFile(root.resolve("service").resolve(BrokerLayout.SERVICE_FILE));
+
+    assertThat(Transfers.fail("skip", root.resolve("service"), "20000000010000000000000000000001"))
+        .contains("is not a broker's store. Use 'levee repair'.");
   }
 
   private static void commit(MessageStore store, Consumer<StoreTransaction> work) {
