@@ -132,16 +132,37 @@ final class JobTable {
     return jdbc.update("update " + table + " set job_key = ? where id = ?", storedKey, id) > 0;
   }
 
-  /** Deletes the row with this key and returns its id. A range delete would lock a gap in MySQL. */
+  /** Deletes the row with this key, and returns its id. */
   Optional<String> cancel(String queue, String key) {
     String stored = key(queue, key);
-    String delete = "delete from " + table + " where id = ? and job_key = ?";
-    return withKey(stored, "").filter(id -> jdbc.update(delete, id, stored) > 0);
+    Optional<String> id = deleteWithKey(stored);
+    if (id.isPresent() || dialect != Dialect.MYSQL) {
+      return id;
+    }
+    // MySQL's snapshot may be older than the row, and a locking read of a missing key deadlocks
+    // with
+    // other enqueues. This write either brings the row into the snapshot, or leaves a placeholder.
+    JobRow placeholder =
+        JobRow.of(JobIds.random(), new Job(queue, Bytes.EMPTY, Bytes.EMPTY, JobOptions.DEFAULT), 0);
+    jdbc.update(
+        insert + " on duplicate key update attempts = attempts + 1",
+        statement -> bind(statement, placeholder, "", stored));
+    return deleteWithKey(stored).filter(deleted -> !deleted.equals(placeholder.id()));
   }
 
-  private Optional<String> withKey(String storedKey, String suffix) {
+  private Optional<String> deleteWithKey(String storedKey) {
+    for (String id : withKey(storedKey, "")) {
+      if (jdbc.update("delete from " + table + " where id = ? and job_key = ?", id, storedKey)
+          > 0) {
+        return Optional.of(id);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private List<String> withKey(String storedKey, String suffix) {
     String sql = "select id from " + table + " where job_key = ? and application = ?" + suffix;
-    return jdbc.queryForList(sql, String.class, storedKey, application).stream().findFirst();
+    return jdbc.queryForList(sql, String.class, storedKey, application);
   }
 
   /** Returns false if the row is gone or has another owner. */
