@@ -85,7 +85,7 @@ final class Backlog {
     if (freshStatistics) {
       statistics.analyzeOnce();
     }
-    statistics.logPlans(true);
+    statistics.logPlans();
     expectNoMore(none, measureIdle(service, "with the jobs"));
     bookMany(service);
 
@@ -174,11 +174,8 @@ final class Backlog {
     List<String> scans = statistics.scans(OWN);
     findings.expectNone("statements scanned the backlog", scans);
     // Otherwise a changed format of the log would hide every scan.
-    statistics.logPlans(true);
     server.sql("select count(*) from levee_jobs where attempts < 0");
-    if (statistics.scans(OWN).size() == scans.size()) {
-      findings.add("The server's log does not show a deliberate scan");
-    }
+    Await.until("the log to show a scan", () -> statistics.scans(OWN).size() > scans.size());
   }
 
   private void bookMany(Instance service) throws Exception {

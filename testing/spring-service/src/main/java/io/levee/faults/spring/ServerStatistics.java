@@ -52,6 +52,7 @@ final class ServerStatistics {
         }
         : new String[] {
           "userstat=1",
+          "slow_query_log=1",
           "slow_query_log_file=plans.log",
           "log_slow_verbosity=explain",
           "long_query_time=0",
@@ -83,13 +84,11 @@ final class ServerStatistics {
             : "alter table levee_jobs stats_auto_recalc = 0; analyze table levee_jobs persistent for all");
   }
 
-  /** Has the server log each statement's plan with its actual row counts. */
-  void logPlans(boolean on) throws IOException {
+  /** Has PostgreSQL log each plan with its row counts. MariaDB logs large ones from its start. */
+  void logPlans() throws IOException {
     if (postgres) {
-      server.sql("alter system set auto_explain.log_min_duration = " + (on ? 0 : -1));
+      server.sql("alter system set auto_explain.log_min_duration = 0");
       server.sql("select pg_reload_conf()");
-    } else {
-      server.sql("set global slow_query_log = " + (on ? 1 : 0));
     }
   }
 
