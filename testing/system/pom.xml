@@ -16,6 +16,7 @@
   <description>The product's slow tests.</description>
 
   <properties>
+    <spring-boot.version>4.0.10</spring-boot.version>
     <levee.module.name>io.levee.system.tests</levee.module.name>
     <!-- Most of these tests wait more than they compute. -->
     <levee.test.jvms>4</levee.test.jvms>
@@ -287,6 +288,43 @@
       <groupId>org.springframework</groupId>
       <artifactId>spring-jms</artifactId>
       <scope>test</scope>
+    </dependency>
+    <!-- A Spring service for the levee command to edit, without Spring Boot's logging. -->
+    <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-store-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-autoconfigure</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.apache.commons</groupId>

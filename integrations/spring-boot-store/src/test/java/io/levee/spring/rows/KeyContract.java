@@ -1,0 +1,186 @@
+package io.levee.spring.rows;
+
+import java.util.function.IntFunction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.spring.store.JobOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Deduplication and cancelling by key. */
+abstract class KeyContract extends RowsCase {
+
+  static final JobOptions NOW = JobOptions.DEFAULT.withKey("key");
+  static final JobOptions LATER = NOW.withDelay(Duration.ofDays(1));
+
+  KeyContract(Databases databases) {
+    super(databases);
+  }
+
+  /** Returns once the call has sent a statement that begins with {@code verb}, or one that locks. */
+  private static CompletableFuture<Boolean> send(
+      Instance instance, String verb, Supplier<Boolean> call) {
+    String waiting = verb + ".*|.* for update|.* on duplicate key .*";
+    CompletableFuture<Thread> thread = new CompletableFuture<>();
+    CompletableFuture<Boolean> result =
+        inThread(
+            () -> {
+              thread.complete(Thread.currentThread());
+              return instance.transactions().execute(status -> call.get());
+            });
+    soon()
+        .until(
+            () ->
+                result.isDone() || instance.line.lastStatement(thread.join()).matches(waiting));
+    return result;
+  }
+
+  @Test
+  void aDuplicateIsDroppedAndItsTransactionGoesOn() {
+    Instance a = instance("a").listeners(Listeners.Work.class, Listeners.Other.class).start();
+
+    a.commit(
+        () -> {
+          assertThat(a.queues.enqueue("work", "first", LATER)).isTrue();
+          assertThat(a.queues.enqueue("work", "second", NOW)).isFalse();
+          assertThat(a.queues.enqueue("work", "upper case", NOW.withKey("KEY"))).isTrue();
+          assertThat(a.queues.enqueue("work", "with a space", NOW.withKey("key "))).isTrue();
+          assertThat(a.queues.enqueue("other", "other queue", NOW)).isTrue();
+        });
+    assertThat(a.queues.enqueue("work", "third", NOW)).isFalse();
+
+    a.runDelayed();
+    awaitOnly("first", "upper case", "with a space", "other queue");
+    assertThat(a.queues.cancel("work", "key")).isFalse();
+    assertThat(a.queues.enqueue("work", "fourth", NOW)).isTrue();
+    awaitOnly("first", "upper case", "with a space", "other queue", "fourth");
+  }
+
+  /** MariaDB's transactions read from a snapshot by default. */
+  @Test
+  void aTransactionReplacesAJobThatIsNewerThanItsFirstRead() {
+    Instance a = start("a");
+
+    a.commit(
+        () -> {
+          a.jdbc.queryForList("select job from done");
+          assertThat(inThread(() -> a.queues.enqueue("work", "old", LATER)).join()).isTrue();
+          assertThat(a.queues.cancel("work", "key")).isTrue();
+          assertThat(a.queues.enqueue("work", "new", NOW)).isTrue();
+        });
+
+    awaitOnly("new");
+  }
+
+  @Test
+  void ofConcurrentCallsOnTwoInstancesOneWins() {
+    List<Instance> both = List.of(start("a"), start("b"));
+
+    for (String key : names("key", 5)) {
+      JobOptions options = LATER.withKey(key);
+      assertThat(atOnce(8, i -> both.get(i % 2).queues.enqueue("work", key, options)))
+          .containsOnlyOnce(true);
+      assertThat(rows()).containsExactly(key);
+      assertThat(atOnce(8, i -> both.get(i % 2).queues.cancel("work", key))).containsOnlyOnce(true);
+      assertThat(rows()).isEmpty();
+    }
+
+    both.get(0).queues.enqueue("work", "next", NOW.withKey("key0"));
+    awaitCommitted("next");
+  }
+
+  /** A lock on the gap of a missing key would make these wait for each other. */
+  @Test
+  void transactionsThatReplaceDifferentNewKeysDoNotDeadlock() {
+    Instance a = start("a");
+    Gate cancelled = gate();
+    String[] keys = names("key", 8);
+    IntFunction<Boolean> replace =
+        i ->
+            a.transactions()
+                .execute(
+                    status -> {
+                      assertThat(a.queues.cancel("work", keys[i])).isFalse();
+                      cancelled.pass();
+                      return a.queues.enqueue("work", keys[i], NOW.withKey(keys[i]));
+                    });
+    var enqueued = inThread(() -> atOnce(keys.length, replace));
+    cancelled.awaitArrivals(keys.length);
+
+    cancelled.open();
+
+    assertThat(enqueued.join()).containsOnly(true);
+    awaitOnly(keys);
+  }
+
+  @Test
+  void aDuplicateOfAnEnqueueThatRollsBackIsKept() {
+    Instance a = start("a");
+    List<CompletableFuture<Boolean>> second = new ArrayList<>();
+
+    a.rollBack(
+        () -> {
+          a.queues.enqueue("work", "first", NOW);
+          second.add(send(a, "insert", () -> a.queues.enqueue("work", "second", NOW)));
+        });
+
+    assertThat(second.get(0).join()).isTrue();
+    awaitOnly("second");
+  }
+
+  /** The running job may have read its data already. */
+  @Test
+  void aRunningJobThatCommitsDropsNoDuplicate() {
+    Gate running = hold("running");
+    Instance a = start("a");
+    a.queues.enqueue("work", "running", NOW);
+    running.awaitArrivals(1);
+
+    var enqueued = send(a, "insert", () -> a.queues.enqueue("work", "next", NOW));
+    running.open();
+
+    assertThat(enqueued.join()).isTrue();
+    awaitOnly("running", "next");
+  }
+
+  @ParameterizedTest(name = "the job fails: {0}")
+  @ValueSource(booleans = {false, true})
+  void cancellingARunningJobTellsWhetherItCommitted(boolean fails) {
+    Gate running =
+        hold(
+            "running",
+            () -> {
+              if (fails) {
+                throw new IllegalStateException("no stock");
+              }
+            });
+    Instance a = start("a", NO_RETRY_YET);
+    a.queues.enqueue("work", "running", NOW);
+    running.awaitArrivals(1);
+
+    var cancelled = send(a, "delete", () -> a.queues.cancel("work", "key"));
+    running.open();
+
+    assertThat(cancelled.join()).isEqualTo(fails);
+    a.enqueue("next");
+    awaitOnly(fails ? new String[] {"next"} : new String[] {"running", "next"});
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"work", "mail"})
+  void aJobEnqueuesItsSuccessorUnderItsOwnKey(String queue) {
+    Instance a = instance("a").listeners(Listeners.Work.class, Listeners.Mail.class).start();
+    on("first", call -> a.queues.enqueue(queue, "second", NOW));
+
+    a.queues.enqueue(queue, "first", NOW);
+
+    awaitOnly("first", "second");
+  }
+}

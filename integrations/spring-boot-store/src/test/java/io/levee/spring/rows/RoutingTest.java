@@ -1,0 +1,89 @@
+package io.levee.spring.rows;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** The contract on H2, and the cases in which the database makes no difference. */
+@Tag("slow")
+final class RoutingTest extends RoutingContract {
+
+  RoutingTest() {
+    super(Databases.H2);
+  }
+
+  @Test
+  void aRouterWithoutADefaultDatabaseFailsTheStart() {
+    DataSource router = routing(null, pool(url), () -> tenant.get() != null);
+
+    assertThatThrownBy(() -> instance("a").dataSource(line -> router).start())
+        .hasStackTraceContaining("Cannot determine target DataSource");
+  }
+
+  @Test
+  void anEnqueueInTheTransactionOfAnotherDatabaseThrows() {
+    Instance a = start("a");
+    var other = new TransactionTemplate(new JdbcTransactionManager(secondDatabase(false)));
+
+    assertThatThrownBy(() -> other.executeWithoutResult(s -> a.queues.enqueue("work", "refused")))
+        .isInstanceOf(IllegalTransactionStateException.class)
+        .hasMessageContaining("'work'");
+
+    a.enqueue("next");
+    awaitOnly("next");
+  }
+
+  @Test
+  void anEnqueueInsideAnotherDatabasesTransactionEndsWithThePrimaryOne() {
+    Instance a = start("a");
+    var other = new TransactionTemplate(new JdbcTransactionManager(secondDatabase(false)));
+    Consumer<String> inOther =
+        name -> {
+          other.executeWithoutResult(s -> a.queues.enqueue("work", name + ", inner committed"));
+          other.executeWithoutResult(
+              status -> {
+                a.queues.enqueue("work", name + ", inner rolled back");
+                status.setRollbackOnly();
+              });
+        };
+
+    a.rollBack(() -> inOther.accept("rolled back"));
+    a.commit(() -> inOther.accept("committed"));
+
+    awaitOnly("committed, inner committed", "committed, inner rolled back");
+  }
+
+  @Test
+  void aSecondManagerOfTheSameDataSourceIsJoined() {
+    Instance a = start("a");
+    var second = new TransactionTemplate(new JdbcTransactionManager(a.jdbc.getDataSource()));
+
+    second.executeWithoutResult(
+        status -> {
+          a.queues.enqueue("work", "rolled back");
+          status.setRollbackOnly();
+        });
+    second.executeWithoutResult(status -> a.queues.enqueue("work", "committed"));
+
+    awaitOnly("committed");
+  }
+
+  @Test
+  void aPrimaryManagerOfAnotherDatabaseFailsTheStart() {
+    DataSource other = secondDatabase(false);
+
+    assertThatThrownBy(
+            () -> instance("a").manager(own -> new JdbcTransactionManager(other)).start())
+        .rootCause()
+        .hasMessageContainingAll("JdbcTransactionManager", "primary DataSource", "@Primary");
+
+    start("a").enqueue("job");
+    awaitOnly("job");
+  }
+}
