@@ -29,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -71,6 +72,7 @@ final class Adoption {
    */
   private record Stray(
       Destination place,
+      int lane,
       long sequence,
       String source,
       Optional<String> knownId,
@@ -294,7 +296,10 @@ final class Adoption {
             }
             stray.removal().accept(transaction);
             if (rows.containsKey(id) && copies.findMark(id, stray.place()).isEmpty()) {
-              copies.put(transaction, rows.get(id));
+              JobRow row = rows.get(id);
+              boolean moved = !row.destination().equals(stray.place());
+              copies.put(
+                  transaction, row, moved ? OptionalInt.empty() : OptionalInt.of(stray.lane()));
             }
           });
       LocalCopies.commit(transaction);
@@ -429,6 +434,7 @@ final class Adoption {
       Destination place, StoredMessage message, Function<String, JobRow> row) {
     return new Stray(
         place,
+        message.position().lane(),
         message.position().sequence(),
         message.position() + " " + message.storedAtMillis(),
         JobIds.of(message),
@@ -440,6 +446,7 @@ final class Adoption {
   private Stray stray(Destination queue, DelayedJob job) {
     return new Stray(
         queue,
+        job.lane(),
         Long.MAX_VALUE,
         source(job),
         JobIds.of(job.identity()),

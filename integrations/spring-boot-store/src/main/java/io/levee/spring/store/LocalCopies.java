@@ -13,6 +13,7 @@ import io.levee.store.StoreTransaction;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -73,6 +74,11 @@ final class LocalCopies {
 
   /** Adds the copy of a row and its mark. A copy that is already there is kept. */
   void put(StoreTransaction transaction, JobRow row) {
+    put(transaction, row, OptionalInt.empty());
+  }
+
+  /** A queue with lanes of its own may have a {@code lane} that no priority stands for. */
+  void put(StoreTransaction transaction, JobRow row, OptionalInt lane) {
     Destination queue = Job.declare(store, Destination.queue(row.queue()));
     MessageIdentity identity = JobIds.identity(row.id());
     Message message = Message.of(row.header(), row.body()).withIdentity(identity);
@@ -81,7 +87,7 @@ final class LocalCopies {
       transaction.enqueueDeadLetter(
           queue, message, row.attempts(), row.channel().get(), row.reason());
     } else {
-      message = message.inLane(Priorities.lane(store, queue, row.priority()));
+      message = message.inLane(lane.orElseGet(() -> Priorities.lane(store, queue, row.priority())));
       if (row.attempts() > 0) {
         transaction.enqueueFailed(queue, message, row.attempts(), row.dueMillis());
       } else if (row.dueMillis() <= System.currentTimeMillis()) {
