@@ -28,6 +28,7 @@ final class BomTest {
           "testing/compatibility",
           "testing/conformance",
           "testing/faults",
+          "testing/spring-boot-3",
           "testing/spring-service",
           "testing/system");
 

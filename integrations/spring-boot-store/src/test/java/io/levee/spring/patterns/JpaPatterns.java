@@ -10,6 +10,7 @@ import io.levee.spring.store.QueueTemplate;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityListeners;
 import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
@@ -21,6 +22,7 @@ import jakarta.persistence.Version;
 import java.lang.reflect.Method;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
 
 /** Adds the patterns that need a persistence context. */
 final class JpaPatterns extends JdbcPatterns {
@@ -67,8 +69,8 @@ final class JpaPatterns extends JdbcPatterns {
   @Entity(name = "Parcel")
   static class Parcel {
     @Id
-    @GeneratedValue(strategy = GenerationType.TABLE)
-    @TableGenerator(table = "parcel_ids", allocationSize = 1)
+    @GeneratedValue(strategy = GenerationType.TABLE, generator = "parcels")
+    @TableGenerator(name = "parcels", table = "parcel_ids", allocationSize = 1)
     Long id;
   }
 
@@ -76,7 +78,9 @@ final class JpaPatterns extends JdbcPatterns {
 
   JpaPatterns(Service service, Method method, long id) {
     super(service, method, id);
-    entities = service.bean(EntityManager.class);
+    entities =
+        SharedEntityManagerCreator.createSharedEntityManager(
+            service.bean(EntityManagerFactory.class));
   }
 
   @Pattern(commits = 1)

@@ -37,7 +37,7 @@ final class TransactionalTestsTest {
     }
   }
 
-  @SpringBootTest(classes = Service.Application.class)
+  @SpringBootTest(classes = Service.Application.class, properties = "spring.flyway.enabled=false")
   @DirtiesContext
   @Transactional
   abstract static class Cases {
