@@ -9,6 +9,7 @@ import static org.springframework.transaction.support.TransactionSynchronization
 
 import io.levee.store.StoreTransaction;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -17,6 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.Ordered;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -39,6 +41,7 @@ final class CallerTransactions {
   private static final long MAX_PENDING_BYTES = 16 << 20;
 
   private static final int BYTES_PER_CHANGE = 500;
+  private static final int MAX_ATTEMPTS = 20;
   private static final TransactionDefinition SUPPORTS =
       new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_SUPPORTS);
   private static final TransactionDefinition REQUIRES_NEW =
@@ -126,17 +129,23 @@ final class CallerTransactions {
     return alone(statements, autoCommits ? Supplier::get : inNewTransaction(plain));
   }
 
+  /** InnoDB can deadlock on one key, and only Levee knows that this transaction can be repeated. */
   private boolean alone(Function<Pending, Boolean> statements, Committer committer) {
-    Pending pending = new Pending();
-    boolean result;
-    try {
-      result = committer.commit(() -> statements.apply(pending));
-    } catch (RuntimeException e) {
-      pending.afterCompletion(TransactionSynchronization.STATUS_UNKNOWN);
-      throw e;
+    for (int attempt = 1; ; attempt++) {
+      Pending pending = new Pending();
+      try {
+        boolean result = committer.commit(() -> statements.apply(pending));
+        pending.publish();
+        return result;
+      } catch (RuntimeException e) {
+        pending.afterCompletion(TransactionSynchronization.STATUS_UNKNOWN);
+        if (attempt == MAX_ATTEMPTS
+            || !(NestedExceptionUtils.getMostSpecificCause(e) instanceof SQLException sql
+                && "40001".equals(sql.getSQLState()))) {
+          throw e;
+        }
+      }
     }
-    pending.publish();
-    return result;
   }
 
   private static Committer inNewTransaction(PlatformTransactionManager of) {

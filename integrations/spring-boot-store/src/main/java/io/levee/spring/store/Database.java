@@ -15,6 +15,7 @@ import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -127,32 +128,38 @@ final class Database {
   }
 
   /**
-   * Throws unless the thread's connection leads to this database. A routing {@code DataSource} may
-   * lead to another, where the row would never be found.
+   * Returns whether the thread's connection leads to this database. A routing {@code DataSource}
+   * may lead to another, where a row would never be found.
    *
    * @param holder a value that only this database has, in {@code levee_instances}
    */
-  void requireSame(String queue, String holder) {
+  boolean isReachedBy(String holder) {
     String url = jdbc.execute((ConnectionCallback<String>) Database::url);
     if (urls.contains(url)) {
-      return;
+      return true;
     }
     String sql = "select owner from " + table("levee_instances") + " where holder = ?";
-    DataAccessException failure = null;
     try {
-      if (!jdbc.queryForList(sql, String.class, holder).isEmpty()) {
-        urls.add(url);
-        return;
+      if (jdbc.queryForList(sql, String.class, holder).isEmpty()) {
+        return false;
       }
-    } catch (DataAccessException e) {
-      failure = e;
+    } catch (BadSqlGrammarException e) {
+      LOG.debug("The connection's database lacks Levee's tables", e);
+      return false;
     }
-    throw new IllegalStateException(
-        ("Cannot enqueue or cancel a job of '%s': the DataSource has routed this thread to another"
-                + " database than its default one, which has the jobs. Call QueueTemplate on the"
-                + " default route, and pass the tenant in a header.")
-            .formatted(PlainText.of(queue)),
-        failure);
+    urls.add(url);
+    return true;
+  }
+
+  /** Throws unless {@link #isReachedBy}. */
+  void requireSame(String queue, String holder) {
+    if (!isReachedBy(holder)) {
+      throw new IllegalStateException(
+          ("Cannot enqueue or cancel a job of '%s': the DataSource has routed this thread to another"
+                  + " database than its default one, which has the jobs. Call QueueTemplate on the"
+                  + " default route, and pass the tenant in a header.")
+              .formatted(PlainText.of(queue)));
+    }
   }
 
   /** Returns whether the server is unreachable, or has started within {@code time}. */

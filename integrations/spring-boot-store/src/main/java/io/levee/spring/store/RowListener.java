@@ -209,7 +209,12 @@ final class RowListener implements QueueHandler, Transactor {
   private void deleteAfterwards(Rows open, String id) {
     for (boolean logged = false; ; logged = true) {
       try {
-        open.database().run(() -> open.table().delete(List.of(id)));
+        open.database()
+            .run(
+                () -> {
+                  requireDefaultRoute(open);
+                  open.table().delete(List.of(id));
+                });
         return;
       } catch (DataAccessException | TransactionException e) {
         if (!logged) {
@@ -229,6 +234,7 @@ final class RowListener implements QueueHandler, Transactor {
 
   /** Finds out why a job has no row to claim. Returns whether it has one now. */
   private static boolean resolve(Rows open, QueueDelivery delivery) {
+    open.database().run(() -> requireDefaultRoute(open));
     Destination queue = delivery.queue();
     try {
       synchronized (open.audit()) { // so that no move of this job is half applied
@@ -272,6 +278,16 @@ final class RowListener implements QueueHandler, Transactor {
     own.forEach(dead -> open.copies().put(transaction, dead));
     commitUnlessLapsed(transaction);
     return false;
+  }
+
+  /** In a tenant's database no job has a row, which must not pass for its end. */
+  private static void requireDefaultRoute(Rows open) {
+    if (!open.database().isReachedBy(open.membership().holder())) {
+      throw new ResourceUnavailableException(
+          "A listener has left its thread routed to another database. Clear the tenant in a finally"
+              + " block.",
+          null);
+    }
   }
 
   /** A job whose copy was removed or taken meanwhile is left to the reconciler. */
