@@ -898,6 +898,7 @@
         <module>testing/system</module>
         <module>testing/clients</module>
         <module>testing/spring-service</module>
+        <module>testing/spring-boot-3</module>
       </modules>
       <properties>
         <!-- .ci/full runs these. -->
