@@ -44,6 +44,9 @@ final class JobTable {
   /** With stale statistics, MariaDB would scan the table for a list of ids. */
   private final String byPrimaryKey;
 
+  /** From 11.6.2, MariaDB by default refuses to lock a row that is newer than the snapshot. */
+  private final String latest;
+
   private final String insert;
   private final String claim;
 
@@ -53,23 +56,53 @@ final class JobTable {
     this.application = application;
     this.table = database.table("levee_jobs");
     this.byPrimaryKey = table + (dialect == Dialect.MYSQL ? " force index (primary)" : "");
+    this.latest =
+        dialect == Dialect.MYSQL
+            ? "/*M!110602 set statement innodb_snapshot_isolation = off for */ "
+            : "";
     this.insert = INSERT.formatted(table);
     this.claim = "delete from " + table + " where id = ? and owner = ? and channel is null";
   }
 
-  /** Returns false if another row has the key. That leaves the transaction usable. */
+  /**
+   * Returns false if another row has the key. That leaves the transaction usable, and keeps the
+   * other job from starting until it ends, so that the job sees what it has written.
+   */
   boolean insert(JobRow row, String owner, Optional<String> key) {
     if (key.isEmpty()) {
       return jdbc.update(insert, statement -> bind(statement, row, owner, null)) > 0;
     }
+    String stored = key(row.queue(), key.get());
+    if (dialect == Dialect.MYSQL && awaitRunningJob(stored)) {
+      return false;
+    }
+    // MySQL's failed insert has locked the key. PostgreSQL's has not, and H2's has not even waited
+    // for a running job, whose commit frees the key.
+    String lock = dialect == Dialect.POSTGRESQL ? " for share" : " for update";
+    while (!insertUnlessDuplicate(row, owner, stored)) {
+      if (dialect == Dialect.MYSQL || !withKey(stored, lock).isEmpty()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Returns whether a row still has the key. Inserts that wait together in MySQL's unique index
+   * deadlock when the job commits, so they take turns at its row instead.
+   */
+  private boolean awaitRunningJob(String storedKey) {
+    String lock = "select id from " + byPrimaryKey + " where id = ? and job_key = ? for update";
+    return withKey(storedKey, "").stream()
+        .anyMatch(id -> !jdbc.queryForList(latest + lock, String.class, id, storedKey).isEmpty());
+  }
+
+  private boolean insertUnlessDuplicate(JobRow row, String owner, String storedKey) {
     String sql = dialect == Dialect.POSTGRESQL ? insert + " on conflict do nothing" : insert;
     try {
-      return jdbc.update(sql, it -> bind(it, row, owner, key(row.queue(), key.get()))) > 0;
+      return jdbc.update(sql, statement -> bind(statement, row, owner, storedKey)) > 0;
     } catch (DuplicateKeyException e) {
-      // H2 does not wait for a running job, whose commit frees the key.
-      return dialect == Dialect.H2
-          && withKey(key(row.queue(), key.get()), " for update").isEmpty()
-          && insert(row, owner, key);
+      return false;
     }
   }
 
@@ -140,20 +173,19 @@ final class JobTable {
       return id;
     }
     // MySQL's snapshot may be older than the row, and a locking read of a missing key deadlocks
-    // with
-    // other enqueues. This write either brings the row into the snapshot, or leaves a placeholder.
+    // with other enqueues. This write brings the row into the snapshot, or leaves a placeholder.
     JobRow placeholder =
         JobRow.of(JobIds.random(), new Job(queue, Bytes.EMPTY, Bytes.EMPTY, JobOptions.DEFAULT), 0);
     jdbc.update(
-        insert + " on duplicate key update attempts = attempts + 1",
+        latest + insert + " on duplicate key update attempts = attempts + 1",
         statement -> bind(statement, placeholder, "", stored));
     return deleteWithKey(stored).filter(deleted -> !deleted.equals(placeholder.id()));
   }
 
   private Optional<String> deleteWithKey(String storedKey) {
+    String delete = latest + "delete from " + table + " where id = ? and job_key = ?";
     for (String id : withKey(storedKey, "")) {
-      if (jdbc.update("delete from " + table + " where id = ? and job_key = ?", id, storedKey)
-          > 0) {
+      if (jdbc.update(delete, id, storedKey) > 0) {
         return Optional.of(id);
       }
     }

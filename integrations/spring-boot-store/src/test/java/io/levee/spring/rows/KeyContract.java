@@ -1,7 +1,5 @@
 package io.levee.spring.rows;
 
-import java.util.function.IntFunction;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.spring.store.JobOptions;
@@ -9,7 +7,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,10 +25,10 @@ abstract class KeyContract extends RowsCase {
     super(databases);
   }
 
-  /** Returns once the call has sent a statement that begins with {@code verb}, or one that locks. */
+  /** Returns once the call has sent a statement with {@code verb}, or one that locks. */
   private static CompletableFuture<Boolean> send(
       Instance instance, String verb, Supplier<Boolean> call) {
-    String waiting = verb + ".*|.* for update|.* on duplicate key .*";
+    String waiting = ".*" + verb + " .*|.* for (update|share)|.* on duplicate key .*";
     CompletableFuture<Thread> thread = new CompletableFuture<>();
     CompletableFuture<Boolean> result =
         inThread(
@@ -37,8 +38,7 @@ abstract class KeyContract extends RowsCase {
             });
     soon()
         .until(
-            () ->
-                result.isDone() || instance.line.lastStatement(thread.join()).matches(waiting));
+            () -> result.isDone() || instance.line.lastStatement(thread.join()).matches(waiting));
     return result;
   }
 
@@ -137,17 +137,46 @@ abstract class KeyContract extends RowsCase {
 
   /** The running job may have read its data already. */
   @Test
-  void aRunningJobThatCommitsDropsNoDuplicate() {
+  void aRunningJobThatCommitsIsFollowedByOneOfItsDuplicates() {
     Gate running = hold("running");
     Instance a = start("a");
     a.queues.enqueue("work", "running", NOW);
     running.awaitArrivals(1);
 
-    var enqueued = send(a, "insert", () -> a.queues.enqueue("work", "next", NOW));
+    var enqueued =
+        IntStream.range(0, 3)
+            .mapToObj(i -> send(a, "insert", () -> a.queues.enqueue("work", "next", LATER)))
+            .toList();
     running.open();
 
-    assertThat(enqueued.join()).isTrue();
+    assertThat(enqueued.stream().map(CompletableFuture::join)).containsOnlyOnce(true);
+    a.runDelayed();
     awaitOnly("running", "next");
+  }
+
+  /** Otherwise no job would see what the transaction of the duplicate has written. */
+  @ParameterizedTest
+  @ValueSource(strings = {"work", "mail"})
+  void aJobDoesNotStartBeforeTheTransactionOfItsDuplicateEnds(String queue) {
+    Instance a =
+        instance("a")
+            .listeners(Listeners.Work.class, Listeners.Mail.class)
+            .with(NOT_LISTENING)
+            .start();
+    List<String> seen = new CopyOnWriteArrayList<>();
+    on("job", call -> seen.addAll(done()));
+    a.queues.enqueue(queue, "job", NOW);
+
+    a.commit(
+        () -> {
+          a.jdbc.update("insert into done values ('change')");
+          assertThat(a.queues.enqueue(queue, "duplicate", NOW)).isFalse();
+          CompletableFuture.runAsync(a.listeners()::start).join();
+          a.awaitHeartbeats(4);
+        });
+
+    awaitOnly("change", "job");
+    assertThat(seen).contains("change");
   }
 
   @ParameterizedTest(name = "the job fails: {0}")
