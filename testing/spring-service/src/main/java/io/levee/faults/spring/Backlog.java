@@ -47,8 +47,7 @@ final class Backlog {
     this.findings = findings;
   }
 
-  static void run(
-      Database database, Path directory, int jobs, boolean freshStatistics, Findings findings)
+  static void run(Database database, Path directory, int jobs, boolean stale, Findings findings)
       throws Exception {
     Path files = directory.resolve("database");
     String source = "--spring.main.sources=" + DelayedOrders.class.getName();
@@ -61,7 +60,7 @@ final class Backlog {
       ServerStatistics statistics = new ServerStatistics(database, server, files);
       Backlog backlog = new Backlog(server, statistics, session, jobs, findings);
       try {
-        backlog.compareIdleLoad(first, freshStatistics);
+        backlog.compareIdleLoad(first, stale);
         backlog.takeOver(first, second);
       } catch (TimeoutException stall) {
         findings.add(stall.getMessage());
@@ -70,9 +69,9 @@ final class Backlog {
     }
   }
 
-  private void compareIdleLoad(Instance service, boolean freshStatistics) throws Exception {
+  private void compareIdleLoad(Instance service, boolean stale) throws Exception {
     service.start();
-    statistics.analyzeOnce();
+    statistics.analyze(stale);
     bookMany(service); // PostgreSQL's driver and server then keep the plans for an empty table
     Load none = measureIdle(service, "without jobs");
 
@@ -82,9 +81,7 @@ final class Backlog {
           service, -1L - done - JOBS_PER_TRANSACTION, JOBS_PER_TRANSACTION, Duration.ofDays(30));
     }
     System.out.printf("Enqueued in %d s%n", Await.since(begin).toSeconds());
-    if (freshStatistics) {
-      statistics.analyzeOnce();
-    }
+    statistics.awaitNewPlans(stale);
     statistics.logPlans();
     expectNoMore(none, measureIdle(service, "with the jobs"));
     bookMany(service);

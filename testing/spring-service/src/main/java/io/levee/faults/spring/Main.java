@@ -33,7 +33,7 @@ final class Main {
           "--jobs",
           "[1-9]\\d{1,4}000",
           "--statistics",
-          "stale|fresh");
+          "automatic|stale");
 
   private Main() {}
 
@@ -56,7 +56,7 @@ final class Main {
             Integer.parseInt(options.getOrDefault("--pauses", "5")),
             Integer.parseInt(options.getOrDefault("--restarts", "20")));
     int jobs = Integer.parseInt(options.getOrDefault("--jobs", "1000000"));
-    boolean freshStatistics = options.getOrDefault("--statistics", "stale").equals("fresh");
+    boolean stale = "stale".equals(options.get("--statistics"));
 
     Path run = Path.of(System.getProperty("levee.run"));
     boolean failed = false;
@@ -70,7 +70,7 @@ final class Main {
           Campaign.run(database, directory, seed, counts, findings);
         } else {
           System.out.printf("%nA backlog of %d delayed jobs on %s%n", jobs, database);
-          Backlog.run(database, directory, jobs, freshStatistics, findings);
+          Backlog.run(database, directory, jobs, stale, findings);
         }
         System.out.printf(
             "%s after %d s%n",

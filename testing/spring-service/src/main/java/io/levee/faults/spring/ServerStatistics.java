@@ -30,6 +30,9 @@ final class ServerStatistics {
   private static final Pattern ID_LIST = Pattern.compile("id in \\([^)]*");
   private static final Pattern LONG_LIST = Pattern.compile("[^(){}\\n]{500,}");
 
+  private static final String NO_AUTOVACUUM =
+      "alter table levee_jobs set (autovacuum_enabled = false)";
+
   private final boolean postgres;
   private final SqlServer server;
   private final Path directory;
@@ -76,12 +79,33 @@ final class ServerStatistics {
     return postgres ? "blocks" : "rows";
   }
 
-  /** Gives the planner the table's present statistics, and keeps the server from updating them. */
-  void analyzeOnce() throws IOException {
-    server.sql(
-        postgres
-            ? "alter table levee_jobs set (autovacuum_enabled = false); analyze levee_jobs"
-            : "alter table levee_jobs stats_auto_recalc = 0; analyze table levee_jobs persistent for all");
+  /** Gives the planner the table's present statistics. If {@code stale}, they stay so. */
+  void analyze(boolean stale) throws IOException {
+    server.sql(postgres ? "analyze levee_jobs" : "analyze table levee_jobs");
+    if (stale) { // MariaDB never updates persistent statistics by itself
+      server.sql(postgres ? NO_AUTOVACUUM : "analyze table levee_jobs persistent for all");
+    }
+  }
+
+  /**
+   * PostgreSQL keeps a prepared statement's plan until the table is analyzed or altered. With
+   * {@code stale} statistics, it is altered, and otherwise this waits for the autovacuum.
+   */
+  void awaitNewPlans(boolean stale) throws Exception {
+    if (postgres && stale) {
+      server.sql(NO_AUTOVACUUM);
+    } else if (postgres) {
+      String query =
+          "select autoanalyze_count from pg_stat_user_tables where relname = 'levee_jobs'"
+              + " and n_mod_since_analyze <= 50 + n_live_tup / 10 and n_live_tup > "
+              + SCAN_ROWS;
+      Await.until(
+          "the autovacuum",
+          () -> {
+            Thread.sleep(2_000);
+            return !server.sql(query).isEmpty();
+          });
+    }
   }
 
   /** Has PostgreSQL log each plan with its row counts. MariaDB logs large ones from its start. */
