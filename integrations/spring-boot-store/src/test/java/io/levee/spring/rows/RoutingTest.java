@@ -6,6 +6,9 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -16,6 +19,26 @@ final class RoutingTest extends RoutingContract {
 
   RoutingTest() {
     super(Databases.H2);
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void aListenerThatKeepsItsTenantIsReported(CapturedOutput log) {
+    DataSource acme = secondDatabase(true);
+    Instance a =
+        instance("a")
+            .listeners(Listeners.Other.class)
+            .dataSource(line -> routing(line, acme, () -> tenant.get() != null))
+            .start();
+    on("careless", call -> tenant.set("acme"));
+
+    a.queues.enqueue("other", "careless");
+    a.queues.enqueue("other", "next");
+
+    soon().until(() -> log.getAll().contains("another database"));
+    a.listeners().stop();
+    a.listeners().start();
+    awaitOnly("careless", "next");
   }
 
   @Test
