@@ -48,7 +48,6 @@ final class JobTable {
   private final String latest;
 
   private final String insert;
-  private final String claim;
 
   JobTable(Database database, String application) {
     this.jdbc = database.jdbc();
@@ -61,7 +60,6 @@ final class JobTable {
             ? "/*M!110602 set statement innodb_snapshot_isolation = off for */ "
             : "";
     this.insert = INSERT.formatted(table);
-    this.claim = "delete from " + table + " where id = ? and owner = ? and channel is null";
   }
 
   /**
@@ -136,20 +134,9 @@ final class JobTable {
     return text.replace('\0', ' ');
   }
 
-  /** Deletes the row of a job that is about to run. Returns false if the job must not run. */
-  boolean claim(String id, String owner) {
-    return jdbc.update(
-            claim,
-            statement -> {
-              statement.setString(1, id);
-              statement.setString(2, owner);
-            })
-        > 0;
-  }
-
   /**
-   * Like {@link #claim} for a job that keeps its row while it runs. It frees the key, so that a new
-   * job is not dropped for one that has already read its data.
+   * Like {@link Claims#take} for a job that keeps its row while it runs. It frees the key, so that
+   * a new job is not dropped for one that has already read its data.
    *
    * @return empty if the job must not run, and otherwise the stored key or an empty string
    */

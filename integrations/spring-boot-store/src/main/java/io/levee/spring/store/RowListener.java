@@ -26,12 +26,9 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.TransactionStatus;
-import org.springframework.transaction.UnexpectedRollbackException;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Runs the jobs of one listener. A job's transaction deletes its row first, and calls the listener
+ * Runs the jobs of one listener. A job's transaction claims its row first, and calls the listener
  * only if there was one. A listener that cannot write in a transaction deletes it afterwards.
  */
 final class RowListener implements QueueHandler, Transactor {
@@ -56,7 +53,7 @@ final class RowListener implements QueueHandler, Transactor {
   private final Supplier<Rows> rows;
   private final PlatformTransactionManager manager;
   private final Semaphore connections;
-  private final boolean deletesFirst;
+  private final boolean deletesInside;
   private volatile QueueConsumer consumer;
 
   RowListener(
@@ -68,7 +65,7 @@ final class RowListener implements QueueHandler, Transactor {
     this.rows = rows;
     this.manager = manager;
     this.connections = connections;
-    this.deletesFirst = listener.transaction().filter(it -> !it.isReadOnly()).isPresent();
+    this.deletesInside = listener.transaction().filter(it -> !it.isReadOnly()).isPresent();
   }
 
   QueueConsumer start(MessageStore store, int workers) {
@@ -99,6 +96,11 @@ final class RowListener implements QueueHandler, Transactor {
         throw e;
       } catch (RuntimeException e) {
         throw isOutage(open, run, e) ? unavailable(e) : e;
+      } catch (VirtualMachineError e) {
+        if (run.called) {
+          failed(run.delivery, e); // it ends the listener, and would end that of each next owner
+        }
+        throw e;
       }
     }
   }
@@ -111,7 +113,7 @@ final class RowListener implements QueueHandler, Transactor {
       awaitConnection();
     }
     try {
-      if (deletesFirst) {
+      if (deletesInside) {
         inTransaction(() -> work.accept(acknowledgement));
       } else {
         work.accept(acknowledgement);
@@ -169,40 +171,25 @@ final class RowListener implements QueueHandler, Transactor {
     Run run = RUNS.get();
     run.delivery = delivery;
     run.id = JobIds.of(delivery.message()).orElseThrow(() -> new Unclaimed(delivery));
-    if (!deletesFirst) {
+    Runnable finish = () -> {};
+    if (deletesInside) {
+      finish = open.claims().take(run.id, open.owner()).orElseThrow(() -> new Unclaimed(delivery));
+    } else {
       run.freedKey =
           open.database()
               .transact(() -> open.table().begin(run.id, open.owner()))
               .orElseThrow(() -> new Unclaimed(delivery));
-    } else if (!open.table().claim(run.id, open.owner())) {
-      throw new Unclaimed(delivery);
     }
     open.copies().unmark(acknowledgement, run.id, delivery.queue());
     run.called = true;
     run.calledNanos = System.nanoTime();
-    if (deletesFirst || listener.transaction().isEmpty()) {
+    if (deletesInside || listener.transaction().isEmpty()) {
       listener.invoke(delivery);
     } else {
       inTransaction(() -> listener.invoke(delivery));
     }
-    if (deletesFirst && TransactionSynchronizationManager.isSynchronizationActive()) {
-      TransactionSynchronizationManager.registerSynchronization(new StillClaimed(open, run.id));
-    }
+    finish.run();
     return Settlement.ACKNOWLEDGE;
-  }
-
-  /**
-   * After an SQL error that the listener has caught, PostgreSQL turns the commit into a silent
-   * rollback, and after a deadlock MySQL commits only the statements since. Either keeps the row.
-   */
-  private record StillClaimed(Rows open, String id) implements TransactionSynchronization {
-    @Override
-    public void beforeCommit(boolean readOnly) {
-      if (!open.database().isKnownIntact() && !open.table().existing(List.of(id)).isEmpty()) {
-        throw new UnexpectedRollbackException(
-            "The database has rolled the job's transaction back after an error that was caught.");
-      }
-    }
   }
 
   /** Waits through an outage, because the listener must not be called again for it. */
@@ -303,15 +290,17 @@ final class RowListener implements QueueHandler, Transactor {
 
   /**
    * A lost connection alone is no outage: the job may have caused it, as by idling in its
-   * transaction, and would then repeat for ever.
+   * transaction, and would then repeat for ever. A call outside a transaction always counts,
+   * because nothing has undone it.
    */
   private boolean isOutage(Rows open, Run run, RuntimeException failure) {
     if (!Outages.involvesDatabase(failure)) {
       return false;
     }
     return !run.called
-        || open.database()
-            .wasDownWithin(() -> Duration.ofNanos(System.nanoTime() - run.calledNanos));
+        || (listener.transaction().isPresent()
+            && open.database()
+                .wasDownWithin(() -> Duration.ofNanos(System.nanoTime() - run.calledNanos)));
   }
 
   private static ResourceUnavailableException unavailable(Exception cause) {

@@ -41,6 +41,13 @@ final class MariaDbRowsTest {
   }
 
   @Nested
+  final class Claim extends ClaimContract {
+    Claim() {
+      super(server);
+    }
+  }
+
+  @Nested
   final class Routing extends RoutingContract {
     Routing() {
       super(server);

@@ -1,0 +1,8 @@
+package io.levee.spring.rows;
+
+final class ClaimTest extends ClaimContract {
+
+  ClaimTest() {
+    super(Databases.H2);
+  }
+}
