@@ -124,10 +124,13 @@ final class Audit {
    * gone. That holds also for rows that another instance has taken over, but not for the marks of a
    * copied directory, whose jobs belong to the original.
    */
-  synchronized void follow(List<Mark> marks) {
-    if (marks.isEmpty()) {
-      return;
+  void follow(List<Mark> marks) {
+    if (!marks.isEmpty()) { // a worker may hold the lock for long, and heartbeats must not wait
+      findAndApply(marks);
     }
+  }
+
+  private synchronized void findAndApply(List<Mark> marks) {
     List<DestinationInfo> destinations = store.destinations();
     List<Mark> lost = marks.stream().filter(mark -> find(mark, destinations).isEmpty()).toList();
     if (!lost.isEmpty()) {

@@ -29,7 +29,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.dao.TransientDataAccessResourceException;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -41,6 +43,7 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
 
   private static final Logger LOG = LoggerFactory.getLogger(RowJobs.class);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_PAYLOAD_BYTES = 64 << 20;
 
   /** Leaves room for the prefix of the marks' collection within the store's limit for names. */
@@ -72,6 +75,8 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
   private volatile boolean running;
   private boolean reconciling; // guarded by connecting
   private Semaphore connections; // guarded by this
+  private CompletableFuture<Void> attempt; // guarded by this
+  private CompletableFuture<Void> limitedAttempt; // guarded by this
 
   RowJobs(
       Supplier<MessageStore> store,
@@ -226,12 +231,36 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
     if (rows == null) {
       MessageStore opened = store.get(); // on this thread, which may be creating beans
       try {
-        inBackground("levee-connect", () -> connect(opened)).join();
+        sharedAttempt(opened).join();
       } catch (CompletionException e) {
+        if (e.getCause() instanceof TimeoutException) {
+          throw new TransientDataAccessResourceException(
+              "The database was down at the start, and Levee still waits for a connection to it."
+                  + " Try again.",
+              e.getCause());
+        }
         ReflectionUtils.rethrowRuntimeException(e.getCause());
       }
     }
     return rows;
+  }
+
+  /**
+   * Requests that wait here may hold the whole pool, so they give up together, and new ones at once
+   * until the attempt has had its connections.
+   */
+  private synchronized CompletableFuture<Void> sharedAttempt(MessageStore opened) {
+    if (attempt == null || attempt.isDone()) {
+      attempt = inBackground("levee-connect", () -> connect(opened));
+      limitedAttempt = null;
+    }
+    if (unreachable == null || !TransactionSynchronizationManager.isActualTransactionActive()) {
+      return attempt;
+    }
+    if (limitedAttempt == null) {
+      limitedAttempt = attempt.copy().orTimeout(CONNECT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+    return limitedAttempt;
   }
 
   private void connect(MessageStore opened) {
@@ -303,7 +332,7 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
 
   private void leave() {
     synchronized (connecting) {
-      if (reconciling) {
+      if (reconciling && !running) { // a start may have overtaken a stop that gave up waiting
         reconciling = false;
         try {
           boolean ended = rows.reconciler().stop(STOP_TIMEOUT.dividedBy(2));

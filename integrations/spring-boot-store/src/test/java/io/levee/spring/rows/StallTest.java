@@ -1,0 +1,90 @@
+package io.levee.spring.rows;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.levee.store.Destination;
+import io.levee.store.Message;
+import io.levee.store.PageRequest;
+import io.levee.store.StoreTransaction;
+import io.levee.store.StoredMessage;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Work goes on when connections are scarce. */
+final class StallTest extends RowsCase {
+
+  private static final String BLOCKED =
+      "select 1 from information_schema.sessions where blocker_id is not null";
+
+  StallTest() {
+    super(Databases.H2);
+  }
+
+  private Line line(int connections) {
+    HikariDataSource pool = pool(url);
+    pool.setMaximumPoolSize(connections);
+    pool.setConnectionTimeout(Duration.ofHours(1).toMillis());
+    return new Line(pool);
+  }
+
+  @Test
+  void oneConnectionIsEnoughForJobsRetriesAndDeadLetters() {
+    Instance a =
+        instance("a").line(line(1)).listeners(Listeners.Work.class, Listeners.Mail.class).start();
+    on("parent", call -> a.queues.enqueue("mail", "child"));
+    fail("bad", new IllegalStateException("not yet"));
+
+    a.enqueue("parent", "bad");
+
+    var letter = a.awaitDeadLetter();
+    heal("bad");
+    a.retry(letter);
+    awaitOnly("parent", "child", "bad");
+  }
+
+  /** The requests hold the connection that the first look at the tables needs. */
+  @Test
+  void requestsThatFillThePoolWhenTheDatabaseComesUpDoNotKeepTheJobsDown() {
+    start("creator").close();
+    Line line = line(1);
+    line.cut();
+    Instance a = instance("a").line(line).with(PATIENT).start();
+    line.resume();
+
+    CompletableFuture<Object> first =
+        inThread(
+            () -> {
+              a.enqueue("early");
+              return null;
+            });
+
+    soon().until(first::isDone);
+    assertThat(first).isCompletedExceptionally();
+    a.queues.enqueue("work", "next");
+    awaitOnly("next");
+  }
+
+  /** The adoption of an imported job waits for its row, which another instance has locked. */
+  @Test
+  void aWorkerThatWaitsForARowDoesNotSilenceTheHeartbeat() {
+    Instance a = start("a");
+    Instance b = instance("b").listeners(Listeners.Other.class).start();
+    Gate running = hold("job");
+    a.enqueue("job");
+    running.awaitArrivals(1);
+    StoredMessage job = a.store.browse(WORK, PageRequest.first(1)).items().get(0);
+
+    StoreTransaction transaction = b.store.begin();
+    transaction.enqueue(
+        Destination.queue("other"),
+        Message.of(job.header(), a.store.readBody(job)).withIdentity(job.identity().orElseThrow()));
+    transaction.commit();
+    soon().until(() -> outside.queryForList(BLOCKED).size() == 1);
+
+    b.awaitHeartbeats(3);
+    running.open();
+    soon().until(() -> rows().isEmpty() && done().contains("job"));
+  }
+}
