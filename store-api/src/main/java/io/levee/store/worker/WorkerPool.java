@@ -367,13 +367,8 @@ public abstract class WorkerPool<D> {
   /** Returns the action that settles the message if the handler's transaction has not. */
   private Runnable commitOrDecide(D delivery, Job<D> job) {
     try {
-      retrying(
-          () -> {
-            runTracked(
-                delivery, () -> transact(transaction -> runHandler(delivery, transaction, job)));
-            return delivery;
-          });
-      return () -> {};
+      Runnable run = () -> transact(transaction -> runHandler(delivery, transaction, job));
+      return retrying(() -> runTracked(delivery, run)) ? () -> {} : () -> release(delivery);
     } catch (NotAcknowledged e) {
       if (e.settlement != null) {
         return () -> settle(delivery, e.settlement);
@@ -397,19 +392,22 @@ public abstract class WorkerPool<D> {
 
   /**
    * A job that is blocked, for example by a full disk, neither keeps others from running nor counts
-   * as running at a crash.
+   * as running at a crash. Returns false if the job was removed or taken over before it began.
    */
-  private void runTracked(D delivery, Runnable run) {
+  private boolean runTracked(D delivery, Runnable run) {
     if (!(delivery instanceof TrackedDelivery tracked)) {
       run.run();
-      return;
+      return true;
     }
     if (!tracked.enter(this::isRunning)) {
       throw new NotAcknowledged(null, null);
     }
     try {
-      tracked.recordStart();
+      if (!recordStart(tracked)) {
+        return false;
+      }
       run.run();
+      return true;
     } catch (StoreException | ResourceUnavailableException e) {
       if (!(e instanceof StoreException refusal) || refusal.category() == Category.RETRY) {
         tracked.forgetStart();
@@ -417,6 +415,18 @@ public abstract class WorkerPool<D> {
       throw e;
     } finally {
       tracked.leave();
+    }
+  }
+
+  private static boolean recordStart(TrackedDelivery delivery) {
+    try {
+      delivery.recordStart();
+      return true;
+    } catch (StoreException e) {
+      if (e.code() != Code.DELIVERY_LAPSED) {
+        throw e;
+      }
+      return false;
     }
   }
 

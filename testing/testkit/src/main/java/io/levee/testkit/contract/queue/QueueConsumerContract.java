@@ -194,6 +194,35 @@ public abstract class QueueConsumerContract extends WorkQueueContractCase {
   }
 
   @Test
+  void aMessageThatIsRemovedBeforeItsHandlerBeginsIsNoFailure() {
+    putAll(ORDERS, "removed", "next");
+    queue.retry(queue.receive(0).orElseThrow(), "so that its next start is stored", 0);
+    WorkQueue real = queue;
+    queue =
+        (WorkQueue)
+            Proxy.newProxyInstance(
+                WorkQueue.class.getClassLoader(),
+                new Class<?>[] {WorkQueue.class},
+                (self, method, arguments) -> {
+                  Object result = method.invoke(real, arguments);
+                  if (result instanceof Optional<?> received
+                      && received.orElse(null) instanceof QueueDelivery delivery
+                      && text(delivery).equals("removed")) {
+                    StoreTransaction removal = store.begin();
+                    removal.acknowledge(delivery.position());
+                    removal.commit();
+                  }
+                  return result;
+                });
+
+    start(1, QueueConsumerContract::bill).drain();
+
+    assertThat(failures).isEmpty();
+    assertThat(bodies(BILLS)).containsExactly("next");
+    assertThat(bodies(ORDERS)).isEmpty();
+  }
+
+  @Test
   void closeWaitsForARunningHandlerAndDoesNotInterruptIt() throws InterruptedException {
     CountDownLatch handling = new CountDownLatch(1);
     CountDownLatch proceed = new CountDownLatch(1);
