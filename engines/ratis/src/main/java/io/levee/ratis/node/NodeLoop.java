@@ -127,6 +127,7 @@ final class NodeLoop {
       recover();
     } else if (member.cannotApply()) {
       String damage = member.storeDamage().orElseThrow();
+      handOverIfLeading(damage);
       stopRatis();
       awaitRecovery(readFiles().withoutStore(damage));
     } else if (!member.raft().isAlive()) {
@@ -187,11 +188,15 @@ final class NodeLoop {
     Optional<Replacement> copy =
         recovery.fetchStore(cluster(), member.raft().members(), member.store().snapshot().index());
     if (copy.isPresent()) {
-      // A small copy can overtake the watchdog. A leader that just restarts wins the next election.
-      if (member.raft().role() == ReplicaRole.LEADER) {
-        Handover.run(node, member.raft(), false, damage);
-      }
+      handOverIfLeading(damage);
       install(copy.get(), true);
+    }
+  }
+
+  /** The watchdog may be late, and a leader that restarts after a small copy wins the election. */
+  private void handOverIfLeading(String damage) {
+    if (member.raft().role() == ReplicaRole.LEADER) {
+      Handover.run(node, member.raft(), false, damage);
     }
   }
 

@@ -276,6 +276,20 @@ class HealingTest {
     cluster.withReplicaOptions(HealingTest::options).restart(stuck);
   }
 
+  @Test
+  void aLeaderThatCannotApplyTheLogHandsOver() throws Exception {
+    String damaged = leader.id();
+    long term = cluster.node(damaged).status().term();
+    NodeInternals node = new NodeInternals(cluster.node(damaged));
+    node.stopWatchdog();
+
+    node.failToApply();
+
+    awaitLeaderOtherThan(damaged, term);
+    cluster.awaitHealthy();
+    assertThat(cluster.directory(damaged).resolve("damaged/store")).isNotEmptyDirectory();
+  }
+
   private static RaftNode awaitLeaderOtherThan(String stuck, long afterTerm) {
     return await()
         .atMost(TestReplicas.LIMIT)

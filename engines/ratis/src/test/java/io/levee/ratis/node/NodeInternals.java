@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
 import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
 import io.levee.leveldb.cluster.Replica;
 import io.levee.ratis.TestReplicas;
 import io.levee.ratis.control.ControlException;
@@ -34,6 +35,11 @@ final class NodeInternals {
     Field watchdog = Member.class.getDeclaredField("watchdog");
     watchdog.setAccessible(true);
     ((Watchdog) watchdog.get(member)).stop();
+  }
+
+  /** Has the effect of damage that the state machine meets. */
+  void failToApply() {
+    member.failed("cannot apply", new EngineException(EngineException.Code.CORRUPT, "as armed"));
   }
 
   private int format() {
