@@ -51,6 +51,9 @@ public final class InDoubtBranches {
   private final Map<BranchId, BranchInfo> inStore = new LinkedHashMap<>();
   private final Map<BranchId, Prepared> inDatabase = new LinkedHashMap<>();
 
+  /** Files that record what was decided for empty entries, in case this start is killed. */
+  private final List<Path> notes = new ArrayList<>();
+
   private InDoubtBranches(Path directory, DtxStore store, Statement sql) throws SQLException {
     this.directory = directory;
     this.store = store;
@@ -93,6 +96,10 @@ public final class InDoubtBranches {
   private void end() throws SQLException, IOException, InterruptedException {
     list(node());
     Set<BranchId> committing = decide();
+    for (Path note : notes) {
+      Files.write(note, new byte[0]);
+      DurableFiles.sync(note.getParent());
+    }
     for (BranchId id : inDatabase.keySet()) {
       endInDatabase(id, committing.contains(id));
     }
@@ -187,8 +194,14 @@ public final class InDoubtBranches {
   }
 
   private boolean commits(Path file, List<BranchId> open) throws SQLException, IOException {
-    if (Files.size(file) == 0 && open.size() != 1 && open.stream().allMatch(this::isPrepared)) {
-      return true; // killed while it logged the decision: both branches have voted to commit
+    // Killed while it logged the decision: both branches have voted to commit. One that is left
+    // alone proves nothing, because a full disk also leaves an empty entry, and rolls back.
+    Path note = directory.resolve(LOG_DIRECTORY).resolve("commit-" + file.getFileName());
+    if (Files.size(file) == 0
+        && (open.size() != 1 || Files.exists(note))
+        && open.stream().allMatch(this::isPrepared)) {
+      notes.add(note);
+      return true;
     }
     LogEntry entry;
     try {

@@ -49,8 +49,8 @@ record LogEntry(boolean commit, Map<BranchId, String> awaited) {
     ByteBuffer in = ByteBuffer.wrap(Files.readAllBytes(file));
     require(
         in.hasRemaining(),
-        "it is empty, and one branch has ended. An earlier upgrade of this directory or of a copy"
-            + " commits such a transaction");
+        "it is empty, and one branch has ended. If a copy of this directory was upgraded first, it"
+            + " has committed the transaction");
     try {
       in.getLong(); // the buffer's header
       require(text(in).equals("#ARJUNA#"), "it has no header");

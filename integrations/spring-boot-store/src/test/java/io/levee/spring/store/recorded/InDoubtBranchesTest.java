@@ -28,13 +28,19 @@ import javax.sql.DataSource;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 @Tag("slow")
 final class InDoubtBranchesTest extends InDoubtCase {
 
-  @Test
-  void aStartThatDiesAfterEachBranchReachesTheSameOutcome() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aStartThatDiesAfterEachBranchReachesTheSameOutcome(boolean emptyEntry) throws IOException {
+    if (emptyEntry) {
+      Files.write(Recording.logEntries(levee).get(0), new byte[0]);
+    }
     for (int branch = 0; branch < 4 + 5; branch++) {
       assertThatThrownBy(
               () ->
