@@ -104,7 +104,7 @@ final class LocalJobs implements JobStore, SmartLifecycle {
   public QueueConsumer consume(ListenerMethod listener) {
     MessageStore messages = store.get();
     WorkQueue queue = listener.workQueue(messages);
-    Handler handler = new Handler(listener, queue, keys);
+    Handler handler = new Handler(listener, queue, keys, new ThreadLocal<>());
     int workers = listener.concurrency();
     if (listener.transaction().isEmpty()) {
       return QueueConsumer.start(messages, queue, workers, listener.options(), handler);
@@ -141,11 +141,16 @@ final class LocalJobs implements JobStore, SmartLifecycle {
     }
   }
 
-  private record Handler(ListenerMethod listener, WorkQueue queue, LocalKeys keys)
+  /** {@code finished} is a worker's last job that has returned outside a transaction. */
+  private record Handler(
+      ListenerMethod listener, WorkQueue queue, LocalKeys keys, ThreadLocal<QueueDelivery> finished)
       implements QueueHandler {
 
     @Override
     public Settlement handle(QueueDelivery delivery, StoreTransaction unused) throws Exception {
+      if (delivery.equals(finished.get())) {
+        return Settlement.ACKNOWLEDGE; // the store has refused that, as on a full disk
+      }
       if (!keys.start(delivery)) {
         queue.release(delivery, DEFERRAL_MILLIS);
         return Settlement.RETRY; // has no effect on a released delivery
@@ -155,6 +160,9 @@ final class LocalJobs implements JobStore, SmartLifecycle {
       } catch (StoreException e) {
         // Without a transaction the work is not undone, so a repetition must count as an attempt.
         throw listener.transaction().isPresent() ? e : new HandlerException(e.getMessage(), e);
+      }
+      if (listener.transaction().isEmpty()) {
+        finished.set(delivery);
       }
       return Settlement.ACKNOWLEDGE;
     }

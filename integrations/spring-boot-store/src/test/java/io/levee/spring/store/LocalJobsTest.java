@@ -12,12 +12,17 @@ import static org.springframework.transaction.TransactionDefinition.PROPAGATION_
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRES_NEW;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_SUPPORTS;
 
+import io.levee.engine.Engine;
+import io.levee.engine.ForwardingEngine;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
 import io.levee.spring.store.JobOptions.Priority;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
 import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
+import io.levee.testkit.MemoryEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -139,7 +144,11 @@ final class LocalJobsTest {
   }
 
   private void start(String diskReserve) {
-    context = new AnnotationConfigApplicationContext();
+    start(diskReserve, new AnnotationConfigApplicationContext());
+  }
+
+  private void start(String diskReserve, AnnotationConfigApplicationContext prepared) {
+    context = prepared;
     context.setClassLoader(
         new FilteredClassLoader(
             "org.springframework.jdbc", "org.springframework.boot.transaction"));
@@ -446,6 +455,31 @@ final class LocalJobsTest {
 
     assertThat(takeDeadLetter(store)).contains("DISK_RESERVE");
     assertThat(stored("out")).containsExactly("in a transaction: false");
+  }
+
+  @Test
+  void aListenerOutsideATransactionIsNotCalledAgainWhileTheDiskIsFull() {
+    close();
+    AtomicInteger refusals = new AtomicInteger();
+    Engine engine =
+        new ForwardingEngine(MemoryEngine.open()) {
+          @Override
+          public long usableDiskBytes() {
+            return refusals.getAndUpdate(left -> Math.max(0, left - 1)) > 0 ? 0 : 1L << 40;
+          }
+        };
+    AnnotationConfigApplicationContext prepared = new AnnotationConfigApplicationContext();
+    prepared.registerBean(
+        MessageStore.class, () -> LevelDbMessageStore.open(engine, StoreOptions.DEFAULT));
+    start("512mb", prepared);
+    queues.enqueue("mails", "earlier");
+    queues.enqueue("mails", "mail");
+    queues.enqueue("mails", "later");
+
+    listen((payload, job) -> refusals.set(ran.size() == 2 ? 3 : 0));
+
+    soon().until(() -> count(store, "mails") == 0);
+    assertThat(ran).containsExactly("earlier", "mail", "later");
   }
 
   @Test
