@@ -68,6 +68,7 @@ final class Adoption {
    * @param sequence its sequence, or the highest possible one while it is delayed
    * @param source what tells it from other messages of equal content
    * @param knownId its job id, if it was exported or purged with one
+   * @param jobKey its key, if it was enqueued with one and without a database
    * @param row returns its row for an id
    */
   private record Stray(
@@ -76,6 +77,7 @@ final class Adoption {
       long sequence,
       String source,
       Optional<String> knownId,
+      Optional<String> jobKey,
       long bytes,
       Function<String, JobRow> row,
       Consumer<StoreTransaction> removal) {}
@@ -365,6 +367,7 @@ final class Adoption {
         table.existing(strays.values().stream().flatMap(it -> it.knownId().stream()).toList());
     List<Object[]> issued = new ArrayList<>();
     List<JobRow> rows = new ArrayList<>();
+    Map<JobRow, Optional<String>> keyed = new LinkedHashMap<>();
     strays.forEach(
         (key, stray) -> {
           if (!jobs.containsKey(key)) {
@@ -372,7 +375,9 @@ final class Adoption {
                 stray
                     .knownId()
                     .filter(id -> existing.contains(id) && audit.relocate(id, stray.place()));
-            if (kept.isEmpty()) {
+            if (stray.jobKey().isPresent()) {
+              keyed.put(fresh.get(key), stray.jobKey());
+            } else if (kept.isEmpty()) {
               rows.add(fresh.get(key));
             }
             jobs.put(key, kept.orElse(fresh.get(key).id()));
@@ -381,6 +386,12 @@ final class Adoption {
         });
     String insert = "insert into " + receipts + " (id, job, adopted_at) values (?, ?, ?)";
     database.jdbc().batchUpdate(insert, issued);
+    keyed.forEach(
+        (row, jobKey) -> {
+          if (!table.insert(row, membership.owner(), jobKey)) {
+            rows.add(row); // it was accepted, so it runs although another job has its key
+          }
+        });
     table.insertAll(rows, membership.owner());
     return jobs;
   }
@@ -438,6 +449,7 @@ final class Adoption {
         message.position().sequence(),
         message.position() + " " + message.storedAtMillis(),
         JobIds.of(message),
+        LocalKeys.keyOf(message.identity()).filter(key -> place.kind() == Destination.Kind.QUEUE),
         message.countedBytes(),
         row,
         transaction -> transaction.consume(message.position()));
@@ -450,6 +462,7 @@ final class Adoption {
         Long.MAX_VALUE,
         source(job),
         JobIds.of(job.identity()),
+        LocalKeys.keyOf(job.identity()),
         job.header().size() + job.bodySize(),
         id ->
             new JobRow(

@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Turns payloads into jobs. */
+/**
+ * Turns payloads into jobs. It passes on only the hash of a key, which is all that a store without
+ * a database keeps, so that {@link Adoption} can give the job a row with the same key.
+ */
 final class DefaultQueueTemplate implements QueueTemplate {
 
   private final Supplier<JobStore> jobs;
@@ -51,15 +54,17 @@ final class DefaultQueueTemplate implements QueueTemplate {
   public boolean enqueue(String queue, Object payload, JobOptions options) {
     String name = Destination.queue(queue).name();
     Bytes body = body(name, payload);
+    JobOptions hashed = options.key().map(JobIds::hash).map(options::withKey).orElse(options);
     return observations.enqueue(
         name,
         options.headers(),
-        headers -> jobs.get().enqueue(new Job(name, JobHeaders.encode(headers), body, options)));
+        headers -> jobs.get().enqueue(new Job(name, JobHeaders.encode(headers), body, hashed)));
   }
 
   @Override
   public boolean cancel(String queue, String key) {
-    return jobs.get().cancel(Destination.queue(queue).name(), Objects.requireNonNull(key, "key"));
+    String hash = JobIds.hash(Objects.requireNonNull(key, "key"));
+    return jobs.get().cancel(Destination.queue(queue).name(), hash);
   }
 
   private Bytes body(String queue, Object payload) {

@@ -34,7 +34,7 @@ final class LocalKeys {
 
   private record Key(Destination queue, Bytes producer) {
     Key(Destination queue, String key) {
-      this(queue, Bytes.utf8(PREFIX + JobIds.hash(key)));
+      this(queue, Bytes.utf8(PREFIX + key));
     }
 
     List<Slot> slots() {
@@ -78,6 +78,14 @@ final class LocalKeys {
 
   LocalKeys(Supplier<MessageStore> store) {
     this.store = store;
+  }
+
+  /** Returns the key of the job with this identity, if it has one. */
+  static Optional<String> keyOf(Optional<MessageIdentity> identity) {
+    return identity
+        .map(it -> it.producer().toUtf8())
+        .filter(producer -> producer.startsWith(PREFIX))
+        .map(producer -> producer.substring(PREFIX.length()));
   }
 
   /** Passes the new job's identity to {@code enqueue}, unless a job with the key is waiting. */
@@ -146,10 +154,10 @@ final class LocalKeys {
    */
   boolean start(QueueDelivery delivery) {
     StoredMessage message = delivery.message();
-    MessageIdentity identity = message.identity().orElse(null);
-    if (identity == null || !identity.producer().toUtf8().startsWith(PREFIX)) {
+    if (keyOf(message.identity()).isEmpty()) {
       return true;
     }
+    MessageIdentity identity = message.identity().orElseThrow();
     Key key = new Key(delivery.queue(), identity.producer());
     lastRuns.remove(Thread.currentThread());
     return withoutStarts(

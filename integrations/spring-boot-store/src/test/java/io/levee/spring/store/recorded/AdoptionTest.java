@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.spring.store.JobContext;
+import io.levee.spring.store.JobOptions;
 import io.levee.spring.store.LeveeStoreAutoConfiguration;
 import io.levee.spring.store.QueueListener;
 import io.levee.spring.store.QueueTemplate;
@@ -48,6 +49,7 @@ import org.springframework.boot.jdbc.autoconfigure.JdbcTemplateAutoConfiguration
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.boot.transaction.autoconfigure.TransactionManagerCustomizationAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -148,6 +150,36 @@ final class AdoptionTest {
           tx -> tx.retryNow(store.delays().retries(JOBS, 1).items().get(0).message().position()));
       awaitRows(2);
       assertThat(done()).endsWith("retrying/2");
+    }
+  }
+
+  @Test
+  void aJobFromTheTimeWithoutADatabaseKeepsItsKey() {
+    JobOptions waiting = JobOptions.DEFAULT.withKey("waiting");
+    JobOptions delayed = JobOptions.DEFAULT.withKey("delayed").withDelay(Duration.ofDays(1));
+    for (String name : List.of("first", "second")) {
+      try (var local = new AnnotationConfigApplicationContext()) {
+        TestPropertyValues.of("levee.directory=" + directory.resolve(name), "levee.disk-reserve=0")
+            .applyTo(local);
+        local.register(LeveeStoreAutoConfiguration.class);
+        local.refresh();
+        local.getBean(QueueTemplate.class).enqueue("jobs", name, waiting);
+        if (name.equals("first")) {
+          local.getBean(QueueTemplate.class).enqueue("jobs", "cancelled", delayed);
+        }
+      }
+    }
+
+    try (var first = start("first", PAUSED);
+        var second = start("second", PAUSED)) {
+      QueueTemplate queues = second.getBean(QueueTemplate.class);
+      assertThat(queues.enqueue("jobs", "duplicate", waiting)).isFalse();
+      assertThat(queues.cancel("jobs", "delayed")).isTrue();
+      first.getBean("leveeListeners", Lifecycle.class).start();
+      second.getBean("leveeListeners", Lifecycle.class).start();
+
+      awaitRows(0);
+      assertThat(done()).containsExactlyInAnyOrder("first/1", "second/1");
     }
   }
 
