@@ -8,9 +8,15 @@ import io.levee.store.Message;
 import io.levee.store.PageRequest;
 import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.springframework.context.Lifecycle;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /** Work goes on when connections are scarce. */
 final class StallTest extends RowsCase {
@@ -64,6 +70,46 @@ final class StallTest extends RowsCase {
     assertThat(first).isCompletedExceptionally();
     a.queues.enqueue("work", "next");
     awaitOnly("next");
+  }
+
+  /** As after a checkpoint, or when a cached test context is used again. */
+  @Test
+  void aStartThatOvertakesAStopWhichWaitsForTheDatabaseKeepsTheHeartbeat() {
+    Line line = line(10);
+    line.cut();
+    AtomicReference<Lifecycle> context = new AtomicReference<>();
+    Gate hanging = gate();
+    AtomicBoolean hangs = new AtomicBoolean();
+    Instance a =
+        instance("a")
+            .line(line)
+            .beans(context::set)
+            .dataSource(
+                source ->
+                    new DelegatingDataSource(source) {
+                      @Override
+                      public Connection getConnection() throws SQLException {
+                        if (hangs.get()) {
+                          hanging.pass();
+                        }
+                        return super.getConnection();
+                      }
+                    })
+            .start();
+    hangs.set(true);
+    hanging.awaitArrivals(1);
+    context.get().stop();
+    Thread starting = new Thread(context.get()::start);
+    starting.start();
+    soon().until(() -> starting.getState() == Thread.State.BLOCKED);
+
+    line.resume();
+    hanging.open();
+
+    soon().until(() -> !starting.isAlive());
+    a.awaitHeartbeats(3);
+    a.enqueue("job");
+    awaitOnly("job");
   }
 
   /** The adoption of an imported job waits for its row, which another instance has locked. */
