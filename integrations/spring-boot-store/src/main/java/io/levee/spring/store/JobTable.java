@@ -185,9 +185,9 @@ final class JobTable {
   }
 
   /** Returns false if the row is gone or has another owner. */
-  boolean recordFailure(String id, String owner, int attempts) {
-    String sql = "update " + table + " set attempts = ? where id = ? and owner = ?";
-    return jdbc.update(sql, attempts, id, owner) > 0;
+  boolean recordFailure(String id, String owner, int attempts, long retryMillis) {
+    String sql = "update " + table + " set attempts = ?, due = ? where id = ? and owner = ?";
+    return jdbc.update(sql, attempts, retryMillis, id, owner) > 0;
   }
 
   /** Makes a row a dead letter, which frees its key. */

@@ -9,6 +9,8 @@ import io.levee.store.QueueDelivery;
 import io.levee.store.QueueHandler;
 import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
+import io.levee.store.WorkQueue;
+import io.levee.store.WorkQueueOptions;
 import io.levee.store.topic.Settlement;
 import io.levee.store.worker.ConsumerLog;
 import io.levee.store.worker.ResourceUnavailableException;
@@ -54,6 +56,7 @@ final class RowListener implements QueueHandler, Transactor {
   private final PlatformTransactionManager manager;
   private final Semaphore connections;
   private final boolean deletesInside;
+  private WorkQueueOptions retries; // set before the workers start
   private volatile QueueConsumer consumer;
 
   RowListener(
@@ -69,9 +72,9 @@ final class RowListener implements QueueHandler, Transactor {
   }
 
   QueueConsumer start(MessageStore store, int workers) {
-    consumer =
-        QueueConsumer.start(
-            store, listener.workQueue(store), workers, listener.options(), this, this);
+    WorkQueue queue = listener.workQueue(store);
+    retries = queue.options();
+    consumer = QueueConsumer.start(store, queue, workers, listener.options(), this, this);
     return consumer;
   }
 
@@ -356,7 +359,11 @@ final class RowListener implements QueueHandler, Transactor {
   }
 
   private boolean record(Rows open, Run run, QueueDelivery delivery, boolean dead, String reason) {
-    boolean own = open.table().recordFailure(run.id, open.owner(), delivery.attempt());
+    long backoff = Math.min(retries.backoffMillis(delivery.attempt()), JobTable.NEVER / 2);
+    boolean own =
+        open.table()
+            .recordFailure(
+                run.id, open.owner(), delivery.attempt(), System.currentTimeMillis() + backoff);
     if (own && dead) {
       open.table()
           .bury(

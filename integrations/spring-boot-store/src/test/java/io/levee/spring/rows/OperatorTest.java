@@ -206,6 +206,8 @@ final class OperatorTest extends RowsCase {
 
     if (mode == Mode.ONLINE_THEN_REPLACED) { // a row keeps its due time
       service.awaitDelayed(1);
+      awaitRetry(service, "work");
+      change(service.store, it -> it.retryNow(find(service.store, WORK, "retry")));
       service.runDelayed();
     }
     awaitOnly("waiting", "retry", "delayed", "dead", "bystander");

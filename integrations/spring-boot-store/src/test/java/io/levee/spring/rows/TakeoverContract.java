@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.spring.store.JobOptions;
 import io.levee.store.DeadLetter;
+import io.levee.store.StoreTransaction;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -122,14 +123,24 @@ abstract class TakeoverContract extends RowsCase {
   }
 
   @Test
-  void attemptsSurviveATakeover() {
+  void attemptsAndTheirBackoffSurviveATakeover() {
     fail("job", new IllegalStateException("no stock"));
     Instance a = start("a", NO_RETRY_YET);
     a.enqueue("job");
     awaitRetry(a, "work");
     a.die();
 
-    start("b").awaitDeadLetter();
+    Instance b = start("b");
+    soon()
+        .until(
+            () ->
+                calls.size() > 1
+                    || (b.store.find(WORK).isPresent() && b.store.delays().retryCount(WORK) == 1));
+    assertThat(attempts("job")).containsExactly(1);
+    StoreTransaction transaction = b.store.begin();
+    transaction.retryNow(b.store.delays().retries(WORK, 1).items().get(0).message().position());
+    transaction.commit();
+    b.awaitDeadLetter();
 
     assertThat(attempts("job")).containsExactly(1, 2, 3);
     assertThat(calls).extracting(Call::instance).containsExactly("a", "b", "b");
