@@ -2,13 +2,14 @@ package io.levee.spring.rows;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.levee.store.worker.ConsumerLog;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -22,8 +23,7 @@ final class RoutingTest extends RoutingContract {
   }
 
   @Test
-  @ExtendWith(OutputCaptureExtension.class)
-  void aListenerThatKeepsItsTenantIsReported(CapturedOutput log) {
+  void aListenerThatKeepsItsTenantIsReported() {
     DataSource acme = secondDatabase(true);
     Instance a =
         instance("a")
@@ -32,10 +32,18 @@ final class RoutingTest extends RoutingContract {
             .start();
     on("careless", call -> tenant.set("acme"));
 
-    a.queues.enqueue("other", "careless");
-    a.queues.enqueue("other", "next");
+    // Not the console, where this logger is silent once a SpringApplication has ended.
+    Logger logger = Logger.getLogger(ConsumerLog.NAME);
+    List<String> log = new CopyOnWriteArrayList<>();
+    logger.setFilter(entry -> log.add(entry.getMessage()));
+    try {
+      a.queues.enqueue("other", "careless");
+      a.queues.enqueue("other", "next");
 
-    soon().until(() -> log.getAll().contains("another database"));
+      soon().until(() -> log.stream().anyMatch(line -> line.contains("another database")));
+    } finally {
+      logger.setFilter(null);
+    }
     a.listeners().stop();
     a.listeners().start();
     awaitOnly("careless", "next");
