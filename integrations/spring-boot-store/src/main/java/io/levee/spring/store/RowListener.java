@@ -13,6 +13,7 @@ import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
 import io.levee.store.topic.Settlement;
 import io.levee.store.worker.ConsumerLog;
+import io.levee.store.worker.HandlerException;
 import io.levee.store.worker.ResourceUnavailableException;
 import io.levee.store.worker.Transactor;
 import java.time.Duration;
@@ -186,10 +187,16 @@ final class RowListener implements QueueHandler, Transactor {
     open.copies().unmark(acknowledgement, run.id, delivery.queue());
     run.called = true;
     run.calledNanos = System.nanoTime();
-    if (deletesInside || listener.transaction().isEmpty()) {
+    if (deletesInside) {
       listener.invoke(delivery);
-    } else {
+    } else if (listener.transaction().isPresent()) {
       inTransaction(() -> listener.invoke(delivery));
+    } else {
+      try {
+        listener.invoke(delivery);
+      } catch (StoreException e) { // the worker would repeat the call without counting it
+        throw new HandlerException(e.getMessage(), e);
+      }
     }
     finish.run();
     return Settlement.ACKNOWLEDGE;
@@ -316,9 +323,7 @@ final class RowListener implements QueueHandler, Transactor {
   public Settlement failed(QueueDelivery delivery, Throwable cause) {
     Run run = RUNS.get();
     if (run == null || !run.called || !delivery.equals(run.delivery)) {
-      boolean dropped = // cancelled, or stale, before it began
-          cause instanceof StoreException e && e.code() == StoreException.Code.DELIVERY_LAPSED;
-      return dropped ? Settlement.RETRY : listener.failed(delivery, cause);
+      return listener.failed(delivery, cause);
     }
     Settlement settlement = listener.failed(delivery, cause);
     Rows open = rows.get();

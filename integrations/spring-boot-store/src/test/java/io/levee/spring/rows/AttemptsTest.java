@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.spring.store.JobContext;
 import io.levee.spring.store.QueueListener;
+import io.levee.store.StoreException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,20 @@ final class AttemptsTest extends RowsCase {
 
     soon().until(() -> a.waiting("work") == 0);
     assertThat(calls("mail")).hasSize(1);
+    a.retry(a.awaitDeadLetter());
+    awaitOnly("mail", "mail");
+  }
+
+  @Test
+  void aRefusalOfTheStoreInAJobOutsideATransactionCostsAnAttempt() {
+    Instance a = instance("a").listeners(Once.class).start();
+    fail("mail", new StoreException(StoreException.Code.DISK_RESERVE, "The disk is full"));
+
+    a.enqueue("mail");
+
+    soon().until(() -> calls.size() > 1 || !a.deadLetters().isEmpty());
+    assertThat(calls).hasSize(1);
+    heal("mail");
     a.retry(a.awaitDeadLetter());
     awaitOnly("mail", "mail");
   }
