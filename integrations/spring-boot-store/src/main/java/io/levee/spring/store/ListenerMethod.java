@@ -5,10 +5,12 @@ import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.QueueDelivery;
 import io.levee.store.QueueHandler;
+import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
 import io.levee.store.topic.Settlement;
+import io.levee.store.worker.HandlerException;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -268,6 +270,10 @@ final class ListenerMethod implements QueueHandler {
                 ? method.invoke(bean, payload)
                 : method.invoke(bean, payload, job);
           } catch (InvocationTargetException e) {
+            if (transaction.isEmpty() && e.getCause() instanceof StoreException refusal) {
+              // The work is not undone, so a repetition must count as an attempt.
+              throw new HandlerException(refusal.getMessage(), refusal);
+            }
             ReflectionUtils.rethrowException(e.getCause());
             throw e;
           }

@@ -13,7 +13,6 @@ import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
 import io.levee.store.topic.Settlement;
 import io.levee.store.worker.ConsumerLog;
-import io.levee.store.worker.HandlerException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.springframework.context.SmartLifecycle;
@@ -155,12 +154,7 @@ final class LocalJobs implements JobStore, SmartLifecycle {
         queue.release(delivery, DEFERRAL_MILLIS);
         return Settlement.RETRY; // has no effect on a released delivery
       }
-      try {
-        listener.invoke(delivery);
-      } catch (StoreException e) {
-        // Without a transaction the work is not undone, so a repetition must count as an attempt.
-        throw listener.transaction().isPresent() ? e : new HandlerException(e.getMessage(), e);
-      }
+      listener.invoke(delivery);
       if (listener.transaction().isEmpty()) {
         finished.set(delivery);
       }

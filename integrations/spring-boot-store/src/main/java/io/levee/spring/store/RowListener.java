@@ -13,7 +13,6 @@ import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
 import io.levee.store.topic.Settlement;
 import io.levee.store.worker.ConsumerLog;
-import io.levee.store.worker.HandlerException;
 import io.levee.store.worker.ResourceUnavailableException;
 import io.levee.store.worker.Transactor;
 import java.time.Duration;
@@ -187,16 +186,10 @@ final class RowListener implements QueueHandler, Transactor {
     open.copies().unmark(acknowledgement, run.id, delivery.queue());
     run.called = true;
     run.calledNanos = System.nanoTime();
-    if (deletesInside) {
+    if (deletesInside || listener.transaction().isEmpty()) {
       listener.invoke(delivery);
-    } else if (listener.transaction().isPresent()) {
-      inTransaction(() -> listener.invoke(delivery));
     } else {
-      try {
-        listener.invoke(delivery);
-      } catch (StoreException e) { // the worker would repeat the call without counting it
-        throw new HandlerException(e.getMessage(), e);
-      }
+      inTransaction(() -> listener.invoke(delivery));
     }
     finish.run();
     return Settlement.ACKNOWLEDGE;
