@@ -96,8 +96,11 @@ enum Dialect {
       statements.add(
           "create unique index if not exists levee_jobs_key on %s.levee_jobs (job_key, application)%s"
               .formatted(schema, this == POSTGRESQL ? " where job_key is not null" : ""));
+      // The predicate is always true. It keeps PostgreSQL from scanning this index for an id, which
+      // it prefers to the primary key if the table was empty when it was analyzed.
       statements.add(
-          "create index if not exists levee_jobs_due on %s.levee_jobs %s".formatted(schema, due));
+          "create index if not exists levee_jobs_due on %s.levee_jobs %s%s"
+              .formatted(schema, due, this == POSTGRESQL ? " where application is not null" : ""));
     }
     statements.add(
         """

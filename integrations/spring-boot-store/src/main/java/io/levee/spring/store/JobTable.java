@@ -350,6 +350,19 @@ final class JobTable {
     }
   }
 
+  /**
+   * Analyzes the table in PostgreSQL once it has outgrown its statistics. Connections keep the
+   * table scans that they planned while it was almost empty, and the autovacuum comes a minute
+   * later.
+   */
+  void replanIfGrown() {
+    String grown =
+        "select pg_relation_size(oid) / 8192 > 4 * relpages + 8 from pg_class where oid = ?::regclass";
+    if (dialect == Dialect.POSTGRESQL && jdbc.queryForObject(grown, Boolean.class, table)) {
+      jdbc.execute("analyze (skip_locked) " + table + " (id, application, queue, owner, due)");
+    }
+  }
+
   /** Returns the other applications that have rows. */
   List<String> otherApplications() {
     String sql =

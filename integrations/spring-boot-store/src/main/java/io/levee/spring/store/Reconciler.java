@@ -184,6 +184,7 @@ final class Reconciler {
   }
 
   private void plan() {
+    database.run(table::replanIfGrown);
     tasks.keySet().removeIf(task -> task.kind == Kind.TAKE_OVER); // the owner may be back
     Set<Destination> destinations = new HashSet<>(copies.destinations());
     announced.forEach(queue -> destinations.add(Destination.queue(queue)));
