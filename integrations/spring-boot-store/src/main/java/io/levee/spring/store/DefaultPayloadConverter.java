@@ -5,6 +5,7 @@ import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.springframework.core.ResolvableType;
@@ -36,10 +37,11 @@ final class DefaultPayloadConverter implements PayloadConverter {
   @Override
   public byte[] write(Object payload, Type declared) throws IOException {
     if (payload instanceof byte[] bytes) {
-      return bytes;
+      return declared.equals(byte[].class) ? bytes : readable(bytes, declared);
     }
     if (payload instanceof String text) {
-      return text.getBytes(StandardCharsets.UTF_8);
+      byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+      return declared.equals(String.class) ? bytes : readable(bytes, declared);
     }
     Mapper mapper = mapper(payload.getClass());
     UnfitPayloadException refusal;
@@ -59,6 +61,19 @@ final class DefaultPayloadConverter implements PayloadConverter {
       }
     }
     throw refusal;
+  }
+
+  /** Text and bytes are the body as they are, so they may hold the JSON of any type. */
+  private byte[] readable(byte[] body, Type declared) throws IOException {
+    try {
+      Objects.requireNonNull(readerFor(declared).read(body), "It would arrive as null.");
+      return body;
+    } catch (IOException | RuntimeException e) {
+      throw new UnfitPayloadException(
+          "Its listener cannot read it as %s. Send that type, or its JSON in UTF-8. The reason: %s"
+              .formatted(ResolvableType.forType(declared), e.getMessage()),
+          e);
+    }
   }
 
   private byte[] checked(byte[] body, Object payload, Type declared) throws IOException {

@@ -84,11 +84,13 @@ final class PayloadClasses {
   private record Place(String path, Supplier<ResolvableType> type, boolean inMap) {}
 
   private final Json json;
+  private final UnrelatedClasses unrelated;
   private final Map<Class<?>, List<Member>> properties = new ConcurrentHashMap<>();
   private final Map<Class<?>, List<Part>> parts = new ConcurrentHashMap<>(CONTAINERS);
 
   PayloadClasses(Json json) {
     this.json = json;
+    this.unrelated = new UnrelatedClasses(json);
   }
 
   /** Returns how {@code sent} has changed by being read as {@code declared}, with the remedy. */
@@ -129,6 +131,15 @@ final class PayloadClasses {
                           .map(Class::getTypeName)
                           .collect(Collectors.joining(" or ")),
                       place.type().get().toClass().getTypeName()));
+        }
+        if (unrelated.losesAll(kind.getValue(), arrived)) {
+          return Optional.of(
+              ("Nothing of the %s at '%s' would arrive, because the listener's %s has none of its"
+                      + " properties. Check the queue's name, or send the listener's type.")
+                  .formatted(
+                      kind.getKey().getTypeName(),
+                      place.path(),
+                      arrived.get(0).getClass().getTypeName()));
         }
         continue;
       }
@@ -184,6 +195,14 @@ final class PayloadClasses {
   }
 
   private boolean hasOnlyHiddenFields(Class<?> kind) {
+    return isBean(kind) && !fieldsOf(kind).isEmpty() && propertiesOf(kind).isEmpty();
+  }
+
+  static boolean isBean(Class<?> kind) {
+    return !isJdk(kind) && !Iterable.class.isAssignableFrom(kind); // a JsonNode
+  }
+
+  static List<Field> fieldsOf(Class<?> kind) {
     List<Field> fields = new ArrayList<>();
     ReflectionUtils.doWithFields(
         kind,
@@ -191,10 +210,7 @@ final class PayloadClasses {
         field ->
             !field.isSynthetic()
                 && (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0);
-    return !isJdk(kind)
-        && !Iterable.class.isAssignableFrom(kind) // a JsonNode
-        && !fields.isEmpty()
-        && propertiesOf(kind).isEmpty();
+    return fields;
   }
 
   /** Returns the type that a listener must be expected to declare for {@code payload}. */

@@ -3,7 +3,6 @@ package io.levee.spring.store;
 import static io.levee.spring.store.Queues.count;
 import static io.levee.spring.store.Queues.soon;
 import static io.levee.spring.store.Queues.takeDeadLetter;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -128,7 +127,7 @@ final class LeveeStoreAutoConfigurationTest {
             context -> {
               MessageStore store = context.getBean(MessageStore.class);
               QueueTemplate queues = context.getBean(QueueTemplate.class);
-              queues.enqueue("numbers", "seven".getBytes(UTF_8));
+              Queues.enqueueUnchecked(store, "numbers", "seven");
               assertThat(takeDeadLetter(store))
                   .containsIgnoringCase("Cannot read the payload as java.lang.long")
                   .contains("seven");

@@ -167,7 +167,7 @@ final class ListenerFeaturesTest {
               assertThat(takeDeadLetter(store(context))).contains("subclass");
               awaitSeen("subclass", "subclass");
 
-              queues(context).enqueue("numbers", "seven");
+              Queues.enqueueUnchecked(store(context), "numbers", "seven");
               soon().until(() -> count(store(context), "numbers") == 0);
               assertThat(store(context).deadLetters().list("failed", 0, 9).items())
                   .singleElement()

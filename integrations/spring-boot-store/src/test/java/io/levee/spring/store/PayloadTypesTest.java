@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonBackReference;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonManagedReference;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
@@ -22,6 +24,7 @@ import java.math.BigDecimal;
 import java.sql.Timestamp;
 import java.util.Arrays;
 import java.util.Date;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -268,6 +271,60 @@ final class PayloadTypesTest {
     assertThat(received(json, Line.class)).isEqualTo(new Line(1, 2));
     assertThat(received(json.getBytes(UTF_8), Line.class)).isEqualTo(new Line(1, 2));
     assertThat(received("5", Long.class)).isEqualTo(5L);
+  }
+
+  @Test
+  void textAndBytesThatTheListenerCannotReadAreRefused() {
+    refusedByListener("hello", Line.class, "cannot read it as " + Line.class.getName());
+    refusedByListener("hello".getBytes(UTF_8), Long.class, "cannot read it as java.lang.Long");
+    refusedByListener("null", Line.class, "would arrive as null");
+    refusedByListener(new byte[] {-1}, String.class, "cannot read it as java.lang.String");
+  }
+
+  static final class Owner {
+    public UUID key = UUID.randomUUID();
+    public String name;
+    public List<String> pets = List.of();
+  }
+
+  @Test
+  void aPayloadOfWhichNothingArrivesIsRefused() {
+    record Ping() {}
+    Line line = new Line(1, 2);
+
+    refusedByListener(line, Owner.class, "Nothing of the " + Line.class.getName());
+    refusedByListener(line, Outbox.class, "has none of its properties");
+    refusedByListener(new Ping(), Owner.class, "has none of its properties");
+    refusedByListener(Map.of("product", 1), Owner.class, "has none of its properties");
+    refusedByListener(
+        List.of(line),
+        new ParameterizedTypeReference<List<Owner>>() {}.getType(),
+        "at 'payload[]' would arrive, because");
+  }
+
+  static final class Extras {
+    private final Map<String, Object> all = new HashMap<>();
+
+    @JsonAnySetter
+    void put(String name, Object value) {
+      all.put(name, value);
+    }
+  }
+
+  @Test
+  void aPayloadOfWhichAnythingArrivesIsAccepted() throws IOException {
+    record Named(String name, int age) {}
+    record Aliased(@JsonAlias("quantity") int count) {}
+    record Renamed(@JsonProperty("quantity") int count) {}
+    Line zero = new Line(1, 0);
+
+    assertThat(received(new Named("Ann", 3), Owner.class))
+        .hasFieldOrPropertyWithValue("name", "Ann");
+    assertThat(received(new Named(null, 3), Owner.class)).isInstanceOf(Owner.class);
+    assertThat(received(Map.of(), Owner.class)).isInstanceOf(Owner.class);
+    assertThat(received(zero, Aliased.class)).isEqualTo(new Aliased(0));
+    assertThat(received(zero, Renamed.class)).isEqualTo(new Renamed(0));
+    assertThat(((Extras) received(zero, Extras.class)).all).containsEntry("product", 1);
   }
 
   static final class Order {
