@@ -31,6 +31,7 @@ import io.levee.leveldb.key.EditMark;
 import io.levee.leveldb.read.DelayedJobs;
 import io.levee.store.Destination.Kind;
 import io.levee.store.DestinationInfo;
+import io.levee.store.JobMarks;
 import io.levee.store.MessageStore;
 import io.levee.store.PlainText;
 import io.levee.store.ProgressListener;
@@ -70,6 +71,12 @@ abstract class EditCommand implements Callable<Integer> {
   static final String DISPATCHED_HELP =
       "With --online, also take messages that consumers have, by disconnecting their clients.";
 
+  private static final String STOPPED_SERVICE =
+      "These jobs are rows of a database, and their service is stopped. The edit takes effect only"
+          + " when the service starts on this directory, and other instances may have taken the"
+          + " jobs over. To reach those, run the command with --online on the directory of a"
+          + " running instance.";
+
   @Parameters(
       paramLabel = "DIR",
       converter = StoreConverter.class,
@@ -98,6 +105,7 @@ abstract class EditCommand implements Callable<Integer> {
   private Optional<Subject> shortcut = Optional.empty();
   private long plannedCommit;
   private EditReport plan;
+  private boolean awaitsService;
   private Optional<Undo> undo = Optional.empty();
 
   EditCommand(Verb verb) {
@@ -158,6 +166,10 @@ abstract class EditCommand implements Callable<Integer> {
       }
       shortcut = planShortcut(source, inspection);
       plan = run(store, selection, Optional.empty());
+      awaitsService = !running && plan.changed() > 0 && hasJobRows(store);
+      if (awaitsService && output.isJson()) {
+        output.warn(STOPPED_SERVICE);
+      }
       isFinal = verb.equals(Verb.DELETE) && store.archiveStatus().isEmpty();
       if (labels && verb.equals(Verb.DELETE) && store.archiveStatus().isPresent()) {
         undo =
@@ -183,6 +195,11 @@ abstract class EditCommand implements Callable<Integer> {
       return Exit.FAILED;
     }
     return write(place, selection, running);
+  }
+
+  private static boolean hasJobRows(MessageStore store) {
+    return store.collections().list().stream()
+        .anyMatch(marks -> marks.name().startsWith(JobMarks.PREFIX) && marks.count() > 0);
   }
 
   /** The name under which an archive has the messages of that {@code part} of a source. */
@@ -415,6 +432,9 @@ abstract class EditCommand implements Callable<Integer> {
 
   private void print(EditReport report, boolean isFinal, PrintWriter out) {
     report.print(verb, out);
+    if (awaitsService && !output.isJson()) {
+      out.println(STOPPED_SERVICE);
+    }
     if (isFinal) {
       out.println("The store has no archive, so the deletion is final.");
     }

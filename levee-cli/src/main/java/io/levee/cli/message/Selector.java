@@ -1,6 +1,7 @@
 package io.levee.cli.message;
 
 import io.levee.store.Bytes;
+import io.levee.store.Destination;
 import io.levee.store.PlainText;
 import jakarta.jms.InvalidSelectorException;
 import jakarta.jms.JMSException;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.apache.activemq.command.ActiveMQMessage;
+import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.filter.BooleanExpression;
 import org.apache.activemq.filter.NonCachedMessageEvaluationContext;
@@ -84,7 +86,25 @@ public final class Selector {
       message.setProperty(field.getKey(), property(field.getValue()));
     }
     message.setProperty("id", found.id().orElse(null));
+    if (found.fields().get(FoundMessage.ORIGIN) instanceof Destination origin) {
+      message.setOriginalDestination(new Address(origin.toString()));
+    }
     return matches(message);
+  }
+
+  /** The value of {@code JMSDestination}. ActiveMQ would parse a name with a comma or a '?'. */
+  private static final class Address extends ActiveMQQueue {
+    private static final long serialVersionUID = 1;
+    private final String text;
+
+    Address(String text) {
+      this.text = text;
+    }
+
+    @Override
+    public String toString() {
+      return text;
+    }
   }
 
   private static Object property(Object field) {

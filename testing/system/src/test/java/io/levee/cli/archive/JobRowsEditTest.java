@@ -22,6 +22,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -159,6 +160,33 @@ final class JobRowsEditTest {
     }
     awaitRows("waiting 2: other", "delayed 2: other", "dead 2: work");
     runAll("other", "waiting 2 in other", "delayed 2 in other", "dead 2");
+  }
+
+  @Test
+  void theEditOfAStoppedServiceSaysWhenItTakesEffect() {
+    assertThat(levee("dlq retry", "--all", "--dry-run").text()).doesNotContain("takes effect");
+    service.close();
+    String[] notice = {"only when the service starts", "other instances may have", "--online"};
+
+    assertThat(levee("dlq retry", "--all", "--dry-run").text()).contains(notice);
+    assertThat(levee("dlq retry", "--all", "--dry-run", "--json").err())
+        .singleElement()
+        .asString()
+        .contains(notice);
+    assertThat(levee("dlq retry", "--all").text()).contains("Retried 2 messages").contains(notice);
+
+    start();
+    runAll("work", "waiting 1", "waiting 2", "delayed 1", "delayed 2", "dead 1", "dead 2");
+  }
+
+  @Test
+  void aSelectorChoosesTheDeadLettersOfOneQueue() {
+    assertThat(levee("dlq retry", "--selector", "JMSDestination = 'queue://other'").text())
+        .contains("Retried 0 messages");
+    assertThat(levee("dlq retry", "--selector", "JMSDestination = 'queue://work'").text())
+        .contains("Retried 2 messages");
+
+    runAll("work", "waiting 1", "waiting 2", "delayed 1", "delayed 2", "dead 1", "dead 2");
   }
 
   @ParameterizedTest(name = "online: {0}")
