@@ -33,6 +33,7 @@ record HealthCheck(
     jobs.problem().ifPresent(problems::add);
 
     Map<String, Object> details = new LinkedHashMap<>();
+    jobs.owner().ifPresent(owner -> details.put("owner", owner));
     details.put("diskBytes", status.diskBytes());
     details.put("usableDiskBytes", status.usableDiskBytes());
     details.put("reserveBytes", status.reserveBytes());

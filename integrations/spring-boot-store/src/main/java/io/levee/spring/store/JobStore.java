@@ -32,6 +32,11 @@ interface JobStore {
   /** Returns the manager whose transactions the jobs commit with. */
   PlatformTransactionManager transactionManager();
 
+  /** Returns the value of {@code levee_jobs.owner} for this instance's jobs, once it has one. */
+  default Optional<String> owner() {
+    return Optional.empty();
+  }
+
   /** Returns why jobs cannot be enqueued or run at present. Does not block. */
   default Optional<String> problem() {
     return Optional.empty();

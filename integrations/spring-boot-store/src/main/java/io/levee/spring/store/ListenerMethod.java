@@ -10,6 +10,7 @@ import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
 import io.levee.store.topic.Settlement;
+import io.levee.store.worker.ConsumerLog;
 import io.levee.store.worker.HandlerException;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -290,12 +291,21 @@ final class ListenerMethod implements QueueHandler {
 
   @Override
   public Settlement failed(QueueDelivery delivery, Throwable cause) {
-    Settlement retry = QueueHandler.super.failed(delivery, cause);
     boolean hopeless =
         cause instanceof UnreadablePayloadException
             || Stream.of(settings.noRetryFor())
                 .anyMatch(type -> causes(cause).anyMatch(type::isInstance));
-    return hopeless ? Settlement.REJECT : retry;
+    int attempt = delivery.attempt();
+    ConsumerLog.warn(
+        "Attempt %d of %d at job %s of %s failed: %s"
+            .formatted(
+                attempt,
+                attempts(),
+                JobIds.of(delivery.message()).orElseGet(delivery.position()::toString),
+                delivery.queue(),
+                ConsumerLog.reason(cause)),
+        attempt == 1 || attempt >= attempts() || hopeless ? cause : null);
+    return hopeless ? Settlement.REJECT : Settlement.RETRY;
   }
 
   /** Returns {@code failure} and its causes. */

@@ -149,12 +149,13 @@ final class Membership {
   private boolean write(Optional<Instance> found, Set<String> queues, Runnable outOfStep) {
     Instance row = found.orElse(null);
     if (row != null && !row.holder.equals(holder) && row.beat > beat) {
-      LOG.warn(
-          "levee.directory is a copy, or was restored from a backup: another has used its owner id"
-              + " {} since. This instance takes a new id, and gets its jobs from the database.",
-          owner);
       formerOwner = Optional.of(owner);
       owner = JobIds.random();
+      LOG.warn(
+          "levee.directory is a copy, or was restored from a backup: another has used its owner id"
+              + " {} since. This instance takes a new id, {}, and gets its jobs from the database.",
+          row.owner,
+          owner);
       row = null;
     }
     if (row == null

@@ -62,6 +62,10 @@ final class Reconciler {
   private final Map<Task, BooleanSupplier> tasks = new LinkedHashMap<>();
 
   private final Map<String, Sweep> dueSweeps = new HashMap<>();
+
+  /** The takeovers that are in the log, until their owner listens again. */
+  private final Set<Task> logged = new HashSet<>();
+
   private Set<String> announced; // null before the first heartbeat
   private volatile Thread thread;
   private volatile String problem;
@@ -226,6 +230,7 @@ final class Reconciler {
     } else if (copies.markCount(destination) > 0) {
       tasks.putIfAbsent(task(Kind.DROP_STALE, destination), audit.scan(destination, true));
     }
+    listeners.forEach(owner -> logged.remove(new Task(Kind.TAKE_OVER, destination, owner)));
     for (String owner : owners) {
       tasks.put(new Task(Kind.TAKE_OVER, destination, owner), new Takeover(queue, owner));
     }
@@ -267,7 +272,6 @@ final class Reconciler {
     private final String queue;
     private final String from;
     private Optional<Ref> last = Optional.empty();
-    private long taken;
 
     Takeover(String queue, String from) {
       this.queue = queue;
@@ -280,9 +284,16 @@ final class Reconciler {
       try {
         List<Ref> rows =
             database.transact(() -> table.takeOver(queue, from, last, membership.owner()));
+        if (!rows.isEmpty()
+            && logged.add(new Task(Kind.TAKE_OVER, Destination.queue(queue), from))) {
+          LOG.info(
+              "Taking over the jobs of '{}' from the owner {}, which has stopped, is silent or does"
+                  + " not listen to them.",
+              PlainText.of(queue),
+              from);
+        }
         fill(rows);
         inStep = true;
-        taken += rows.size();
         if (rows.size() == JobTable.PAGE) {
           last = Optional.of(rows.get(rows.size() - 1));
           return true;
@@ -291,9 +302,6 @@ final class Reconciler {
         if (!inStep) {
           checkAll();
         }
-      }
-      if (taken > 0) {
-        LOG.debug("Took over jobs of '{}' from the instance {}", PlainText.of(queue), from);
       }
       return false;
     }

@@ -59,7 +59,14 @@ final class RowConfiguration {
         LeveeStoreAutoConfiguration.lazyStore(beans, "leveeJobs"),
         source,
         manager,
-        new RowJobs.Settings(application, temporary, properties.jobs(), maxConnections));
+        new RowJobs.Settings(
+            application, temporary, properties.jobs(), maxConnections, () -> directory(beans)));
+  }
+
+  private static String directory(ConfigurableListableBeanFactory beans) {
+    return beans.getSingleton("leveeDirectory") instanceof ServiceDirectory directory
+        ? directory.path().toString()
+        : "the application's own MessageStore";
   }
 
   @Bean

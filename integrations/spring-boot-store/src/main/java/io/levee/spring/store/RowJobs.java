@@ -54,12 +54,14 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
    *
    * @param temporary whether the jobs end with this context, as in a test
    * @param maxConnections how many connections the running jobs may hold together
+   * @param directory names the place of the store, once it is open
    */
   record Settings(
       String application,
       boolean temporary,
       LeveeProperties.Jobs jobs,
-      IntSupplier maxConnections) {}
+      IntSupplier maxConnections,
+      Supplier<String> directory) {}
 
   private final Supplier<MessageStore> store;
   private final DataSource source;
@@ -221,6 +223,11 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
   }
 
   @Override
+  public Optional<String> owner() {
+    return Optional.ofNullable(rows).map(Rows::owner);
+  }
+
+  @Override
   public Optional<String> problem() {
     Rows open = rows;
     return open == null ? Optional.ofNullable(unreachable) : open.reconciler().problem();
@@ -273,6 +280,10 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
         open.reconciler().start();
         reconciling = true;
         rows = open;
+        LOG.info(
+            "The jobs in {} have the owner {} in levee_jobs.",
+            PlainText.of(settings.directory().get()),
+            open.owner());
         if (!settings.temporary()) {
           open.membership().warnOfAbandonedJobs();
         }

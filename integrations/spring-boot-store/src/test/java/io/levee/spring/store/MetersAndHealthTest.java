@@ -196,6 +196,21 @@ final class MetersAndHealthTest {
   }
 
   @Test
+  void healthNamesTheOwnerOfTheRows() {
+    runner(true)
+        .run(
+            context -> {
+              context.getBean(QueueTemplate.class).enqueue("later", "a");
+              String sql = "select owner from levee_jobs";
+
+              assertThat(context.getBean(HealthIndicator.class).health().getDetails())
+                  .containsEntry(
+                      "owner",
+                      context.getBean(JdbcTemplate.class).queryForObject(sql, String.class));
+            });
+  }
+
+  @Test
   void aFailedStoreIsDown() {
     FaultyEngine engine = new FaultyEngine(MemoryEngine.open());
     JobRunners.withoutDatabase(directory)
