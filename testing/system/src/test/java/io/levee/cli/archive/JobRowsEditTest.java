@@ -181,9 +181,13 @@ final class JobRowsEditTest {
 
   @Test
   void aSelectorChoosesTheDeadLettersOfOneQueue() {
-    assertThat(levee("dlq retry", "--selector", "JMSDestination = 'queue://other'").text())
+    assertThat(
+            levee("dlq retry", "dlc://failed", "--selector", "JMSDestination = 'queue://other'")
+                .text())
         .contains("Retried 0 messages");
-    assertThat(levee("dlq retry", "--selector", "JMSDestination = 'queue://work'").text())
+    assertThat(
+            levee("dlq retry", "dlc://failed", "--selector", "JMSDestination = 'queue://work'")
+                .text())
         .contains("Retried 2 messages");
 
     runAll("work", "waiting 1", "waiting 2", "delayed 1", "delayed 2", "dead 1", "dead 2");
