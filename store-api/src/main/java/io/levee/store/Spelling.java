@@ -6,7 +6,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Finds the name that a mistyped one was meant to be. Only the letters of a name count. */
-final class Spelling {
+@Internal
+public final class Spelling {
 
   private static final int LETTERS_PER_EDIT = 4;
   private static final int SHORTEST_OVERLAP = 3;
@@ -14,7 +15,7 @@ final class Spelling {
   private Spelling() {}
 
   /** Returns the closest name that is a few edits away, or that only adds a short ending. */
-  static Optional<String> nearest(String typed, List<String> names) {
+  public static Optional<String> nearest(String typed, List<String> names) {
     String word = letters(typed);
     return names.stream()
         .filter(name -> isNear(word, letters(name)))

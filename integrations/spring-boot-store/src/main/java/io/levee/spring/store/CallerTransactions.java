@@ -30,8 +30,10 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationUtils;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Writes rows in the caller's transaction, and changes the store once that has committed. */
@@ -39,6 +41,10 @@ final class CallerTransactions {
 
   /** A transaction keeps no more for the store. The reconciler reads the rest from the table. */
   private static final long MAX_PENDING_BYTES = 16 << 20;
+
+  private static final String UNWATCHED =
+      "may have ended, and its manager is not a bean, so nothing would commit the job. Declare the"
+          + " manager as a bean, or use REQUIRES_NEW with one that is.";
 
   private static final int BYTES_PER_CHANGE = 500;
   private static final int MAX_ATTEMPTS = 20;
@@ -56,6 +62,9 @@ final class CallerTransactions {
   /** The thread's innermost transaction that a {@link Watcher} has seen. */
   @SuppressWarnings("ThreadLocalUsage") // each application context has its own
   private final ThreadLocal<Watched> innermost = new ThreadLocal<>();
+
+  /** Whether the pool's connections commit what is written after their transaction. */
+  private volatile boolean poolAutoCommits;
 
   /**
    * Must be called before the manager is in use, because it adds a listener to it.
@@ -81,6 +90,11 @@ final class CallerTransactions {
     if (candidate instanceof ConfigurableTransactionManager configurable) {
       configurable.addListener(new Watcher(candidate));
     }
+  }
+
+  /** The thread must have no transaction. */
+  void readPoolSettings() {
+    poolAutoCommits = onConnection(Connection::getAutoCommit);
   }
 
   /** Runs {@code statements} in the caller's transaction, or commits them if there is none. */
@@ -114,6 +128,9 @@ final class CallerTransactions {
           if (isCurrentTransactionReadOnly()) {
             throw JobStore.refusal(queue, JobStore.READ_ONLY);
           }
+          if (!poolAutoCommits && !(candidate instanceof JtaTransactionManager) && isInCallback()) {
+            throw JobStore.refusal(queue, UNWATCHED);
+          }
           return statements.apply(pending());
         }
       } finally {
@@ -127,6 +144,17 @@ final class CallerTransactions {
     // transaction has bound is used only if that commits no statement of the caller's.
     boolean autoCommits = getResource(source) != null && onConnection(Connection::getAutoCommit);
     return alone(statements, autoCommits ? Supplier::get : inNewTransaction(plain));
+  }
+
+  /** Nothing else tells an unwatched transaction that has ended from one that is open. */
+  private static boolean isInCallback() {
+    return StackWalker.getInstance()
+        .walk(
+            frames ->
+                frames.anyMatch(
+                    frame ->
+                        frame.getClassName().equals(TransactionSynchronizationUtils.class.getName())
+                            && frame.getMethodName().startsWith("invokeAfter")));
   }
 
   /** InnoDB can deadlock on one key, and only Levee knows that this transaction can be repeated. */

@@ -2,6 +2,7 @@ package io.levee.spring.store;
 
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
+import io.levee.store.PlainText;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowMapper;
@@ -29,8 +31,26 @@ final class JobTable {
   /** The due time of a dead letter, which keeps it out of the range of rows that should run. */
   static final long NEVER = Long.MAX_VALUE;
 
+  /** The due time of a tombstone, which puts it first among its owner's due rows. */
+  static final long CANCELLED = -1;
+
+  /** Before a job's id, it makes that of its tombstone, which no statement on the job can find. */
+  private static final String TOMBSTONE = "cancelled-";
+
+  private static final int MAX_CANCEL_ATTEMPTS = 1_000;
+
   /** A row without its content. */
-  record Ref(String id, long dueMillis, Destination destination, long bytes) {}
+  record Ref(String id, long dueMillis, Destination destination, long bytes) {
+
+    /** Returns the job's id if this is the tombstone that tells its owner to drop the copy. */
+    Optional<String> cancelledJob() {
+      return id.startsWith(TOMBSTONE)
+          ? Optional.of(id.substring(TOMBSTONE.length()))
+          : Optional.empty();
+    }
+  }
+
+  private record Keyed(String id, String owner) {}
 
   private static final String INSERT =
       "insert into %s (id, application, queue, owner, due, priority, job_key, attempts, channel,"
@@ -92,7 +112,8 @@ final class JobTable {
   private boolean awaitRunningJob(String storedKey) {
     String lock = "select id from " + byPrimaryKey + " where id = ? and job_key = ? for update";
     return withKey(storedKey, "").stream()
-        .anyMatch(id -> !jdbc.queryForList(latest + lock, String.class, id, storedKey).isEmpty());
+        .anyMatch(
+            it -> !jdbc.queryForList(latest + lock, String.class, it.id, storedKey).isEmpty());
   }
 
   private boolean insertUnlessDuplicate(JobRow row, String owner, String storedKey) {
@@ -152,36 +173,82 @@ final class JobTable {
     return jdbc.update("update " + table + " set job_key = ? where id = ?", storedKey, id) > 0;
   }
 
-  /** Deletes the row with this key, and returns its id. */
-  Optional<String> cancel(String queue, String key) {
+  /**
+   * Deletes the row with this key, and returns its id. Whether or not there is one, other
+   * transactions then wait for the key, so that a cancel and an enqueue replace the job as one.
+   */
+  Optional<String> cancel(String queue, String key, String owner) {
     String stored = key(queue, key);
-    Optional<String> id = deleteWithKey(stored);
-    if (id.isPresent() || dialect != Dialect.MYSQL) {
-      return id;
-    }
-    // MySQL's snapshot may be older than the row, and a locking read of a missing key deadlocks
-    // with other enqueues. This write brings the row into the snapshot, or leaves a placeholder.
-    JobRow placeholder =
-        JobRow.of(JobIds.random(), new Job(queue, Bytes.EMPTY, Bytes.EMPTY, JobOptions.DEFAULT), 0);
-    jdbc.update(
-        latest + insert + " on duplicate key update attempts = attempts + 1",
-        statement -> bind(statement, placeholder, "", stored));
-    return deleteWithKey(stored).filter(deleted -> !deleted.equals(placeholder.id()));
+    Optional<Keyed> job = deleteWithKey(stored, "").or(() -> lockAndDelete(queue, stored));
+    job.filter(it -> !it.owner.equals(owner))
+        .ifPresent(it -> insert(blank(TOMBSTONE + it.id, queue), it.owner, Optional.empty()));
+    return job.map(Keyed::id);
   }
 
-  private Optional<String> deleteWithKey(String storedKey) {
+  /** A placeholder's insert waits for whoever has the key, and its deletion keeps the lock. */
+  private Optional<Keyed> lockAndDelete(String queue, String storedKey) {
+    JobRow placeholder = blank(JobIds.random(), queue);
+    if (dialect == Dialect.MYSQL) {
+      // Whoever waits in the unique index deadlocks with the enqueue that follows the other's
+      // cancel, so they take turns at a primary key.
+      JobRow turn = blank(JobIds.hash(storedKey + application), queue);
+      upsert(turn, null);
+      jdbc.update(latest + "delete from " + table + " where id = ?", turn.id());
+      // The snapshot may be older than the row, and a locking read of a missing key deadlocks with
+      // other enqueues. After this write, the row or the placeholder has the key.
+      upsert(placeholder, storedKey);
+      if (existing(List.of(placeholder.id())).isEmpty()) {
+        return deleteWithKey(storedKey, " for update");
+      }
+      delete(List.of(placeholder.id()));
+      return Optional.empty();
+    }
+    for (int attempt = 0; attempt < MAX_CANCEL_ATTEMPTS; attempt++) {
+      if (insertUnlessDuplicate(placeholder, "", storedKey)) {
+        delete(List.of(placeholder.id()));
+        return Optional.empty();
+      }
+      Optional<Keyed> newer = deleteWithKey(storedKey, "");
+      if (newer.isPresent()) {
+        return newer;
+      }
+    }
+    throw new ConcurrencyFailureException(
+        "Cannot cancel a job of '%s' that is newer than this transaction. Repeat the transaction."
+            .formatted(PlainText.of(queue)));
+  }
+
+  private static JobRow blank(String id, String queue) {
+    JobOptions.Priority any = JobOptions.Priority.NORMAL;
+    return new JobRow(id, queue, CANCELLED, any, 0, Optional.empty(), "", Bytes.EMPTY, Bytes.EMPTY);
+  }
+
+  private void upsert(JobRow row, String storedKey) {
+    jdbc.update(
+        latest + insert + " on duplicate key update attempts = attempts + 1",
+        statement -> bind(statement, row, "", storedKey));
+  }
+
+  private Optional<Keyed> deleteWithKey(String storedKey, String lock) {
     String delete = latest + "delete from " + table + " where id = ? and job_key = ?";
-    for (String id : withKey(storedKey, "")) {
-      if (jdbc.update(delete, id, storedKey) > 0) {
-        return Optional.of(id);
+    for (Keyed row : withKey(storedKey, lock)) {
+      if (jdbc.update(delete, row.id, storedKey) > 0) {
+        return Optional.of(row);
       }
     }
     return Optional.empty();
   }
 
-  private List<String> withKey(String storedKey, String suffix) {
-    String sql = "select id from " + table + " where job_key = ? and application = ?" + suffix;
-    return jdbc.queryForList(sql, String.class, storedKey, application);
+  private List<Keyed> withKey(String storedKey, String suffix) {
+    return jdbc.query(
+        (suffix.isEmpty() ? "" : latest)
+            + "select id, owner from "
+            + table
+            + " where job_key = ? and application = ?"
+            + suffix,
+        (row, n) -> new Keyed(row.getString(1), row.getString(2)),
+        storedKey,
+        application);
   }
 
   /** Returns false if the row is gone or has another owner. */
@@ -361,6 +428,34 @@ final class JobTable {
     if (dialect == Dialect.POSTGRESQL && jdbc.queryForObject(grown, Boolean.class, table)) {
       jdbc.execute("analyze (skip_locked) " + table + " (id, application, queue, owner, due)");
     }
+  }
+
+  /** Returns the queues that have rows, with one probe of the index for each. */
+  List<String> queues() {
+    String sql =
+        "select queue from "
+            + table
+            + " where application = ? and queue > ? order by queue limit 1";
+    List<String> names = new ArrayList<>();
+    List<String> next = jdbc.queryForList(sql, String.class, application, "");
+    while (!next.isEmpty()) {
+      names.addAll(next);
+      next = jdbc.queryForList(sql, String.class, application, next.get(0));
+    }
+    return names;
+  }
+
+  /** Returns the id of the owner's job that has been due for the longest time. */
+  Optional<String> firstDue(String queue, String owner, long nowMillis) {
+    String sql =
+        "select id from "
+            + table
+            + " where application = ? and queue = ? and owner = ? and due > ? and due <= ?"
+            + " order by due, id limit 1";
+    return jdbc
+        .queryForList(sql, String.class, application, queue, owner, CANCELLED, nowMillis)
+        .stream()
+        .findFirst();
   }
 
   /** Returns the other applications that have rows. */

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -41,7 +43,11 @@ final class Membership {
   /** The holder of an instance that has stopped with all its rows in its store. */
   private static final String STOPPED = "stopped";
 
-  private record Instance(String owner, String holder, long beat, Set<String> queues) {}
+  /** In the list of an instance's queues, it marks one whose listener does not run. */
+  private static final String IDLE = "!";
+
+  private record Instance(
+      String owner, String holder, long beat, Set<String> queues, Set<String> idle) {}
 
   private record Silence(long beat, long nanos) {}
 
@@ -52,6 +58,7 @@ final class Membership {
   private final String table;
   private final String application;
   private final Duration takeoverAfter;
+  private final Supplier<List<String>> declared;
 
   /** Tells this process from others that have the same owner id. */
   private final String holder = JobIds.random();
@@ -71,7 +78,8 @@ final class Membership {
       Database database,
       JobTable jobs,
       String application,
-      Duration takeoverAfter) {
+      Duration takeoverAfter,
+      Supplier<List<String>> declared) {
     this.store = store;
     this.database = database;
     this.jdbc = database.jdbc();
@@ -79,6 +87,7 @@ final class Membership {
     this.table = database.table("levee_instances");
     this.application = application;
     this.takeoverAfter = takeoverAfter;
+    this.declared = declared;
     store.collections().declare(COLLECTION);
     String[] stored =
         store
@@ -140,7 +149,11 @@ final class Membership {
         "select owner, holder, beat, queues from " + table + " where application = ? or owner = ?",
         (row, n) ->
             new Instance(
-                row.getString(1), row.getString(2), row.getLong(3), decode(row.getString(4))),
+                row.getString(1),
+                row.getString(2),
+                row.getLong(3),
+                decode(row.getString(4), false),
+                decode(row.getString(4), true)),
         application,
         owner);
   }
@@ -236,6 +249,16 @@ final class Membership {
         .collect(Collectors.toSet());
   }
 
+  /** Returns the queues that a live instance has a listener for, started or not. */
+  Set<String> declaredQueues() {
+    Set<String> queues = new TreeSet<>(declared.get());
+    for (Instance instance : others) {
+      queues.addAll(instance.queues);
+      queues.addAll(instance.idle);
+    }
+    return queues;
+  }
+
   /** Returns the id that this directory had before it was restored, unless a copy uses it. */
   Optional<String> vacantFormerOwner() {
     return formerOwner.filter(id -> others.stream().noneMatch(other -> other.owner.equals(id)));
@@ -273,16 +296,18 @@ final class Membership {
     database.run(() -> jdbc.update("delete from " + table + " where application = ?", application));
   }
 
-  private static String encode(Set<String> queues) {
-    return queues.stream()
-        .map(queue -> URLEncoder.encode(queue, UTF_8))
+  private String encode(Set<String> queues) {
+    return Stream.concat(queues.stream(), declared.get().stream())
+        .distinct()
+        .map(queue -> (queues.contains(queue) ? "" : IDLE) + URLEncoder.encode(queue, UTF_8))
         .sorted()
         .collect(Collectors.joining(","));
   }
 
-  private static Set<String> decode(String queues) {
+  private static Set<String> decode(String queues, boolean idle) {
     return Stream.of(queues.split(",", -1))
-        .map(queue -> URLDecoder.decode(queue, UTF_8))
+        .filter(queue -> !queue.isEmpty() && queue.startsWith(IDLE) == idle)
+        .map(queue -> URLDecoder.decode(queue.replace(IDLE, ""), UTF_8))
         .collect(Collectors.toSet());
   }
 }

@@ -54,6 +54,7 @@ final class Reconciler {
   private final Membership membership;
   private final LocalCopies copies;
   private final Audit audit;
+  private final UnheardQueues unheard;
   private final Supplier<Set<String>> listened;
   private final AtomicBoolean outOfStep = new AtomicBoolean();
   private final Semaphore wakeUps = new Semaphore(0);
@@ -85,6 +86,7 @@ final class Reconciler {
     this.membership = membership;
     this.copies = copies;
     this.audit = audit;
+    this.unheard = new UnheardQueues(database, table, membership);
     this.listened = listened;
   }
 
@@ -147,6 +149,7 @@ final class Reconciler {
         }
         plan();
         work(next);
+        unheard.tick();
         if (problem != null) {
           LOG.info("The job table is in use again.");
         }
@@ -329,22 +332,34 @@ final class Reconciler {
         long grace = membership.period().toMillis() / 5;
         untilMillis = dueOnly ? System.currentTimeMillis() - grace : JobTable.NEVER;
       }
-      List<Ref> rows =
-          database.transact(() -> table.page(queue, membership.owner(), last, untilMillis));
+      if (dueOnly && last.isPresent() && fill(page(Optional.empty(), JobTable.CANCELLED))) {
+        return true; // tombstones come first, and must not wait for the end of a backlog
+      }
+      List<Ref> rows = page(last, untilMillis);
       boolean found = fill(rows);
       boolean more = rows.size() == JobTable.PAGE;
       last = more ? Optional.of(rows.get(rows.size() - 1)) : Optional.empty();
       return more && (found || !dueOnly);
     }
+
+    private List<Ref> page(Optional<Ref> after, long until) {
+      return database.transact(() -> table.page(queue, membership.owner(), after, until));
+    }
   }
 
-  /** Gives the store a copy of each row that it lacks, and returns whether there was any. */
+  /**
+   * Gives the store a copy of each row that it lacks, drops those of cancelled jobs, and returns
+   * whether there was any.
+   */
   private boolean fill(List<Ref> rows) {
     List<Mark> edited = new ArrayList<>();
     Map<String, Optional<Mark>> batch = new HashMap<>();
-    boolean found = false;
+    boolean found = dropCancelled(rows);
     long bytes = 0;
     for (Ref row : rows) {
+      if (row.cancelledJob().isPresent()) {
+        continue;
+      }
       Optional<Mark> mark = copies.findMark(row.id(), row.destination());
       if (!isMarkOf(mark, row.destination())) {
         found = true;
@@ -362,6 +377,22 @@ final class Reconciler {
     load(batch);
     audit.follow(edited);
     return found;
+  }
+
+  private boolean dropCancelled(List<Ref> rows) {
+    List<Ref> tombstones = rows.stream().filter(row -> row.cancelledJob().isPresent()).toList();
+    if (tombstones.isEmpty()) {
+      return false;
+    }
+    StoreTransaction transaction = store.begin();
+    for (Ref tombstone : tombstones) {
+      copies
+          .findMark(tombstone.cancelledJob().orElseThrow(), tombstone.destination())
+          .ifPresent(mark -> copies.drop(transaction, mark.id(), mark.destination()));
+    }
+    LocalCopies.commit(transaction);
+    database.run(() -> table.delete(tombstones.stream().map(Ref::id).toList()));
+    return true;
   }
 
   private static boolean isMarkOf(Optional<Mark> mark, Destination destination) {

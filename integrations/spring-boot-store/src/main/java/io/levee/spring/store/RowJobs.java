@@ -142,7 +142,7 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
         queue,
         pending -> {
           open.database().requireSame(queue, open.membership().holder());
-          Optional<String> id = open.table().cancel(queue, key);
+          Optional<String> id = open.table().cancel(queue, key, open.owner());
           id.ifPresent(
               it -> pending.add(0, to -> open.copies().drop(to, it, Destination.queue(queue))));
           return id.isPresent();
@@ -276,7 +276,14 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
         Database database = new Database(source, manager, settings.jobs().createTables());
         Duration takeoverAfter = settings.jobs().takeoverAfter();
         Rows open =
-            Rows.of(opened, database, settings.application(), takeoverAfter, this::listened);
+            Rows.of(
+                opened,
+                database,
+                settings.application(),
+                takeoverAfter,
+                this::listened,
+                () -> declared);
+        callers.readPoolSettings();
         open.reconciler().start();
         reconciling = true;
         rows = open;

@@ -2,6 +2,7 @@ package io.levee.spring.store;
 
 import io.levee.store.MessageStore;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -23,9 +24,11 @@ record Rows(
       Database database,
       String application,
       Duration takeoverAfter,
-      Supplier<Set<String>> listened) {
+      Supplier<Set<String>> listened,
+      Supplier<List<String>> declared) {
     JobTable table = new JobTable(database, application);
-    Membership membership = new Membership(store, database, table, application, takeoverAfter);
+    Membership membership =
+        new Membership(store, database, table, application, takeoverAfter, declared);
     LocalCopies copies = new LocalCopies(store, membership::owner);
     Audit audit = new Audit(store, database, table, membership, copies);
     return new Rows(

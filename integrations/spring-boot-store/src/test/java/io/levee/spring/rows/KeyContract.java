@@ -96,6 +96,78 @@ abstract class KeyContract extends RowsCase {
     awaitCommitted("next");
   }
 
+  @ParameterizedTest(name = "a job had the key: {0}")
+  @ValueSource(booleans = {true, false})
+  void ofTwoTransactionsThatReplaceAJobTheLaterWins(boolean existed) {
+    Instance a = start("a");
+    Instance b = start("b");
+    if (existed) {
+      a.queues.enqueue("work", "old", LATER);
+    }
+    List<CompletableFuture<Boolean>> second = new ArrayList<>();
+
+    a.commit(
+        () -> {
+          assertThat(a.queues.cancel("work", "key")).isEqualTo(existed);
+          second.add(
+              send(
+                  b,
+                  existed ? "delete" : "insert",
+                  () -> b.queues.cancel("work", "key") && b.queues.enqueue("work", "second", NOW)));
+          b.awaitHeartbeats(2); // by then the statement waits in the database
+          assertThat(a.queues.enqueue("work", "first", LATER)).isTrue();
+        });
+
+    assertThat(second.get(0).join()).isTrue();
+    awaitOnly("second");
+  }
+
+  @Test
+  void ofRacingReplacementsNoneIsDropped() {
+    List<Instance> both = List.of(start("a"), start("b"));
+
+    for (int round = 0; round < 20; round++) {
+      String key = "key" + round / 2;
+      List<Boolean> cancelled = atOnce(2, i -> replace(both.get(i), key));
+      assertThat(cancelled).containsExactlyInAnyOrder(true, round % 2 == 1);
+    }
+
+    assertThat(rows()).containsExactlyInAnyOrder(names("key", 10));
+  }
+
+  private static boolean replace(Instance instance, String key) {
+    return instance
+        .transactions()
+        .execute(
+            status -> {
+              boolean cancelled = instance.queues.cancel("work", key);
+              assertThat(instance.queues.enqueue("work", key, LATER.withKey(key))).isTrue();
+              return cancelled;
+            });
+  }
+
+  @Test
+  void theOwnerDropsAJobThatAnotherInstanceHasCancelled() {
+    Instance a = start("a", "levee.jobs.takeover-after=1s");
+    Instance b = start("b", PATIENT);
+    a.queues.enqueue("work", "cancelled", LATER);
+    a.queues.enqueue("work", "kept", LATER.withKey("kept"));
+
+    b.rollBack(() -> assertThat(b.queues.cancel("work", "kept")).isTrue());
+    b.commit(
+        () -> {
+          assertThat(b.queues.cancel("work", "key")).isTrue();
+          assertThat(b.queues.enqueue("work", "new", NOW)).isTrue();
+          assertThat(b.jdbc.queryForList("select id from levee_jobs where channel is not null"))
+              .isEmpty();
+        });
+
+    a.awaitDelayed(1);
+    a.runDelayed();
+    awaitOnly("kept", "new");
+    soon().until(() -> outside.queryForList("select id from levee_jobs").isEmpty());
+  }
+
   /** A lock on the gap of a missing key would make these wait for each other. */
   @Test
   void transactionsThatReplaceDifferentNewKeysDoNotDeadlock() {

@@ -64,6 +64,37 @@ final class KeyTest extends KeyContract {
     awaitOnly("third");
   }
 
+  @Test
+  void aTakeoverCleansUpAfterTheCancelOfAStoppedOwnersJob() {
+    Instance a = start("a", PATIENT);
+    a.queues.enqueue("work", "cancelled", LATER);
+    a.close();
+    Instance b = start("b", NOT_LISTENING);
+    assertThat(b.queues.cancel("work", "key")).isTrue();
+
+    b.listeners().start();
+
+    soon().until(() -> outside.queryForList("select id from levee_jobs").isEmpty());
+    b.enqueue("next");
+    awaitOnly("next");
+    assertThat(calls).hasSize(1);
+  }
+
+  /** The sweep reads one page of a backlog in each tick. */
+  @Test
+  void aCancelDoesNotWaitForTheSweepOfTheOwnersBacklog() {
+    Instance a = start("a", NOT_LISTENING);
+    Instance b = start("b", NOT_LISTENING);
+    a.enqueue(names("due", 8_000));
+
+    for (int round = 0; round < 2; round++) {
+      a.queues.enqueue("work", "cancelled", LATER);
+      assertThat(b.queues.cancel("work", "key")).isTrue();
+      a.awaitHeartbeats(3);
+      assertThat(a.delayed("work")).isZero();
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"work", "mail"})
   void aJobThatWaitsForARetryKeepsItsKeyAndCanBeCancelled(String queue) {

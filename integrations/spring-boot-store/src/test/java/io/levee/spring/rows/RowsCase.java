@@ -201,7 +201,8 @@ abstract class RowsCase {
   /** Returns the jobs that have a row. */
   final List<String> rows() {
     return outside.query(
-        "select payload from levee_jobs", (row, n) -> new String(row.getBytes(1), UTF_8));
+        "select payload from levee_jobs where id not like 'cancelled-%'",
+        (row, n) -> new String(row.getBytes(1), UTF_8));
   }
 
   final List<Call> calls(String job) {

@@ -2,12 +2,23 @@ package io.levee.spring.rows;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.zaxxer.hikari.HikariDataSource;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** The contract on H2, and the cases in which the database makes no difference. */
 @Tag("slow")
@@ -30,6 +41,42 @@ final class TransactionTest extends TransactionContract {
         });
 
     awaitOnly("after");
+  }
+
+  @ParameterizedTest(name = "auto-commit: {0}")
+  @ValueSource(booleans = {true, false})
+  void afterTheCommitOfAManagerThatIsNotABeanAnEnqueueCommitsOrThrows(boolean autoCommit) {
+    HikariDataSource pool = pool(url);
+    pool.setAutoCommit(autoCommit);
+    Instance a = instance("a").line(new Line(pool)).start();
+    TransactionTemplate own = new TransactionTemplate(new JdbcTransactionManager(a.line));
+    List<Throwable> failures = new ArrayList<>();
+
+    own.executeWithoutResult(
+        status -> {
+          a.queues.enqueue("work", "inside");
+          TransactionSynchronizationManager.registerSynchronization(
+              new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                  failures.add(catchThrowable(() -> a.queues.enqueue("work", "after")));
+                  failures.add(catchThrowable(() -> a.enqueue("joined")));
+                  TransactionTemplate separate = a.transactions();
+                  separate.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+                  separate.executeWithoutResult(inner -> a.queues.enqueue("work", "separate"));
+                }
+              });
+        });
+
+    if (autoCommit) {
+      assertThat(failures).containsOnlyNulls();
+      awaitOnly("inside", "after", "joined", "separate");
+    } else {
+      assertThat(failures)
+          .hasSize(2)
+          .allSatisfy(failure -> assertThat(failure).hasMessageContaining("not a bean"));
+      awaitOnly("inside", "separate");
+    }
   }
 
   /** A driver that fails over lets Spring's rollback succeed, and so does JPA. */
