@@ -15,9 +15,11 @@ import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
+import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionException;
@@ -134,7 +136,7 @@ final class Database {
    * @param holder a value that only this database has, in {@code levee_instances}
    */
   boolean isReachedBy(String holder) {
-    String url = jdbc.execute((ConnectionCallback<String>) Database::url);
+    String url = inspect(Database::url);
     if (urls.contains(url)) {
       return true;
     }
@@ -185,15 +187,26 @@ final class Database {
    */
   boolean isKnownIntact() {
     return driverState.isPresent()
-        && jdbc.execute(
-            (ConnectionCallback<Boolean>)
-                connection -> {
-                  Class<?> type = driverState.get().getDeclaringClass();
-                  return connection.isWrapperFor(type)
-                      && ReflectionUtils.invokeMethod(driverState.get(), connection.unwrap(type))
-                          .toString()
-                          .equals("OPEN");
-                });
+        && inspect(
+            connection -> {
+              Class<?> type = driverState.get().getDeclaringClass();
+              return connection.isWrapperFor(type)
+                  && ReflectionUtils.invokeMethod(driverState.get(), connection.unwrap(type))
+                      .toString()
+                      .equals("OPEN");
+            });
+  }
+
+  /** Spares each job the proxy that {@code JdbcTemplate} makes for a callback. */
+  private <T> T inspect(ConnectionCallback<T> callback) {
+    Connection connection = DataSourceUtils.getConnection(jdbc.getDataSource());
+    try {
+      return callback.doInConnection(connection);
+    } catch (SQLException e) {
+      throw new DataAccessResourceFailureException("The connection is unusable.", e);
+    } finally {
+      DataSourceUtils.releaseConnection(connection, jdbc.getDataSource());
+    }
   }
 
   /** Its statements join the thread's transaction. */

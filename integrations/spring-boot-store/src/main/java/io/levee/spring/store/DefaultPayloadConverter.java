@@ -17,6 +17,9 @@ import org.springframework.util.function.SingletonSupplier;
  */
 final class DefaultPayloadConverter implements PayloadConverter {
 
+  /** So many digits always fit a {@code long}. */
+  private static final int MAX_ID_DIGITS = 18;
+
   private record Mapper(Json json, PayloadClasses classes) {}
 
   private final Supplier<Optional<Mapper>> mapper;
@@ -44,6 +47,12 @@ final class DefaultPayloadConverter implements PayloadConverter {
       return declared.equals(String.class) ? bytes : readable(bytes, declared);
     }
     Mapper mapper = mapper(payload.getClass());
+    if (payload instanceof Long && declared.equals(Long.class)) {
+      byte[] digits = payload.toString().getBytes(StandardCharsets.US_ASCII);
+      if (isId(digits)) {
+        return digits;
+      }
+    }
     UnfitPayloadException refusal;
     try {
       return checked(mapper.json().write(payload, Object.class), payload, declared);
@@ -103,7 +112,20 @@ final class DefaultPayloadConverter implements PayloadConverter {
     if (type.equals(String.class)) {
       return body -> StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
     }
-    return mapper(type).json().readerFor(type);
+    Reader json = mapper(type).json().readerFor(type);
+    return type.equals(Long.class)
+        ? body ->
+            isId(body) ? Long.valueOf(new String(body, StandardCharsets.US_ASCII)) : json.read(body)
+        : json;
+  }
+
+  /** Most payloads are the id of a row, whose JSON needs neither a mapper nor a check. */
+  private static boolean isId(byte[] body) {
+    boolean digits = body.length > 0 && body.length <= MAX_ID_DIGITS;
+    for (int i = 0; digits && i < body.length; i++) {
+      digits = body[i] >= '0' && body[i] <= '9';
+    }
+    return digits;
   }
 
   private Mapper mapper(Type type) {

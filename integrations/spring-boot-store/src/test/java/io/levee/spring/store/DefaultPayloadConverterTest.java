@@ -13,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.core.ParameterizedTypeReference;
@@ -45,6 +46,20 @@ final class DefaultPayloadConverterTest {
     assertThat(converter.readerFor(lines).read(body)).isEqualTo(List.of(new Line(3)));
     assertThatThrownBy(() -> converter.readerFor(Long.class).read(converter.write("3 4")))
         .hasMessageContaining("Trailing token");
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 7, 999_999_999_999_999_999L, Long.MAX_VALUE, -1, Long.MIN_VALUE})
+  void aLongIsItsJsonNumber(long id) throws IOException {
+    PayloadConverter.Reader reader = converter.readerFor(Long.class);
+
+    byte[] body = converter.write(id, Long.class);
+
+    assertThat(body).asString(StandardCharsets.UTF_8).isEqualTo(Long.toString(id));
+    assertThat(reader.read(body)).isEqualTo(id);
+    assertThat(reader.read(converter.write("\"" + id + "\"\n"))).isEqualTo(id);
+    assertThatThrownBy(() -> converter.write("9223372036854775808", Long.class))
+        .hasMessageContaining("out of range");
   }
 
   @Test
