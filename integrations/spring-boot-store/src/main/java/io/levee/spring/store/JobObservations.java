@@ -8,41 +8,49 @@ import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Observes each enqueue and each attempt with the application's registry. Its tracing handlers put
- * the trace context into the job's headers, and continue it from there.
+ * With Micrometer Tracing, observes each enqueue and each attempt. The registry's handlers put the
+ * trace context into the job's headers, and continue it from there. Without it, only times the
+ * attempts, because an observation costs a short job several percent.
  */
 final class JobObservations {
 
-  /** Without tracing an enqueue has nothing to hand on, and is not worth a timer. */
-  private static final boolean TRACING =
-      ClassUtils.isPresent("io.micrometer.tracing.Tracer", JobObservations.class.getClassLoader());
+  static final String ATTEMPT = "levee.job";
 
+  /** Records attempts as the meter handler of an observation would. */
+  interface Timers {
+    void record(String queue, Optional<Throwable> failure, long nanos);
+  }
+
+  private final boolean tracing;
   private final Supplier<ObservationRegistry> registry;
+  private final Supplier<Timers> timers;
 
-  JobObservations(BeanFactory beans) {
-    registry =
-        SingletonSupplier.of(
-            () ->
-                beans
-                    .getBeanProvider(ObservationRegistry.class)
-                    .getIfUnique(() -> ObservationRegistry.NOOP));
+  JobObservations(ConfigurableListableBeanFactory beans) {
+    tracing = new OptionalTypes(beans).find("io.micrometer.tracing.Tracer").isPresent();
+    registry = lazy(beans, ObservationRegistry.class, ObservationRegistry.NOOP);
+    timers = lazy(beans, Timers.class, (queue, failure, nanos) -> {});
+  }
+
+  private static <T> Supplier<T> lazy(BeanFactory beans, Class<T> type, T otherwise) {
+    return SingletonSupplier.of(() -> beans.getBeanProvider(type).getIfUnique(() -> otherwise));
   }
 
   /** Calls {@code enqueue} with the headers to store. */
   boolean enqueue(
       String queue, Map<String, String> headers, Predicate<Map<String, String>> enqueue) {
-    if (!TRACING) {
+    if (!tracing) {
       return enqueue.test(headers);
     }
     Map<String, String> carrier = new HashMap<>(headers);
@@ -52,28 +60,41 @@ final class JobObservations {
         .observe(() -> enqueue.test(carrier));
   }
 
-  /** The observation lasts until the job's transaction has ended, if there is one. */
+  /** The attempt lasts until the job's transaction has ended, if there is one. */
   void run(JobContext job, Callable<?> listener) throws Exception {
-    ReceiverContext<Map<String, String>> context = new ReceiverContext<>(Map::get, Kind.CONSUMER);
-    context.setCarrier(job.headers());
-    Observation observation =
-        observation("levee.job", context, job.queue(), " process")
-            .highCardinalityKeyValue("attempt", Integer.toString(job.attempt()))
-            .start();
-    Attempt attempt = new Attempt(observation, observation.openScope());
+    Attempt attempt = tracing ? observe(job) : time(job);
     try {
       listener.call();
     } catch (Throwable e) {
-      observation.error(e);
-      attempt.end();
+      attempt.end(Optional.of(e));
       throw e;
     }
     if (TransactionSynchronizationManager.isSynchronizationActive()) {
       // After the listener's own synchronizations, so that the trace has the flush and the events.
       TransactionSynchronizationManager.registerSynchronization(attempt);
     } else {
-      attempt.end();
+      attempt.end(Optional.empty());
     }
+  }
+
+  private Attempt time(JobContext job) {
+    long begin = System.nanoTime();
+    return failure -> timers.get().record(job.queue(), failure, System.nanoTime() - begin);
+  }
+
+  private Attempt observe(JobContext job) {
+    ReceiverContext<Map<String, String>> context = new ReceiverContext<>(Map::get, Kind.CONSUMER);
+    context.setCarrier(job.headers());
+    Observation observation =
+        observation(ATTEMPT, context, job.queue(), " process")
+            .highCardinalityKeyValue("attempt", Integer.toString(job.attempt()))
+            .start();
+    Observation.Scope scope = observation.openScope();
+    return failure -> {
+      failure.ifPresent(observation::error);
+      scope.close();
+      observation.stop();
+    };
   }
 
   private Observation observation(
@@ -84,21 +105,16 @@ final class JobObservations {
         .lowCardinalityKeyValue("queue", label);
   }
 
-  private record Attempt(Observation observation, Observation.Scope scope)
-      implements TransactionSynchronization {
+  private interface Attempt extends TransactionSynchronization {
+    void end(Optional<Throwable> failure);
 
     @Override
-    public void afterCompletion(int status) {
-      if (status != STATUS_COMMITTED) {
-        observation.error(
-            new UnexpectedRollbackException("The job's transaction has not committed."));
-      }
-      end();
-    }
-
-    void end() {
-      scope.close();
-      observation.stop();
+    default void afterCompletion(int status) {
+      end(
+          status == STATUS_COMMITTED
+              ? Optional.empty()
+              : Optional.of(
+                  new UnexpectedRollbackException("The job's transaction has not committed.")));
     }
   }
 }

@@ -110,7 +110,7 @@ public final class LeveeStoreAutoConfiguration {
   }
 
   @Bean
-  JobObservations leveeJobObservations(BeanFactory beans) {
+  JobObservations leveeJobObservations(ConfigurableListableBeanFactory beans) {
     return new JobObservations(beans);
   }
 

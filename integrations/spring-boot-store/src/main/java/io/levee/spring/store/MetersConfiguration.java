@@ -3,11 +3,19 @@ package io.levee.spring.store;
 import io.levee.micrometer.QueueMeters;
 import io.levee.micrometer.StoreMeters;
 import io.levee.store.MessageStore;
+import io.levee.store.PlainText;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
@@ -21,6 +29,21 @@ final class MetersConfiguration {
   @Bean
   Meters leveeMeters(ListableBeanFactory beans) {
     return new Meters(beans);
+  }
+
+  @Bean
+  JobObservations.Timers leveeJobTimers(ObjectProvider<MeterRegistry> registries) {
+    record Key(String queue, String error) {}
+    Map<Key, Timer> timers = new ConcurrentHashMap<>();
+    Function<Key, Timer> register =
+        key ->
+            Timer.builder(JobObservations.ATTEMPT)
+                .tags("queue", PlainText.of(key.queue()), "error", key.error())
+                .register(registries.getIfUnique(CompositeMeterRegistry::new));
+    return (queue, failure, nanos) -> {
+      String error = failure.map(it -> it.getClass().getSimpleName()).orElse("none");
+      timers.computeIfAbsent(new Key(queue, error), register).record(nanos, TimeUnit.NANOSECONDS);
+    };
   }
 
   /**

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
@@ -41,6 +42,7 @@ import org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterR
 import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration;
 import org.springframework.boot.micrometer.metrics.autoconfigure.export.simple.SimpleMetricsExportAutoConfiguration;
 import org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration;
+import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.support.DefaultLifecycleProcessor;
@@ -104,9 +106,13 @@ final class MetersAndHealthTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void metersShowEachQueue(boolean database) {
+  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  void metersShowEachQueue(boolean database, boolean tracing) {
     runner(database)
+        .withClassLoader(
+            tracing
+                ? getClass().getClassLoader()
+                : new FilteredClassLoader("io.micrometer.tracing"))
         .run(
             context -> {
               MeterRegistry meters = context.getBean(MeterRegistry.class);
