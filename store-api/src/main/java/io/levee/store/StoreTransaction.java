@@ -520,6 +520,15 @@ public interface StoreTransaction {
    */
   CompletableFuture<Receipt> commitAsync(CommitDurability durability);
 
+  /**
+   * Like a buffered {@link #commitAsync}, but the store may wait some milliseconds to write it with
+   * others. Any other commit ends that wait, and is ordered after this one.
+   */
+  @Internal
+  default CompletableFuture<Receipt> commitLazily() {
+    return commitAsync(CommitDurability.BUFFERED);
+  }
+
   /** Discards all operations. Rolling back again has no effect. */
   void rollback();
 }

@@ -18,6 +18,7 @@ import java.util.function.Consumer;
  * @param usesReserve whether that space may come from the disk reserve
  * @param weightBytes about how many bytes it adds to a batch
  * @param begunNanos when it was submitted ({@link System#nanoTime})
+ * @param lazy whether it may wait for others to share its batch
  */
 public record Commit(
     List<Intent> intents,
@@ -27,7 +28,8 @@ public record Commit(
     boolean grows,
     boolean usesReserve,
     long weightBytes,
-    long begunNanos) {
+    long begunNanos,
+    boolean lazy) {
 
   public Commit(
       List<Intent> intents, CommitDurability durability, Consumer<Receipt> beforeVisible) {
@@ -47,7 +49,8 @@ public record Commit(
         Intent.anyGrows(intents),
         usesReserve,
         Intent.weightBytes(intents),
-        System.nanoTime());
+        System.nanoTime(),
+        false);
   }
 
   public Commit(List<Intent> intents, CommitDurability durability) {
@@ -57,7 +60,29 @@ public record Commit(
   /** The same commit, which the disk reserve admits like an acknowledgement. */
   public Commit withoutGrowth() {
     return new Commit(
-        intents, durability, beforeVisible, future, false, usesReserve, weightBytes, begunNanos);
+        intents,
+        durability,
+        beforeVisible,
+        future,
+        false,
+        usesReserve,
+        weightBytes,
+        begunNanos,
+        lazy);
+  }
+
+  /** The same commit, for which no caller waits. */
+  public Commit lazily() {
+    return new Commit(
+        intents,
+        durability,
+        beforeVisible,
+        future,
+        grows,
+        usesReserve,
+        weightBytes,
+        begunNanos,
+        true);
   }
 
   boolean isSync() {

@@ -22,6 +22,9 @@ final class CommitQueue {
   /** The limit of each of the two waits in {@link #gather()}. */
   static final long MAX_DELAY_NANOS = 1_000_000;
 
+  /** The oldest of a group of lazy commits waits this many times as long. */
+  private static final int LAZY_DELAYS = 10;
+
   private static final long MAX_WAITING_BYTES = 64L << 20;
   private static final long MAX_GROUP_BYTES = 4L << 20;
   private static final int MAX_GROUP_COMMITS = 4096;
@@ -32,6 +35,8 @@ final class CommitQueue {
   private final Queue<Commit> waiting = new ArrayDeque<>();
   private long waitingBytes;
   private int waitingSyncs; // only SYNC commits have an fsync to share
+  private int waitingLazy;
+  private final long lazyNanos;
   private final CommitDelayBackoff forSecond;
   private final CommitDelayBackoff forAll;
   private final StallRecorder full;
@@ -45,6 +50,7 @@ final class CommitQueue {
   /** Creates an empty queue. {@code full} records how long callers block on a full queue. */
   CommitQueue(StallRecorder full, long maxDelayNanos) {
     this.full = full;
+    this.lazyNanos = LAZY_DELAYS * maxDelayNanos;
     this.forSecond = new CommitDelayBackoff(1, maxDelayNanos);
     this.forAll = new CommitDelayBackoff(4, maxDelayNanos);
   }
@@ -67,7 +73,8 @@ final class CommitQueue {
       waiting.add(commit);
       waitingBytes += commit.weightBytes();
       waitingSyncs += commit.isSync() ? 1 : 0;
-      if (waitingSyncs >= wanted && !passing) {
+      waitingLazy += commit.lazy() ? 1 : 0;
+      if (waitingSyncs >= wanted && !passing && (waiting.size() == 1 || !mayLinger())) {
         notEmpty.signal();
       }
     } catch (InterruptedException e) {
@@ -122,6 +129,7 @@ final class CommitQueue {
   List<Commit> takeGroup() {
     lock.lock();
     try {
+      linger();
       gather();
       List<Commit> group = takeWaiting();
       taken = !group.isEmpty();
@@ -194,6 +202,7 @@ final class CommitQueue {
       Commit next = waiting.remove();
       bytes += next.weightBytes();
       waitingSyncs -= next.isSync() ? 1 : 0;
+      waitingLazy -= next.lazy() ? 1 : 0;
       if (next.future().begin()) {
         group.add(next);
       }
@@ -201,6 +210,25 @@ final class CommitQueue {
     waitingBytes -= bytes;
     notFull.signalAll();
     return group;
+  }
+
+  private boolean mayLinger() {
+    return waitingLazy > 0
+        && waitingLazy == waiting.size()
+        && waitingBytes < LARGE_GROUP_BYTES
+        && refusal == null;
+  }
+
+  /** Lazy commits share one write and one wake-up, which cost more than their planning. */
+  private void linger() {
+    try {
+      long left = mayLinger() ? waiting.element().begunNanos() + lazyNanos - System.nanoTime() : 0;
+      while (left > 0 && mayLinger()) {
+        left = notEmpty.awaitNanos(left);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // not expected; it only ends the delay
+    }
   }
 
   /**

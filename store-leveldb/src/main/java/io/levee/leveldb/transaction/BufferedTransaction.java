@@ -408,6 +408,11 @@ public final class BufferedTransaction implements StoreTransaction {
     return gateway.submit(end(durability));
   }
 
+  @Override
+  public CompletableFuture<Receipt> commitLazily() {
+    return gateway.submit(end(CommitDurability.BUFFERED).lazily());
+  }
+
   private Commit end(CommitDurability durability) {
     requireOpen();
     nonNull(durability);

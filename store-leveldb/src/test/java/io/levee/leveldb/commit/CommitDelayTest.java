@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.store.CommitDurability;
+import io.levee.store.StoreException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -11,6 +12,8 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** When a lone commit waits for a second one. A wait that nothing ends would exceed the timeout. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -96,6 +99,46 @@ final class CommitDelayTest {
     Commit alone = add(CommitDurability.SYNC);
 
     assertThat(take()).containsExactly(alone);
+  }
+
+  @ParameterizedTest
+  @EnumSource(CommitDurability.class)
+  void lazyCommitsWaitForAnyOtherCommit(CommitDurability durability) throws Exception {
+    queue.completed(0, SHORT_NANOS);
+    Commit first = addLazy(queue);
+    Future<List<Commit>> group = takeAndAwaitTheDelay();
+    Commit second = addLazy(queue);
+    assertThat(queue.pass()).as("may overtake them").isFalse();
+    assertThat(group).isNotDone();
+
+    Commit other = add(durability);
+
+    assertThat(group.get()).containsExactly(first, second, other);
+  }
+
+  @Test
+  void aCloseEndsTheWaitOfLazyCommits() throws Exception {
+    queue.completed(0, SHORT_NANOS);
+    Commit lazy = addLazy(queue);
+    Future<List<Commit>> group = takeAndAwaitTheDelay();
+
+    queue.end(new StoreException(StoreException.Code.STORE_CLOSED, "closed"));
+
+    assertThat(group.get()).containsExactly(lazy);
+  }
+
+  @Test
+  void aLazyCommitIsTakenAfterItsDelay() {
+    CommitQueue quick = new CommitQueue(/* full= */ null, CommitQueue.MAX_DELAY_NANOS);
+    Commit lazy = addLazy(quick);
+
+    assertThat(quick.takeGroup()).containsExactly(lazy);
+  }
+
+  private static Commit addLazy(CommitQueue to) {
+    Commit commit = new Commit(List.of(), CommitDurability.BUFFERED).lazily();
+    to.add(commit, false);
+    return commit;
   }
 
   private Commit add(CommitDurability durability) {

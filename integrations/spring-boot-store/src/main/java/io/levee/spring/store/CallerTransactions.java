@@ -56,7 +56,7 @@ final class CallerTransactions {
   private final DataSource source;
   private final PlatformTransactionManager manager;
   private final PlatformTransactionManager plain;
-  private final Consumer<List<Consumer<StoreTransaction>>> committed;
+  private final Consumer<List<Change>> committed;
   private final Runnable uncertain;
 
   /** The thread's innermost transaction that a {@link Watcher} has seen. */
@@ -75,7 +75,7 @@ final class CallerTransactions {
   CallerTransactions(
       DataSource source,
       PlatformTransactionManager manager,
-      Consumer<List<Consumer<StoreTransaction>>> committed,
+      Consumer<List<Change>> committed,
       Runnable uncertain) {
     this.source = source;
     this.manager = manager;
@@ -211,12 +211,12 @@ final class CallerTransactions {
 
   /** What one transaction will change in the store. */
   class Pending implements TransactionSynchronization {
-    private final List<Consumer<StoreTransaction>> changes = new ArrayList<>();
+    private final List<Change> changes = new ArrayList<>();
     private IdentityHashMap<Object, Integer> savepoints;
     private long bytes;
     boolean ended;
 
-    void add(long size, Consumer<StoreTransaction> change) {
+    void add(long size, Change change) {
       bytes += size + BYTES_PER_CHANGE;
       if (changes.isEmpty() || bytes <= MAX_PENDING_BYTES) {
         changes.add(change);
@@ -352,6 +352,12 @@ final class CallerTransactions {
         innermost.set(innermost.get().outer);
       }
     }
+  }
+
+  /** What the store must do once a statement has committed. */
+  interface Change {
+    /** Returns whether it may be committed lazily. */
+    boolean addTo(StoreTransaction transaction);
   }
 
   /** Runs statements and commits them. */

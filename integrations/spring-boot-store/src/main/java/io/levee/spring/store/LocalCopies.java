@@ -4,6 +4,7 @@ import io.levee.store.Bytes;
 import io.levee.store.CollectionInfo;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
+import io.levee.store.DestinationInfo;
 import io.levee.store.JobMarks;
 import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
@@ -29,6 +30,9 @@ import java.util.function.Supplier;
 final class LocalCopies {
 
   static final String MARKS = JobMarks.PREFIX;
+
+  /** From this depth, a queue's workers have more to do than a lazy commit keeps from them. */
+  private static final int BACKLOG = 100;
 
   /** A job's mark. It is not {@code current} if it was made under a former owner id. */
   record Mark(String id, Destination destination, boolean current) {}
@@ -164,6 +168,12 @@ final class LocalCopies {
       return true; // damaged, not deleted: the store reports it, and a repair restores it from its
       // row
     }
+  }
+
+  /** Returns whether changes of the queue are in no hurry, and so can be committed lazily. */
+  boolean hasBacklog(Destination queue) {
+    Optional<DestinationInfo> info = store.find(queue);
+    return info.isPresent() && info.get().messageCount() >= BACKLOG;
   }
 
   /** Commits without an fsync, because the rows restore what a power cut takes. */

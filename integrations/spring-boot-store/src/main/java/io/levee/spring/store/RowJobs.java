@@ -2,6 +2,7 @@ package io.levee.spring.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.levee.spring.store.CallerTransactions.Change;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.PlainText;
@@ -19,7 +20,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -130,7 +130,11 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
           }
           pending.add(
               job.header().size() + job.body().size(),
-              to -> open.copies().put(to, JobRow.of(id, job, System.currentTimeMillis())));
+              to -> {
+                JobRow committed = JobRow.of(id, job, System.currentTimeMillis());
+                open.copies().put(to, committed);
+                return open.copies().hasBacklog(committed.destination());
+              });
           return true;
         });
   }
@@ -144,26 +148,47 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
           open.database().requireSame(queue, open.membership().holder());
           Optional<String> id = open.table().cancel(queue, key, open.owner());
           id.ifPresent(
-              it -> pending.add(0, to -> open.copies().drop(to, it, Destination.queue(queue))));
+              it ->
+                  pending.add(
+                      0,
+                      to -> {
+                        open.copies().drop(to, it, Destination.queue(queue));
+                        return false;
+                      }));
           return id.isPresent();
         });
   }
 
   /** The rows have committed, so a failure here only delays their jobs. */
-  private void copy(List<Consumer<StoreTransaction>> changes) {
+  private void copy(List<Change> changes) {
     try {
       StoreTransaction transaction = rows.store().begin();
-      changes.forEach(change -> change.accept(transaction));
-      LocalCopies.commit(transaction);
-      copyFailed.lazySet(false);
-    } catch (StoreException e) {
-      rows.reconciler().checkAll();
-      if (!copyFailed.getAndSet(true)) {
-        LOG.warn(
-            "The store does not take new jobs, so they wait in the database for it or for another"
-                + " instance. {}",
-            PlainText.of(e.getMessage()));
+      boolean lazily = true;
+      for (Change change : changes) {
+        lazily &= change.addTo(transaction);
       }
+      if (lazily) {
+        var unused = transaction.commitLazily().whenComplete((receipt, e) -> copied(e));
+      } else {
+        LocalCopies.commit(transaction);
+        copied(null);
+      }
+    } catch (StoreException e) {
+      copied(e);
+    }
+  }
+
+  private void copied(Throwable failure) {
+    if (failure == null) {
+      copyFailed.lazySet(false);
+      return;
+    }
+    rows.reconciler().checkAll();
+    if (!copyFailed.getAndSet(true)) {
+      LOG.warn(
+          "The store does not take new jobs, so they wait in the database for it or for another"
+              + " instance. {}",
+          PlainText.of(String.valueOf(failure.getMessage())));
     }
   }
 

@@ -7,6 +7,7 @@ import io.levee.store.PlainText;
 import io.levee.store.QueueConsumer;
 import io.levee.store.QueueDelivery;
 import io.levee.store.QueueHandler;
+import io.levee.store.Receipt;
 import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
@@ -22,6 +23,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -35,6 +38,7 @@ import org.springframework.transaction.TransactionStatus;
  */
 final class RowListener implements QueueHandler, Transactor {
 
+  private static final Logger LOG = LoggerFactory.getLogger(RowListener.class);
   private static final long POLL_MILLIS = 250;
   private static final ThreadLocal<Run> RUNS = new ThreadLocal<>();
 
@@ -44,6 +48,7 @@ final class RowListener implements QueueHandler, Transactor {
 
   /** What a worker knows of its current attempt. */
   private static final class Run {
+    StoreTransaction acknowledgement;
     QueueDelivery delivery;
     String id;
     String freedKey = "";
@@ -111,6 +116,7 @@ final class RowListener implements QueueHandler, Transactor {
   /** Returns whether to try again, because the job has only now got its row. */
   private boolean attempt(Rows open, Run run, Consumer<StoreTransaction> work) {
     StoreTransaction acknowledgement = open.store().begin();
+    run.acknowledgement = acknowledgement;
     boolean holdsConnection = listener.transaction().isPresent();
     if (holdsConnection) {
       awaitConnection();
@@ -129,8 +135,21 @@ final class RowListener implements QueueHandler, Transactor {
         connections.release();
       }
     }
-    commitUnlessLapsed(acknowledgement);
+    if (open.copies().hasBacklog(run.delivery.queue())) {
+      var unused = acknowledgement.commitLazily().exceptionally(e -> unacknowledged(open, e));
+    } else {
+      commitUnlessLapsed(acknowledgement);
+    }
     return false;
+  }
+
+  /** The job has no row any more, so its copy only waits to be dropped. */
+  private static Receipt unacknowledged(Rows open, Throwable failure) {
+    if (!(failure instanceof StoreException e && e.code() == StoreException.Code.DELIVERY_LAPSED)) {
+      LOG.debug("The store keeps the copy of a job that has ended", PlainText.trace(failure));
+      open.reconciler().checkAll();
+    }
+    return null;
   }
 
   private void awaitConnection() {
@@ -168,8 +187,7 @@ final class RowListener implements QueueHandler, Transactor {
   }
 
   @Override
-  public Settlement handle(QueueDelivery delivery, StoreTransaction acknowledgement)
-      throws Exception {
+  public Settlement handle(QueueDelivery delivery, StoreTransaction proxy) throws Exception {
     Rows open = rows.get();
     Run run = RUNS.get();
     run.delivery = delivery;
@@ -183,7 +201,7 @@ final class RowListener implements QueueHandler, Transactor {
               .transact(() -> open.table().begin(run.id, open.owner()))
               .orElseThrow(() -> new Unclaimed(delivery));
     }
-    open.copies().unmark(acknowledgement, run.id, delivery.queue());
+    open.copies().unmark(run.acknowledgement, run.id, delivery.queue());
     run.called = true;
     run.calledNanos = System.nanoTime();
     if (deletesInside || listener.transaction().isEmpty()) {
