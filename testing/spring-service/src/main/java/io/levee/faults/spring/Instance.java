@@ -164,7 +164,7 @@ final class Instance implements AutoCloseable {
   List<String> failedAttempts() throws IOException {
     List<String> lines = new ArrayList<>();
     for (Path log : logs) {
-      lines.addAll(grep(log, " at message "));
+      lines.addAll(grep(log, " at job "));
     }
     return lines;
   }
