@@ -136,7 +136,7 @@ final class Database {
    * @param holder a value that only this database has, in {@code levee_instances}
    */
   boolean isReachedBy(String holder) {
-    String url = inspect(Database::url);
+    String url = onConnection(Database::url);
     if (urls.contains(url)) {
       return true;
     }
@@ -187,7 +187,7 @@ final class Database {
    */
   boolean isKnownIntact() {
     return driverState.isPresent()
-        && inspect(
+        && onConnection(
             connection -> {
               Class<?> type = driverState.get().getDeclaringClass();
               return connection.isWrapperFor(type)
@@ -197,8 +197,36 @@ final class Database {
             });
   }
 
+  /**
+   * Commits the statements together also if the thread's bound connection is in auto-commit mode,
+   * as it is after a JPA transaction.
+   */
+  <T> T atomically(Supplier<T> statements) {
+    return onConnection(
+        connection -> {
+          if (!connection.getAutoCommit()) {
+            return statements.get();
+          }
+          connection.setAutoCommit(false);
+          T result;
+          try {
+            result = statements.get();
+          } catch (RuntimeException | Error e) {
+            try {
+              connection.rollback();
+              connection.setAutoCommit(true);
+            } catch (SQLException broken) {
+              e.addSuppressed(broken);
+            }
+            throw e;
+          }
+          connection.setAutoCommit(true); // commits
+          return result;
+        });
+  }
+
   /** Spares each job the proxy that {@code JdbcTemplate} makes for a callback. */
-  private <T> T inspect(ConnectionCallback<T> callback) {
+  private <T> T onConnection(ConnectionCallback<T> callback) {
     Connection connection = DataSourceUtils.getConnection(jdbc.getDataSource());
     try {
       return callback.doInConnection(connection);

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.dao.DuplicateKeyException;
@@ -436,11 +437,15 @@ final class JobTable {
         "select queue from "
             + table
             + " where application = ? and queue > ? order by queue limit 1";
+    return distinct(last -> jdbc.queryForList(sql, String.class, application, last));
+  }
+
+  private static List<String> distinct(Function<String, List<String>> firstAfter) {
     List<String> names = new ArrayList<>();
-    List<String> next = jdbc.queryForList(sql, String.class, application, "");
+    List<String> next = firstAfter.apply("");
     while (!next.isEmpty()) {
       names.addAll(next);
-      next = jdbc.queryForList(sql, String.class, application, next.get(0));
+      next = firstAfter.apply(next.get(0));
     }
     return names;
   }
@@ -462,12 +467,7 @@ final class JobTable {
   List<String> otherApplications() {
     String sql =
         "select application from " + table + " where application > ? order by application limit 1";
-    List<String> names = new ArrayList<>();
-    List<String> next = jdbc.queryForList(sql, String.class, "");
-    while (!next.isEmpty()) {
-      names.addAll(next);
-      next = jdbc.queryForList(sql, String.class, next.get(0));
-    }
+    List<String> names = distinct(last -> jdbc.queryForList(sql, String.class, last));
     names.remove(application);
     return names;
   }

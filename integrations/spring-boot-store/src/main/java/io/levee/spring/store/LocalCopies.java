@@ -31,7 +31,7 @@ final class LocalCopies {
 
   static final String MARKS = JobMarks.PREFIX;
 
-  /** From this depth, a queue's workers have more to do than a lazy commit keeps from them. */
+  /** From this depth, retries included, a queue gains more by batches than by 10 ms less delay. */
   private static final int BACKLOG = 100;
 
   /** A job's mark. It is not {@code current} if it was made under a former owner id. */

@@ -146,7 +146,8 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
         queue,
         pending -> {
           open.database().requireSame(queue, open.membership().holder());
-          Optional<String> id = open.table().cancel(queue, key, open.owner());
+          Optional<String> id =
+              open.database().atomically(() -> open.table().cancel(queue, key, open.owner()));
           id.ifPresent(
               it ->
                   pending.add(

@@ -69,7 +69,8 @@ final class UnheardQueues {
     LOG.warn(
         "No running instance has a listener for the queue '{}', and its jobs are due.{} They wait"
             + " until you deploy a @QueueListener for it. If the name is wrong, correct it in the"
-            + " code and in the column queue of levee_jobs.",
+            + " code, and move the jobs with 'levee move', or without their instance in the column"
+            + " queue of levee_jobs. They lose their keys.",
         PlainText.of(queue),
         Spelling.nearest(queue, List.copyOf(declared))
             .map(name -> " Did you mean '" + PlainText.of(name) + "'?")

@@ -1,6 +1,7 @@
 package io.levee.spring.rows;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.spring.store.JobOptions;
 import java.time.Duration;
@@ -14,6 +15,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Deduplication and cancelling by key. */
 abstract class KeyContract extends RowsCase {
@@ -120,6 +123,28 @@ abstract class KeyContract extends RowsCase {
 
     assertThat(second.get(0).join()).isTrue();
     awaitOnly("second");
+  }
+
+  /** JPA leaves an {@code AFTER_COMMIT} listener such a connection too. */
+  @Test
+  void aCancelInAutoCommitModeThatLosesItsConnectionLeavesTheKeyFree() {
+    Instance a = start("a", PATIENT);
+    a.line.breakBefore(sql -> sql.startsWith("delete") && sql.endsWith("levee_jobs where id = ?"));
+    TransactionTemplate scope = a.transactions();
+    scope.setPropagationBehavior(TransactionDefinition.PROPAGATION_SUPPORTS);
+
+    assertThatThrownBy(
+            () ->
+                scope.executeWithoutResult(
+                    status -> {
+                      a.jdbc.execute("select 1");
+                      a.queues.cancel("work", "key");
+                    }))
+        .hasRootCauseMessage("The line was cut");
+
+    assertThat(rows()).isEmpty();
+    assertThat(a.queues.enqueue("work", "later", JobOptions.DEFAULT.withKey("key"))).isTrue();
+    awaitOnly("later");
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import javax.sql.DataSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
@@ -23,6 +24,7 @@ final class Line extends DelegatingDataSource {
   private final Map<Thread, String> statements = new ConcurrentHashMap<>();
   private final Map<Thread, Runnable> lostReplies = new ConcurrentHashMap<>();
   private volatile boolean down;
+  private volatile Predicate<String> fatal = sql -> false;
   private volatile Gate beforeBegin = Gate.opened();
   private volatile Gate beforeHeartbeatCommit = Gate.opened();
 
@@ -44,6 +46,11 @@ final class Line extends DelegatingDataSource {
   /** The open connections are rolled back at their next use, and stay broken. */
   void breakConnections() {
     cuts.incrementAndGet();
+  }
+
+  /** Breaks the connections when such a statement is prepared. */
+  void breakBefore(Predicate<String> statement) {
+    fatal = statement;
   }
 
   /** Also refuses new connections. */
@@ -108,6 +115,9 @@ final class Line extends DelegatingDataSource {
       }
       if (name.equals("commit") && beats) {
         beforeHeartbeatCommit.pass();
+      }
+      if (name.equals("prepareStatement") && fatal.test((String) arguments[0])) {
+        breakConnections();
       }
       if (cuts.get() != cutsBefore && !Set.of("close", "hashCode", "toString").contains(name)) {
         if (!connection.getAutoCommit()) {
