@@ -48,11 +48,11 @@ final class RowListener implements QueueHandler, Transactor {
 
   /** What a worker knows of its current attempt. */
   private static final class Run {
+    final long begunNanos = System.nanoTime(); // before it has a connection to lose
     StoreTransaction acknowledgement;
     QueueDelivery delivery;
     String id;
     String freedKey = "";
-    long calledNanos;
     boolean called;
   }
 
@@ -203,7 +203,6 @@ final class RowListener implements QueueHandler, Transactor {
     }
     open.copies().unmark(run.acknowledgement, run.id, delivery.queue());
     run.called = true;
-    run.calledNanos = System.nanoTime();
     if (deletesInside || listener.transaction().isEmpty()) {
       listener.invoke(delivery);
     } else {
@@ -321,7 +320,7 @@ final class RowListener implements QueueHandler, Transactor {
     return !run.called
         || (listener.transaction().isPresent()
             && open.database()
-                .wasDownWithin(() -> Duration.ofNanos(System.nanoTime() - run.calledNanos)));
+                .wasDownWithin(() -> Duration.ofNanos(System.nanoTime() - run.begunNanos)));
   }
 
   private static ResourceUnavailableException unavailable(Exception cause) {

@@ -5,6 +5,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.util.Map;
@@ -24,6 +25,7 @@ final class Line extends DelegatingDataSource {
   private final Map<Thread, String> statements = new ConcurrentHashMap<>();
   private final Map<Thread, Runnable> lostReplies = new ConcurrentHashMap<>();
   private volatile boolean down;
+  private volatile Gate afterClaim = Gate.opened();
   private volatile Predicate<String> fatal = sql -> false;
   private volatile Gate beforeBegin = Gate.opened();
   private volatile Gate beforeHeartbeatCommit = Gate.opened();
@@ -41,6 +43,11 @@ final class Line extends DelegatingDataSource {
   void pauseInHeartbeat() {
     beforeHeartbeatCommit = new Gate();
     beforeHeartbeatCommit.awaitArrivals(1);
+  }
+
+  /** Holds each worker that has claimed a row, before it calls the listener. */
+  void holdClaims(Gate gate) {
+    afterClaim = gate;
   }
 
   /** The open connections are rolled back at their next use, and stay broken. */
@@ -138,7 +145,30 @@ final class Line extends DelegatingDataSource {
       if (name.equals("commit")) {
         committed();
       }
-      return result;
+      return result instanceof PreparedStatement statement && isClaim((String) arguments[0])
+          ? held(statement)
+          : result;
+    }
+
+    private static boolean isClaim(String sql) {
+      return !sql.startsWith("select") && sql.endsWith("owner = ? and channel is null");
+    }
+
+    private Object held(PreparedStatement claim) {
+      return Proxy.newProxyInstance(
+          getClass().getClassLoader(),
+          new Class<?>[] {PreparedStatement.class},
+          (proxy, method, arguments) -> {
+            try {
+              return method.invoke(claim, arguments);
+            } catch (InvocationTargetException e) {
+              throw e.getCause();
+            } finally {
+              if (method.getName().equals("close")) {
+                afterClaim.pass();
+              }
+            }
+          });
     }
 
     private void committed() throws SQLException {

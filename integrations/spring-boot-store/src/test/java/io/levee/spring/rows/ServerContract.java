@@ -2,6 +2,7 @@ package io.levee.spring.rows;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.levee.spring.rows.Databases.Product;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,25 @@ abstract class ServerContract extends RowsCase {
     late.enqueue("late");
 
     awaitOnly("job", "late");
+    assertThat(attempts("job")).containsExactly(1, 1);
+  }
+
+  @Test
+  void aRestartBetweenTheClaimAndTheListenerCostsNoAttempt() throws IOException {
+    HikariDataSource pool = pool(url);
+    Instance a = instance("a").line(new Line(pool)).with(PATIENT).start();
+    Gate claimed = gate();
+    a.line.holdClaims(claimed);
+    a.enqueue("job");
+    claimed.awaitArrivals(1);
+
+    databases.server().stop();
+    databases.server().start();
+    outside = new JdbcTemplate(pool(url));
+    pool.getHikariPoolMXBean().softEvictConnections(); // no other connection shows the outage
+    claimed.open();
+
+    awaitOnly("job");
     assertThat(attempts("job")).containsExactly(1, 1);
   }
 
