@@ -384,6 +384,7 @@ final class Reconciler {
     if (tombstones.isEmpty()) {
       return false;
     }
+    store.flush(); // the copy of a cancelled job may still be in a lazy commit
     StoreTransaction transaction = store.begin();
     for (Ref tombstone : tombstones) {
       copies
