@@ -20,7 +20,6 @@
   </licenses>
 
   <modules>
-    <module>bom</module>
     <module>store-api</module>
     <module>engines/api</module>
     <module>engines/rocksdb</module>
@@ -46,10 +45,12 @@
     <module>examples/spring-service</module>
     <module>perf-tests</module>
     <module>testing/compatibility</module>
+    <!-- Not first, because Maven looks up a prefix such as "spotless" in the first module. -->
+    <module>bom</module>
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <project.build.outputTimestamp>2027-01-05T00:00:00Z</project.build.outputTimestamp>
@@ -86,37 +87,38 @@
     <archunit.version>1.5.1</archunit.version>
     <jspecify.version>1.0.1</jspecify.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <byte-buddy.version>1.18.3</byte-buddy.version>
-    <derby.version>10.16.1.1</derby.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
-    <h2.version>2.4.240</h2.version>
-    <hibernate.version>7.4.17.Final</hibernate.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <byte-buddy.version>1.18.18</byte-buddy.version>
+    <derby.version>10.17.1.0</derby.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
+    <h2.version>2.6.260</h2.version>
+    <hibernate.version>7.4.18.Final</hibernate.version>
     <hamcrest1.version>1.3</hamcrest1.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <jakarta.resource.version>2.1.0</jakarta.resource.version>
     <jakarta.transaction.version>2.0.1</jakarta.transaction.version>
-    <jboss-logging.version>3.6.1.Final</jboss-logging.version>
+    <jboss-logging.version>3.6.3.Final</jboss-logging.version>
     <jboss-transaction-spi.version>8.0.0.Final</jboss-transaction-spi.version>
+    <jline.version>4.7.1</jline.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>6.1.3</junit.version>
     <leveldbjni.version>1.8</leveldbjni.version>
     <log4j.version>2.26.1</log4j.version>
-    <mariadb.version>3.5.11</mariadb.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <mariadb.version>4.0.0</mariadb.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <narayana.version>7.3.4.Final</narayana.version>
-    <netty.version>4.1.141.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <picocli.version>4.7.7</picocli.version>
-    <!-- 2.16.2 has Java 17 class files, in which Maven 3.8 finds no components. -->
-    <plexus-compiler.version>2.15.0</plexus-compiler.version>
+    <plexus-compiler.version>2.16.2</plexus-compiler.version>
     <progressbar.version>0.10.2</progressbar.version>
-    <postgresql.version>42.7.13</postgresql.version>
-    <qpid-jms.version>2.7.0</qpid-jms.version>
-    <rocksdb.version>10.2.1</rocksdb.version>
+    <postgresql.version>42.7.15</postgresql.version>
+    <qpid-jms.version>2.11.0</qpid-jms.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <spring.version>7.0.9</spring.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring.version>7.1.1</spring.version>
   </properties>
 
   <dependencyManagement>
@@ -484,7 +486,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-assembly-plugin</artifactId>
-          <version>3.7.1</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -494,7 +496,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.15.0</version>
+          <version>3.16.0</version>
           <configuration>
             <!-- Otherwise javac runs any annotation processor that it finds on the class path. -->
             <proc>none</proc>
@@ -513,7 +515,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
           <executions>
             <!-- Where a module asks for it: its runtime class path, as a folder beside its jar. -->
             <execution>
@@ -534,22 +536,22 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <!-- The profile reproducible-jar writes these files, with a fixed mode. -->
@@ -607,7 +609,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -617,20 +619,20 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.6</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- Test JVMs end before the optimizing compiler pays for itself. -->
-            <argLine>-ea -XX:TieredStopAtLevel=1 ${levee.test.jvmArgs}</argLine>
+            <argLine>-ea --enable-native-access=ALL-UNNAMED -XX:TieredStopAtLevel=1 ${levee.test.jvmArgs}</argLine>
             <forkCount>${levee.test.jvms}</forkCount>
             <excludedGroups>${levee.test.excludedTags}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
@@ -649,7 +651,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <googleJavaFormat>
@@ -676,10 +678,10 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <dependencyConvergence />
                 <requireUpperBoundDeps />
@@ -812,7 +814,7 @@
           <plugin>
             <groupId>org.moditect</groupId>
             <artifactId>moditect-maven-plugin</artifactId>
-            <version>1.2.2.Final</version>
+            <version>1.3.0.Final</version>
             <executions>
               <execution>
                 <phase>package</phase>

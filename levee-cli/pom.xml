@@ -269,7 +269,7 @@
               <useUniqueVersions>false</useUniqueVersions>
             </manifest>
             <manifestEntries>
-              <!-- Read by Java 22 and later, which warns about LevelDB's library without it. -->
+              <!-- Java warns about LevelDB's library without it. -->
               <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
             </manifestEntries>
           </archive>

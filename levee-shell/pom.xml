@@ -16,7 +16,6 @@
 
   <properties>
     <levee.module.name>io.levee.shell</levee.module.name>
-    <jline.version>4.6.0</jline.version>
   </properties>
 
   <dependencies>

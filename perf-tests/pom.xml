@@ -16,14 +16,16 @@
 
   <properties>
     <levee.module.name>io.levee.perf</levee.module.name>
-    <artemis.version>2.57.0</artemis.version>
+    <artemis.version>2.58.0</artemis.version>
     <berkeleydb.version>18.3.12</berkeleydb.version>
-    <chartjs.version>4.4.9</chartjs.version>
-    <chronicle-core.version>2.27ea2</chronicle-core.version>
-    <chronicle-posix.version>2.27ea1</chronicle-posix.version>
-    <chronicle-queue.version>5.27ea5</chronicle-queue.version>
+    <caffeine.version>3.3.1</caffeine.version>
+    <chartjs.version>4.5.1</chartjs.version>
+    <chronicle-core.version>2026.7</chronicle-core.version>
+    <chronicle-posix.version>2026.3</chronicle-posix.version>
+    <chronicle-queue.version>2026.4</chronicle-queue.version>
+    <commons-lang3.version>3.22.0</commons-lang3.version>
     <commons-logging.version>1.4.0</commons-logging.version>
-    <qpid-broker.version>9.2.0</qpid-broker.version>
+    <qpid-broker.version>10.1.0</qpid-broker.version>
   </properties>
 
   <!-- What the brokers that are measured bring in several versions. The other modules keep theirs. -->
@@ -42,9 +44,24 @@
         <version>${errorprone.version}</version>
       </dependency>
       <dependency>
+        <groupId>com.github.ben-manes.caffeine</groupId>
+        <artifactId>caffeine</artifactId>
+        <version>${caffeine.version}</version>
+      </dependency>
+      <dependency>
         <groupId>commons-logging</groupId>
         <artifactId>commons-logging</artifactId>
         <version>${commons-logging.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-lang3</artifactId>
+        <version>${commons-lang3.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jline</groupId>
+        <artifactId>jline-terminal</artifactId>
+        <version>${jline.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
@@ -323,7 +340,7 @@
               <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
             </manifest>
             <manifestEntries>
-              <!-- Read by Java 22 and later, which warns about LevelDB's library without it. -->
+              <!-- Java warns about LevelDB's library without it. -->
               <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
             </manifestEntries>
           </archive>

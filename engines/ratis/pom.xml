@@ -17,7 +17,7 @@
 
   <properties>
     <levee.module.name>io.levee.ratis</levee.module.name>
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
   </properties>
 
   <dependencies>
@@ -38,8 +38,15 @@
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-metrics-default</artifactId>
-      <version>${ratis.version}</version>
+      <version>3.3.0</version>
       <scope>runtime</scope>
+      <!-- ratis-server brings the newer release of each. -->
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.ratis</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- Ratis's gRPC classes carry these annotations, and javac warns if it cannot find them. -->
     <dependency>

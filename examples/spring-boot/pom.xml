@@ -8,7 +8,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.0.10</version>
+    <version>4.2.1</version>
     <relativePath />
   </parent>
 
@@ -19,7 +19,7 @@
   <description>An application with an embedded broker whose messages survive restarts.</description>
 
   <properties>
-    <java.version>17</java.version>
+    <java.version>25</java.version>
     <!-- Only this project's build needs these, and the profile "ci". -->
     <argLine>-XX:TieredStopAtLevel=1</argLine>
     <excludedGroups>slow</excludedGroups>
@@ -47,7 +47,7 @@
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-maven-plugin</artifactId>
       </plugin>
-      <!-- Java 24 and later warn about LevelDB's library without it. -->
+      <!-- Java warns about LevelDB's library without it. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -63,11 +63,11 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <googleJavaFormat>
-              <version>1.28.0</version>
+              <version>2.0.0</version>
             </googleJavaFormat>
           </java>
         </configuration>

@@ -17,7 +17,7 @@
 
   <properties>
     <levee.module.name>io.levee.narayana</levee.module.name>
-    <agroal.version>3.2.1</agroal.version>
+    <agroal.version>3.3</agroal.version>
   </properties>
 
   <dependencies>

@@ -17,13 +17,6 @@
 
   <properties>
     <levee.module.name>io.levee.spring.store</levee.module.name>
-    <!-- The versions that this Spring Boot manages, where the parent manages others. -->
-    <spring-boot.version>4.0.10</spring-boot.version>
-    <jackson.version>2.21.8</jackson.version>
-    <log4j.version>2.25.5</log4j.version>
-    <micrometer.version>1.16.9</micrometer.version>
-    <slf4j.version>2.0.20</slf4j.version>
-    <spring.version>7.0.11</spring.version>
   </properties>
 
   <dependencyManagement>

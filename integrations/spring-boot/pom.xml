@@ -17,18 +17,18 @@
 
   <properties>
     <levee.module.name>io.levee.spring</levee.module.name>
-    <!-- The versions that this Spring Boot manages, where the parent manages others. -->
-    <spring-boot.version>4.0.10</spring-boot.version>
-    <activemq.version>${activemq.oldest.version}</activemq.version>
-    <jackson.version>2.21.8</jackson.version>
-    <log4j.version>2.25.5</log4j.version>
-    <micrometer.version>1.16.9</micrometer.version>
-    <slf4j.version>2.0.20</slf4j.version>
-    <spring.version>7.0.11</spring.version>
   </properties>
 
   <dependencyManagement>
     <dependencies>
+      <!-- First, because Spring Boot manages an older Jackson than ActiveMQ names. -->
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>

@@ -25,8 +25,6 @@
     <camel.version>4.22.3</camel.version>
     <paho.version>1.2.5</paho.version>
     <pooled-jms.version>3.2.6</pooled-jms.version>
-    <!-- What Camel needs. -->
-    <spring.version>7.0.11</spring.version>
   </properties>
 
   <!-- What the clients bring in several versions. -->

@@ -20,7 +20,7 @@
     <activemq.version>${activemq.testing.version}</activemq.version>
     <levee.module.name>io.levee.conformance</levee.module.name>
     <levee.test.skip>${levee.test.skipSlow}</levee.test.skip>
-    <spotbugs-annotations.version>4.9.8</spotbugs-annotations.version>
+    <spotbugs-annotations.version>4.10.5</spotbugs-annotations.version>
   </properties>
 
   <dependencies>

@@ -9,4 +9,4 @@ fail() {
   exit 3
 }
 
-command -v "${bin}java" >/dev/null || fail "JDK 17 or later is needed"
+command -v "${bin}java" >/dev/null || fail "JDK 25 or later is needed"

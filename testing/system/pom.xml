@@ -16,7 +16,6 @@
   <description>The product's slow tests.</description>
 
   <properties>
-    <spring-boot.version>4.0.10</spring-boot.version>
     <levee.module.name>io.levee.system.tests</levee.module.name>
     <!-- Most of these tests wait more than they compute. -->
     <levee.test.jvms>4</levee.test.jvms>

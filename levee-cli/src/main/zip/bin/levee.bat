@@ -1,5 +1,5 @@
 @echo off
-rem Runs the levee command. It needs Java 17 or later, and uses the first of JAVACMD, JAVA_HOME and the PATH.
+rem Runs the levee command. It needs Java 25 or later, and uses the first of JAVACMD, JAVA_HOME and the PATH.
 rem LEVEE_JAVA_OPTS holds options for the JVM, such as -Xmx2g.
 rem No path is expanded in a block or outside quotes, where a parenthesis or an ampersand in it would be syntax.
 setlocal EnableExtensions DisableDelayedExpansion
@@ -22,7 +22,8 @@ popd
 set "LEVEE_JAVA=java"
 if defined JAVA_HOME set "LEVEE_JAVA=%JAVA_HOME%\bin\java.exe"
 if defined JAVACMD set "LEVEE_JAVA=%JAVACMD%"
-"%LEVEE_JAVA%" --enable-native-access=ALL-UNNAMED -version >nul 2>&1
+rem An older Java refuses this option.
+"%LEVEE_JAVA%" -XX:+UseCompactObjectHeaders -version >nul 2>&1
 if errorlevel 1 goto noJava
 
 rem timeout fails if the input is not a console.
@@ -48,5 +49,5 @@ echo levee: Cannot read levee-cli.jar in "%LEVEE_LIB%". Unpack the whole zip, an
 exit /b 3
 
 :noJava
-echo levee: "%LEVEE_JAVA%" was not found or is older than Java 17. Install Java 17 or later, or set JAVA_HOME. 1>&2
+echo levee: "%LEVEE_JAVA%" was not found or is older than Java 25. Install Java 25 or later, or set JAVA_HOME. 1>&2
 exit /b 3

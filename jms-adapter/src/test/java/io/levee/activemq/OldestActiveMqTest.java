@@ -43,7 +43,7 @@ final class OldestActiveMqTest {
   private static final List<String> AS_THE_BUILD =
       List.of(
           "--release",
-          "17",
+          "25",
           "-g",
           "-parameters",
           "-proc:none",

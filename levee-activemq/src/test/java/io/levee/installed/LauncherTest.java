@@ -31,7 +31,7 @@ final class LauncherTest {
   @Test
   void javaComesFromSetenvThenJavacmdThenJavaHomeThenThePath() throws Exception {
     for (String name : new String[] {"path", "home", "cmd", "set env"}) {
-      java(name, "21.0.1");
+      java(name, "26.0.1");
     }
     String path = "export PATH=\"$PWD/path/bin:$PATH\"; ";
     String all = path + "export JAVA_HOME=home JAVACMD=cmd/bin/java; levee";
@@ -48,7 +48,7 @@ final class LauncherTest {
   void onlyActiveMq5TakesItsJavaFromBinEnv() throws Exception {
     terminal.output("cd 'the broker'; mkdir data; touch bin/activemq.jar");
     for (String name : new String[] {"env", "setenv"}) {
-      java(name, "17");
+      java(name, "25");
       Files.writeString(home.resolve("bin").resolve(name), "JAVA_HOME=" + name);
     }
     String runBroker = "'the broker/levee/deploy/run-broker'";
@@ -62,7 +62,7 @@ final class LauncherTest {
 
   @Test
   void argumentsPassUnchangedThroughAChainOfLinks() throws Exception {
-    java("jdk", "17");
+    java("jdk", "25");
     String links =
         "mkdir 'a b'; ln -s 'the broker/bin' bin; ln -s ../bin/levee 'a b/l'; ln -s 'a b/l' l; ";
 
@@ -75,7 +75,7 @@ final class LauncherTest {
   @Test
   void everyJarThatAZipAddsToTheBrokerIsOnTheClassPath() throws Exception {
     Zip.BROKER_REPLICATION.unpackInto(home, REPLACE_EXISTING);
-    java("jdk", "17");
+    java("jdk", "25");
 
     try (Stream<Path> jars = Files.list(home.resolve("lib/extra"))) {
       assertThat(terminal.output("export JAVA_HOME=jdk; levee").split("[:\n]"))
@@ -86,16 +86,28 @@ final class LauncherTest {
   @Test
   void whatCannotRunIsExplainedInOneLine() throws Exception {
     java("old", "1.8.0_402");
+    java("21", "21.0.1");
 
     assertFails("export JAVA_HOME=none; levee stats", "none/bin/java was not found");
-    assertFails("export JAVA_HOME=old; levee stats", "is older than Java 17");
+    assertFails("export JAVA_HOME=old; levee stats", "is older than Java 25");
+    assertFails("export JAVA_HOME=21; levee stats", "is older than Java 25");
     assertFails("levee perf list", "source tree");
     assertFails("cp \"$LEVEE\" copy; ./copy stats", "link to bin/levee instead of copying it");
   }
 
   @Test
+  void runBrokerRefusesAnOlderJava() throws Exception {
+    java("21", "21.0.1");
+
+    Terminal.Result result = terminal.run("JAVA_HOME=21 'the broker/levee/deploy/run-broker'");
+
+    assertThat(result.status()).isEqualTo(1);
+    assertThat(result.err()).hasLineCount(1).contains("is older than Java 25", "Set JAVA_HOME");
+  }
+
+  @Test
   void olderJarsAreNamedButNotTheSecondAdapterForActiveMq5() throws Exception {
-    java("jdk", "17");
+    java("jdk", "25");
     terminal.output(
         "cd 'the broker'; cp lib/extra/levee-jms-adapter-* levee/lib; touch lib/extra/levee-orders-0.1.jar");
     assertThat(terminal.run("export JAVA_HOME=jdk; levee").err()).isEmpty();

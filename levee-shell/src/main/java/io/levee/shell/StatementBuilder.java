@@ -344,12 +344,12 @@ final class StatementBuilder extends ShellBaseVisitor<Statement> {
   @Override
   public Statement visitInfoForTopic(ShellParser.InfoForTopicContext command) {
     TableName topic = Words.table(command.table());
-    return session -> Info.topic(session, topic);
+    return session -> InfoResults.topic(session, topic);
   }
 
   @Override
   public Statement visitInfoForDatabase(ShellParser.InfoForDatabaseContext command) {
-    return Info::database;
+    return InfoResults::database;
   }
 
   @Override

@@ -195,7 +195,7 @@ final class DeepBacklog extends Scenario {
     Setting setting = new Setting(values);
 
     List<String> names = new ArrayList<>(peers);
-    baseline.ifPresent(unused -> names.add(Trial.BASELINE));
+    baseline.ifPresent(_ -> names.add(Trial.BASELINE));
     Map<String, BacklogRun> runs = new LinkedHashMap<>();
     for (String peer : names) { // rejects an unknown peer before the first one runs
       long limit =

@@ -89,7 +89,7 @@ final class DelayedNetwork implements AutoCloseable {
   }
 
   private void afterDelay(Runnable action) {
-    var unused = sender.schedule(action, delayNanos, TimeUnit.NANOSECONDS);
+    var _ = sender.schedule(action, delayNanos, TimeUnit.NANOSECONDS);
   }
 
   /** A node that has not started yet, or has ended, looks the same through the relay. */

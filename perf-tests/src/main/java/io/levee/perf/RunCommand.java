@@ -260,7 +260,7 @@ final class RunCommand implements Callable<Integer> {
     if (!variantOptions.isEmpty()) {
       peers.put(Trial.VARIANT, "--variant");
     }
-    baselineCheckout.ifPresent(unused -> peers.put(Trial.BASELINE, "--baseline"));
+    baselineCheckout.ifPresent(_ -> peers.put(Trial.BASELINE, "--baseline"));
     return peers;
   }
 

@@ -70,6 +70,7 @@ abstract class Scenario implements Callable<Integer> {
     return verdicts.stream().allMatch(Verdict::held);
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // the annotation is not a dependency
   static void print(String format, Object... values) {
     System.out.println(String.format(Locale.ROOT, format, values));
   }

@@ -109,7 +109,7 @@ abstract class BackupCase {
   static Path largestIn(Path directory, String prefix) throws IOException {
     return list(directory).stream()
         .filter(file -> file.getFileName().toString().startsWith(prefix))
-        .max(Comparator.comparing(file -> file.toFile().length()))
+        .max(Comparator.comparingLong(file -> file.toFile().length()))
         .orElseThrow();
   }
 

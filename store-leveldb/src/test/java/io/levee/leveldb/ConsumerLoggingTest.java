@@ -9,7 +9,6 @@ import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.QueueConsumer;
-import io.levee.store.Receipt;
 import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
@@ -187,7 +186,7 @@ class ConsumerLoggingTest {
     StoreTransaction transaction = store.begin();
     transaction.beforeVisible(receipt -> fail(receipt, null));
 
-    CompletableFuture<Receipt> unused = transaction.commitAsync(CommitDurability.BUFFERED);
+    var _ = transaction.commitAsync(CommitDurability.BUFFERED);
 
     awaitLine("WARNING A beforeVisible action threw", "bug");
   }

@@ -17,7 +17,7 @@ import org.rocksdb.util.Environment;
 
 /**
  * Unpacks RocksDB's native library once into a given directory, and loads it from there. RocksDB's
- * own loader writes a new 14 MB copy to the temporary directory at every start, which a killed
+ * own loader writes a new 19 MB copy to the temporary directory at every start, which a killed
  * process leaves behind.
  */
 final class RocksDbLibrary {

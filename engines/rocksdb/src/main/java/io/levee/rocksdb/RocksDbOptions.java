@@ -48,6 +48,7 @@ final class RocksDbOptions {
         .setTableFormatConfig(
             new BlockBasedTableConfig()
                 .setFormatVersion(2)
+                .setUniformCvThreshold(-1) // otherwise a block's restart count carries a flag
                 .setChecksumType(ChecksumType.kCRC32c)
                 .setIndexShortening(IndexShorteningMode.kNoShortening)
                 .setBlockSize(settings.blockBytes())

@@ -82,6 +82,7 @@ final class HttpConnection {
         && (step != Step.READING || refuse("408 Request Timeout", "The request took too long."));
   }
 
+  @SuppressWarnings("JdkObsolete") // hitEnd tells whether more input could still match
   private boolean read() throws IOException {
     if (socket.read(input) < 0) {
       return false;

@@ -66,7 +66,7 @@ final class NodeManager extends SuspendingManager {
       }
       NodeTransaction transaction = NodeTransaction.begin(runtime, seconds);
       transaction.reservations = reservations;
-      var unused = transaction.completed.thenRun(cancel);
+      var _ = transaction.completed.thenRun(cancel);
     } catch (SQLException | RuntimeException e) {
       cancel.run();
       if (TIMEOUT_FROM_SPRING.get()) {

@@ -78,7 +78,7 @@ final class NodeTransaction extends TransactionImple {
     Xid xid = new XidImple(get_uid(), true, 0); // never prepared, so no recovery sees it
     resource.setTransactionTimeout(((AtomicAction) action).getTimeout());
     resource.start(xid, XAResource.TMNOFLAGS);
-    var unused =
+    var _ =
         completed.thenRun(() -> rollBack(resource, xid)).whenComplete((none, e) -> release.run());
   }
 

@@ -78,7 +78,7 @@ final class TransactionLog {
     OPEN.add(log);
     chooseFallback();
     if (OPEN.size() == 1) {
-      var unused = new StoreManager(PROXY, null, null); // the constructor sets the static fields
+      var _ = new StoreManager(PROXY, null, null); // the constructor sets the static fields
     }
     return log;
   }

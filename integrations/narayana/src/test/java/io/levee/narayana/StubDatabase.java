@@ -124,6 +124,7 @@ final class StubDatabase {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
   private static Object defaultResult(Object proxy, Method method, Object[] arguments) {
     return switch (method.getName()) {
       case "equals" -> proxy == arguments[0];

@@ -119,6 +119,7 @@ final class Boot3Beans {
     return bean;
   }
 
+  @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
   private static InvocationHandler handler(Map<String, Callable<Object>> methods) {
     return (proxy, method, arguments) -> {
       if (method.isDefault()) {

@@ -176,7 +176,7 @@ public final class PausedDestinations {
 
   private void schedule() {
     if (scheduled.compareAndSet(false, true)) {
-      var unused = timer.schedule(this::check, 1, TimeUnit.SECONDS);
+      var _ = timer.schedule(this::check, 1, TimeUnit.SECONDS);
     }
   }
 

@@ -42,7 +42,7 @@ final class AmqpRedelivery extends Synchronization {
     } else {
       transaction.addSynchronization(redelivery);
     }
-    redelivery.consumed.computeIfAbsent(subscription, unused -> new HashSet<>()).add(id);
+    redelivery.consumed.computeIfAbsent(subscription, _ -> new HashSet<>()).add(id);
   }
 
   /** The broker also calls this if the commit succeeded and a later step failed. */

@@ -33,7 +33,7 @@ final class CommitsInFlight {
     synchronized (running) {
       running.add(commit);
     }
-    CompletableFuture<?> unused = commit.whenComplete((done, failure) -> dropEnded());
+    var _ = commit.whenComplete((done, failure) -> dropEnded());
   }
 
   private void dropEnded() {

@@ -124,7 +124,7 @@ public final class DeliveryMarks {
     }
     // Their owners were removed by a tool, or by a release that has no marks.
     for (Bytes key : records.keySet()) {
-      CompletableFuture<?> unused = submit(store, key, Bytes.EMPTY); // or else at the next start
+      var _ = submit(store, key, Bytes.EMPTY); // or else at the next start
     }
   }
 

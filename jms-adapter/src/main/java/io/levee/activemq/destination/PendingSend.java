@@ -177,7 +177,7 @@ public final class PendingSend implements ListenableFuture<Object> {
 
   /** {@code whenComplete} would wrap each cancellation in an exception with a stack trace. */
   private static void whenDone(CompletableFuture<?> future, Consumer<Throwable> action) {
-    CompletableFuture<?> unused =
+    var _ =
         future.handle(
             (result, failure) -> {
               action.accept(failure);

@@ -103,7 +103,7 @@ final class StoredOriginal implements DeadLetterSends.Original {
             && ack.isResponseRequired()
             && !(refusal.getNow(null) instanceof RefusedDeadLetters.Postponed);
     if (!clientWaits) {
-      CompletableFuture<?> unused = refusal.thenAccept(this::retryIfRefused);
+      var _ = refusal.thenAccept(this::retryIfRefused);
       if (!isLastInQueue()) {
         return false;
       }

@@ -133,22 +133,26 @@ public final class BrokerEditor implements Editor {
   private void applyAlike(List<Edit> edits, Client client) throws Exception {
     Subject first = edits.get(0).subject();
     BrokerStores stores = handle.opened();
-    if (first instanceof Subject.Branch branch) {
-      for (Edit edit : edits) {
-        client.requireWaiting();
-        end(edit, branch.id().toString());
+    switch (first) {
+      case Subject.Branch branch -> {
+        for (Edit edit : edits) {
+          client.requireWaiting();
+          end(edit, branch.id().toString());
+        }
       }
-    } else if (first instanceof Subject.Damaged) {
-      new SkipEditor(service.getBroker(), stores).apply(edits, client);
-    } else if (first instanceof Subject.Scheduled job) {
-      client.requireWaiting();
-      removeJobs(job.scheduler(), edits, client);
-    } else if (first instanceof Subject.Stored stored && stores.find(stored.source()).isPresent()) {
-      change(stores.find(stored.source()), stored.position().destinationId(), edits, client);
-    } else if (first instanceof Subject.Whole all && stores.find(all.destination()).isPresent()) {
-      change(stores.find(all.destination()), all.id(), edits, client);
-    } else { // the broker keeps none of it in memory
-      new StoreEditor(stores.gate().unguarded()).apply(edits, client);
+      case Subject.Damaged _ -> new SkipEditor(service.getBroker(), stores).apply(edits, client);
+      case Subject.Scheduled job -> {
+        client.requireWaiting();
+        removeJobs(job.scheduler(), edits, client);
+      }
+      case Subject.Stored stored when stores.find(stored.source()).isPresent() ->
+          change(stores.find(stored.source()), stored.position().destinationId(), edits, client);
+      case Subject.Whole all when stores.find(all.destination()).isPresent() ->
+          change(stores.find(all.destination()), all.id(), edits, client);
+      default -> {
+        // the broker keeps none of it in memory
+        new StoreEditor(stores.gate().unguarded()).apply(edits, client);
+      }
     }
   }
 

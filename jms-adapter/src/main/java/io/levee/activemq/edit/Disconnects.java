@@ -230,7 +230,7 @@ public final class Disconnects extends BrokerFilter {
         String cause = "it retries an old copy of a message";
         BrokerTransactions.get(next, context, ack.getTransactionId())
             .setRollbackOnly(new TransactionRolledBackException(cause));
-        Future<?> unused = stop(context.getConnection(), cause);
+        var _ = stop(context.getConnection(), cause);
         return;
       }
     }

@@ -107,7 +107,7 @@ final class EditableQueue extends BudgetedQueue {
   @Override
   public int retryMessages(ConnectionContext context, int max) throws Exception {
     return isDLQ()
-        ? retry(context, (unused, any) -> true, max)
+        ? retry(context, (_, any) -> true, max)
         : super.retryMessages(context, max); // throws
   }
 

@@ -252,7 +252,7 @@ final class QueueWalk {
           missed.add(id);
         } else {
           stays(item);
-          part.ifPresent(unused -> visited.add(id));
+          part.ifPresent(_ -> visited.add(id));
         }
       }
     }

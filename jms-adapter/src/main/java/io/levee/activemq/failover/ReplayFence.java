@@ -89,8 +89,7 @@ final class ReplayFence {
 
   private void submit(AsyncWrite write) {
     try {
-      CompletableFuture<Receipt> unused =
-          write.submit().whenComplete((receipt, failure) -> warnOf(failure));
+      var _ = write.submit().whenComplete((receipt, failure) -> warnOf(failure));
     } catch (IOException e) {
       warnOf(e); // must not replace the result of a prepare
     }

@@ -73,7 +73,7 @@ final class BlockedSends {
       track(lastOfProducer, sender, outcome);
     }
     context.setDontSendReponse(true);
-    CompletableFuture<?> unused =
+    var _ =
         outcome.whenComplete((done, failure) -> replyOnceThereIsHeap(context, message, failure));
   }
 
@@ -98,7 +98,7 @@ final class BlockedSends {
     Executor executor = next.getBrokerService().getTaskRunnerFactory();
     return OomSafeFuture.compose(
         turn,
-        (unused, failure) ->
+        (_, failure) ->
             failure == null
                 ? OomSafeFuture.composeAsync(executor, () -> attempt(own, message, whenFull, since))
                 : turn);
@@ -107,8 +107,7 @@ final class BlockedSends {
   private static <K> void track(
       Map<K, CompletableFuture<Void>> sends, K key, CompletableFuture<Void> outcome) {
     sends.put(key, outcome);
-    CompletableFuture<?> unused =
-        outcome.whenComplete((done, failure) -> sends.remove(key, outcome));
+    var _ = outcome.whenComplete((done, failure) -> sends.remove(key, outcome));
   }
 
   /** Nothing else answers the client, and it ignores a second reply. */

@@ -90,7 +90,7 @@ public final class RedeliveryJobs extends BrokerFilter {
       super.sendToDeadLetterQueue(producer.getConnectionContext(), failed, consumer, e);
     } finally {
       // The broker caches the usage, which it has just been given as 0.
-      boolean unused = getBrokerService().getSystemUsage().getJobSchedulerUsage().isFull();
+      var _ = getBrokerService().getSystemUsage().getJobSchedulerUsage().isFull();
     }
   }
 

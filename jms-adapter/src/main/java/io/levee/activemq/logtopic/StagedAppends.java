@@ -71,7 +71,7 @@ final class StagedAppends {
         id.isXATransaction() ? Optional.of(BrokerXid.branch(id)) : Optional.empty();
     Consumer<BrokerTransaction> step =
         tx -> {
-          Appends appends = open.computeIfAbsent(tx, unused -> new Appends());
+          Appends appends = open.computeIfAbsent(tx, _ -> new Appends());
           synchronized (appends) {
             Total total = appends.byTopic.merge(topic, new Total(1, message.size()), Total::plus);
             // Staging one large message only adds copies, unless a prepare would copy it too.

@@ -55,7 +55,7 @@ final class JdbcLock {
     Duration period = keepAliveMillis > 0 ? Duration.ofMillis(keepAliveMillis) : DEFAULT_PERIOD;
     JdbcLock lock = new JdbcLock(database.brief(), statements, period);
     lock.acquire();
-    var unused =
+    var _ =
         lock.timer.scheduleWithFixedDelay(
             lock::keepAlive, period.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);
     return lock;

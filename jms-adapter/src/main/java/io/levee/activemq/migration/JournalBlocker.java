@@ -48,17 +48,6 @@ final class JournalBlocker {
   private static final String UNFINISHED = "RETIRED-unfinished";
   private static final byte[] FILE_CONTENT = ("See " + NOTICE + "\n").getBytes(UTF_8);
 
-  private static final String README =
-      """
-      This broker's messages were moved to the Levee store in %s.
-      KahaDB refuses to start here, because it would deliver old messages again, or none at all.
-
-      Most likely conf/activemq.xml was replaced, for example by an upgrade of ActiveMQ.
-      Put back the configuration with Levee's persistenceAdapter.
-
-      To use KahaDB again, see "Roll back to KahaDB" and "Undo the retirement" in levee/docs/rollback.md.
-      """;
-
   private JournalBlocker() {}
 
   /** Blocks {@code directory}, which may be missing, and each store of its mKahaDB. */
@@ -74,7 +63,18 @@ final class JournalBlocker {
     }
     Path root = Files.createDirectories(directory.path()).toRealPath();
     Path notice = Files.createDirectories(root.resolve(NOTICE));
-    DurableFiles.sync(Files.writeString(notice.resolve("README.txt"), README.formatted(target)));
+    String readme =
+        """
+        This broker's messages were moved to the Levee store in %s.
+        KahaDB refuses to start here, because it would deliver old messages again, or none at all.
+
+        Most likely conf/activemq.xml was replaced, for example by an upgrade of ActiveMQ.
+        Put back the configuration with Levee's persistenceAdapter.
+
+        To use KahaDB again, see "Roll back to KahaDB" and "Undo the retirement" in levee/docs/rollback.md.
+        """
+            .formatted(target);
+    DurableFiles.sync(Files.writeString(notice.resolve("README.txt"), readme));
     DurableFiles.sync(notice);
     DurableFiles.sync(root);
     if (root.getParent() != null) {

@@ -80,7 +80,7 @@ final class OutsideStores {
       }
     }
     stores.add(directory(multi).resolve("txStore"));
-    return stores;
+    return List.copyOf(stores);
   }
 
   /** Each {@code directoryArchive} that is set. */

@@ -108,7 +108,7 @@ final class QuotaInterceptor implements DestinationInterceptor {
     }
     QuotaUsage usage =
         new QuotaUsage(
-            broker, base.get(), members.computeIfAbsent(name, unused -> join(rule.get(), name)));
+            broker, base.get(), members.computeIfAbsent(name, _ -> join(rule.get(), name)));
     SystemUsage own = base.get().getSystemUsage();
     if (own.equals(broker.getSystemUsage())) {
       return new VmCursorQueue(destination, usage);
@@ -150,8 +150,7 @@ final class QuotaInterceptor implements DestinationInterceptor {
   private QuotaAccount.Member join(QuotaRule rule, ActiveMQDestination name) {
     QuotaAccount account =
         rule.perDestination()
-            ? accounts.computeIfAbsent(
-                name, unused -> new QuotaAccount(rule, name.getQualifiedName()))
+            ? accounts.computeIfAbsent(name, _ -> new QuotaAccount(rule, name.getQualifiedName()))
             : accounts.get(rule.name());
     io.levee.store.Destination storeDestination =
         name.isQueue()

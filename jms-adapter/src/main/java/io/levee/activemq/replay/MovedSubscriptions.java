@@ -26,6 +26,7 @@ final class MovedSubscriptions extends BrokerFilter {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // a replaced subscription is another object
   public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
     if (!info.isDurable()) {
       return super.addConsumer(context, info);

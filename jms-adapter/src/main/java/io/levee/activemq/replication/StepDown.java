@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.SuppressReplyException;
@@ -43,7 +42,7 @@ final class StepDown {
   static StepDown watch(BrokerService broker, SharedNode node, Leadership leadership) {
     StepDown stepDown = new StepDown(broker, node, leadership);
     broker.addPreShutdownHook(stepDown::beforeStop);
-    CompletionStage<Void> unused = leadership.ended().thenAccept(stepDown::begin);
+    var _ = leadership.ended().thenAccept(stepDown::begin);
     return stepDown;
   }
 

@@ -137,7 +137,7 @@ public final class FiredJob {
    * counts once.
    */
   public boolean wasStoredIn(int destinationId) {
-    boolean before = storedBefore.remove((Integer) destinationId);
+    boolean before = storedBefore.remove(/* element */ (Integer) destinationId);
     if (before) {
       stored.add(destinationId);
     }

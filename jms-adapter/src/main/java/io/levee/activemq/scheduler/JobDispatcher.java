@@ -240,7 +240,7 @@ final class JobDispatcher {
 
   private void pause(String destination, CompletableFuture<Boolean> room) {
     waiting.pause(destination, room);
-    CompletableFuture<?> unused = room.thenRun(table.earliest()::wake);
+    var _ = room.thenRun(table.earliest()::wake);
   }
 
   private void end(DueJob due, boolean anotherFollows) throws Exception {

@@ -46,7 +46,7 @@ final class WaitingJobs {
   }
 
   void add(String destination, JobKey job) {
-    lines.computeIfAbsent(destination, unused -> new Line()).jobs.add(job);
+    lines.computeIfAbsent(destination, _ -> new Line()).jobs.add(job);
     destinations.put(job, destination);
   }
 

@@ -45,7 +45,7 @@ public final class DismissedMessages {
   /** As {@link #add}, for the store's committing thread, which must not wait for a commit. */
   public void addLater(Position position) {
     positions.add(position);
-    var unused =
+    var _ =
         CompletableFuture.runAsync(
             () -> {
               try {

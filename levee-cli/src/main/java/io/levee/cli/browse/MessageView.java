@@ -12,6 +12,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -105,7 +106,7 @@ record MessageView(
     for (Map.Entry<String, Object> property : stored.entrySet()) {
       properties.put(property.getKey(), PrimitiveValues.printable(property.getValue()));
     }
-    return properties;
+    return Collections.unmodifiableMap(properties);
   }
 
   boolean hasTruncatedBody() {

@@ -27,7 +27,6 @@ final class BrokerProcess {
   /** By name, because the root package depends on this one. */
   private static final String MAIN_CLASS = "io.levee.cli.Main";
 
-  private static final int FIRST_JAVA_THAT_ASKS_FOR_NATIVE_ACCESS = 24;
   private static final int START_SECONDS = 300;
   private static final int EXIT_SECONDS = 60;
   private static final int POLL_MILLIS = 10;
@@ -88,9 +87,7 @@ final class BrokerProcess {
     command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
     // A killed JVM does not delete its temporary files.
     command.addAll(List.of("-XX:-UsePerfData", "-Djava.io.tmpdir=" + workspace.directory()));
-    if (Runtime.version().feature() >= FIRST_JAVA_THAT_ASKS_FOR_NATIVE_ACCESS) {
-      command.add("--enable-native-access=ALL-UNNAMED");
-    }
+    command.add("--enable-native-access=ALL-UNNAMED");
     // They say which native library to load, and from where.
     System.getProperties().stringPropertyNames().stream()
         .filter(key -> key.matches("levee\\.(index|native\\..*)|library\\.leveldbjni\\..*"))

@@ -1,6 +1,7 @@
 package io.levee.cli.message;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_32BE;
 
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -172,7 +173,7 @@ final class BodyValues {
       case 0x70 -> sink.scalar(readUnsignedInt());
       case 0x71 -> sink.scalar(in.readInt());
       case 0x72 -> sink.scalar(in.readFloat());
-      case 0x73 -> sink.scalar(new String(in.readNBytes(Integer.BYTES), "UTF-32BE"));
+      case 0x73 -> sink.scalar(new String(in.readNBytes(Integer.BYTES), UTF_32BE));
       case 0x80 -> sink.scalar(Long.toUnsignedString(in.readLong()));
       case 0x81, 0x83 -> sink.scalar(in.readLong());
       case 0x82 -> sink.scalar(in.readDouble());

@@ -230,6 +230,7 @@ public final class BacklogRun {
     return (System.nanoTime() - nanos) / 1e9;
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // the annotation is not a dependency
   private void print(String format, Object... values) {
     System.out.printf(
         Locale.ROOT,

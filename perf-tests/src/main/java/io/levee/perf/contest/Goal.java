@@ -195,7 +195,8 @@ public record Goal(
    */
   private String best(Result result, Result other) {
     Comparator<String> ascending =
-        Comparator.comparing(peer -> result.ratio(of, other, peer, figure).orElseThrow().median());
+        Comparator.comparingDouble(
+            peer -> result.ratio(of, other, peer, figure).orElseThrow().median());
     return toBestOf.stream()
         .filter(peer -> result.ratio(of, other, peer, figure).isPresent())
         .min(atMost != null || goalAtMost != null ? ascending.reversed() : ascending)

@@ -21,7 +21,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -78,8 +77,7 @@ final class Worker {
         .parent()
         .ifPresent(
             parent -> {
-              CompletableFuture<Void> unused =
-                  parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
+              var _ = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
             });
   }
 

@@ -61,7 +61,7 @@ final class BareJournal extends BrokerFilter {
   private void add(TransactionId id, DataStructure command) throws IOException {
     ByteSequence bytes = FORMAT.get().marshal(command);
     transactions
-        .computeIfAbsent(id, unused -> new ByteArrayOutputStream(bytes.length))
+        .computeIfAbsent(id, _ -> new ByteArrayOutputStream(bytes.length))
         .write(bytes.data, bytes.offset, bytes.length);
   }
 

@@ -224,7 +224,7 @@ public final class HeadlineChart {
             .orElse("not measured");
     description.append(" %s against %s.".formatted(value, label(each)));
     double width = width(ratio.map(Ratio::median).orElse(0.0));
-    ratio.ifPresent(unused -> rect(left, y, width, 16, each.colour()));
+    ratio.ifPresent(_ -> rect(left, y, width, 16, each.colour()));
     // Before the line at 1 if there is room, or else after it, so that it does not cross the value.
     double start = width(1) >= VALUE_WIDTH ? 0 : width(1);
     boolean fits = width - start >= VALUE_WIDTH;

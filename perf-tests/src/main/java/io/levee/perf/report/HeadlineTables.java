@@ -188,7 +188,7 @@ public final class HeadlineTables {
                     results
                         .get(1)
                         .ratio(name, results.get(0), name, metric)
-                        .filter(unused -> !List.of("gap_ms", "blocked_sends").contains(metric))
+                        .filter(_ -> !List.of("gap_ms", "blocked_sends").contains(metric))
                         .map(value -> Tables.number(value.median()))
                         .orElse("")));
       }

@@ -170,7 +170,7 @@ public final class InterleavedBacklog {
       CompletionService<Void> clients = new ExecutorCompletionService<>(pool);
       for (int thread = 0; thread < threads; thread++) {
         int number = thread;
-        var unused =
+        var _ =
             clients.submit(
                 () -> {
                   try (Connection connection = broker.createConnection()) {

@@ -62,7 +62,7 @@ final class DrainBarrier {
   @SuppressWarnings("WaitNotInLoop") // the worker's own loop looks again
   private void awaitChange() {
     try {
-      boolean unused = changed.await(RECHECK_MILLIS, TimeUnit.MILLISECONDS);
+      var _ = changed.await(RECHECK_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException late) {
       // It was meant for a handler or a blocked receive, and the worker looks again anyway.
     }

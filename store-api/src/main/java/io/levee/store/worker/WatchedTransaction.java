@@ -32,6 +32,7 @@ final class WatchedTransaction implements InvocationHandler {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
   public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
     if (method.getDeclaringClass() == Object.class && method.getName().equals("equals")) {
       return proxy == arguments[0];

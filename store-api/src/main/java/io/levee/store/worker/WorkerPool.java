@@ -325,7 +325,7 @@ public abstract class WorkerPool<D> {
         jobs.merge(
             position,
             job,
-            (running, unused) -> {
+            (running, _) -> {
               if (attemptNumber(delivery) >= attemptNumber(running.newest)) {
                 running.newest = delivery;
               }

@@ -61,7 +61,7 @@ final class GroupPipeline {
     try {
       for (long wait = nanosUntilRoom(); wait > 0; wait = nanosUntilRoom()) {
         try {
-          var unused = changed.awaitNanos(wait);
+          var _ = changed.awaitNanos(wait);
         } catch (InterruptedException e) {
           interrupted = true;
         }

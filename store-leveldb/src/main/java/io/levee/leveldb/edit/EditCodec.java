@@ -218,48 +218,58 @@ public final class EditCodec {
   }
 
   private static void write(DataOutputStream out, Subject subject) throws IOException {
-    if (subject instanceof Subject.Stored stored) {
-      out.writeByte('M');
-      write(out, stored.source());
-      write(out, stored.position());
-      write(out, stored.subscription());
-    } else if (subject instanceof Subject.Retry retry) {
-      out.writeByte('R');
-      write(out, retry.queue());
-      write(out, retry.position());
-    } else if (subject instanceof Subject.Job job) {
-      out.writeByte('J');
-      write(out, job.queue());
-      out.writeLong(job.key().dueAtMillis());
-      out.writeLong(job.key().number());
-    } else if (subject instanceof Subject.Append delayed) {
-      out.writeByte('A');
-      write(out, delayed.append().topic());
-      out.writeLong(delayed.append().dueAtMillis());
-      out.writeLong(delayed.append().number());
-    } else if (subject instanceof Subject.Scheduled job) {
-      out.writeByte('S');
-      write(out, job.scheduler());
-      write(out, job.id());
-      out.writeLong(job.dueAtMillis());
-      out.writeLong(job.number());
-    } else if (subject instanceof Subject.Whole whole) {
-      out.writeByte('P');
-      write(out, whole.destination());
-      out.writeInt(whole.id());
-      out.writeLong(whole.lastSequence());
-      write(out, whole.unstored());
-    } else if (subject instanceof Subject.Log log) {
-      out.writeByte('T');
-      write(out, log.topic());
-      out.writeLong(log.createdAtMillis());
-      out.writeLong(log.lastPosition());
-    } else if (subject instanceof Subject.Damaged damaged) {
-      out.writeByte('D');
-      write(out, damaged.key().toArray());
-    } else {
-      out.writeByte('B');
-      write(out, ((Subject.Branch) subject).id().toString());
+    switch (subject) {
+      case Subject.Stored stored -> {
+        out.writeByte('M');
+        write(out, stored.source());
+        write(out, stored.position());
+        write(out, stored.subscription());
+      }
+      case Subject.Retry retry -> {
+        out.writeByte('R');
+        write(out, retry.queue());
+        write(out, retry.position());
+      }
+      case Subject.Job job -> {
+        out.writeByte('J');
+        write(out, job.queue());
+        out.writeLong(job.key().dueAtMillis());
+        out.writeLong(job.key().number());
+      }
+      case Subject.Append delayed -> {
+        out.writeByte('A');
+        write(out, delayed.append().topic());
+        out.writeLong(delayed.append().dueAtMillis());
+        out.writeLong(delayed.append().number());
+      }
+      case Subject.Scheduled job -> {
+        out.writeByte('S');
+        write(out, job.scheduler());
+        write(out, job.id());
+        out.writeLong(job.dueAtMillis());
+        out.writeLong(job.number());
+      }
+      case Subject.Whole whole -> {
+        out.writeByte('P');
+        write(out, whole.destination());
+        out.writeInt(whole.id());
+        out.writeLong(whole.lastSequence());
+        write(out, whole.unstored());
+      }
+      case Subject.Log log -> {
+        out.writeByte('T');
+        write(out, log.topic());
+        out.writeLong(log.createdAtMillis());
+        out.writeLong(log.lastPosition());
+      }
+      case Subject.Damaged damaged -> {
+        out.writeByte('D');
+        write(out, damaged.key().toArray());
+      }
+      case Subject.Branch branch -> {
+        out.writeByte('B');
+        write(out, branch.id().toString());
+      }
     }
   }
 

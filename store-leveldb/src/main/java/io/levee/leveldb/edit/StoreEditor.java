@@ -43,22 +43,24 @@ public final class StoreEditor implements Editor {
       if (edit.operation().action().onlyReads()) {
         continue; // a store has neither unstored messages nor connections
       }
-      if (edit.subject() instanceof Subject.Whole whole) {
-        purge(whole, edit, client);
-      } else if (edit.subject() instanceof Subject.Log log) {
-        client.requireWaiting();
-        edit.count(
-            ((StoredTopics) store.topics())
-                .purge(log.topic(), log.createdAtMillis(), log.lastPosition(), client.label()));
-      } else if (edit.subject() instanceof Subject.Branch branch) {
-        client.requireWaiting();
-        end(edit.operation().action(), branch.id());
-        edit.count(1);
-      } else if (edit.subject() instanceof Subject.Stored stored && !isDeclared(stored)) {
-        edit.leave(Edit.GONE);
-      } else {
-        byOutcome.put(transaction.size(), edit);
-        add(edit.operation(), transaction);
+      switch (edit.subject()) {
+        case Subject.Whole whole -> purge(whole, edit, client);
+        case Subject.Log log -> {
+          client.requireWaiting();
+          edit.count(
+              ((StoredTopics) store.topics())
+                  .purge(log.topic(), log.createdAtMillis(), log.lastPosition(), client.label()));
+        }
+        case Subject.Branch branch -> {
+          client.requireWaiting();
+          end(edit.operation().action(), branch.id());
+          edit.count(1);
+        }
+        case Subject.Stored stored when !isDeclared(stored) -> edit.leave(Edit.GONE);
+        default -> {
+          byOutcome.put(transaction.size(), edit);
+          add(edit.operation(), transaction);
+        }
       }
     }
     if (!byOutcome.isEmpty()) {

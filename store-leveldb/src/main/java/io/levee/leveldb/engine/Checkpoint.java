@@ -164,7 +164,7 @@ final class Checkpoint {
   }
 
   private void setLength(long segment, long length) {
-    segments.computeIfAbsent(segment, unused -> new Usage()).length = length;
+    segments.computeIfAbsent(segment, _ -> new Usage()).length = length;
     changed.add(segment);
   }
 

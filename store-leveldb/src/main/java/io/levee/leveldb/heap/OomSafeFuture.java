@@ -24,7 +24,7 @@ public class OomSafeFuture<T> extends CompletableFuture<T> {
   public static <S, T> CompletableFuture<T> compose(
       CompletableFuture<S> source, BiFunction<S, Throwable, CompletableFuture<T>> step) {
     OomSafeFuture<T> result = new OomSafeFuture<>();
-    CompletableFuture<Void> unused =
+    var _ =
         source.handle(
             (value, failure) -> {
               try {
@@ -69,7 +69,7 @@ public class OomSafeFuture<T> extends CompletableFuture<T> {
   private void follow(CompletableFuture<T> next) {
     while (true) {
       try {
-        CompletableFuture<Boolean> unused = next.handle(this::end);
+        var _ = next.handle(this::end);
         return;
       } catch (OutOfMemoryError stillFull) {
         HeapReserve.releaseAndPause();

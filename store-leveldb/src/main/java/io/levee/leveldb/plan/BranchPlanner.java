@@ -125,35 +125,39 @@ final class BranchPlanner {
   }
 
   private void promise(Intent intent) {
-    if (intent instanceof Intent.Enqueue enqueue) {
-      enqueue(enqueue, 0);
-    } else if (intent instanceof Intent.EnqueueDelayed delayed) {
-      long dueAtMillis = QueueDelayPlanner.dueAtMillis(delayed, draft);
-      enqueue(
-          new Intent.Enqueue(delayed.queue(), delayed.message(), OnDuplicate.REFUSE),
-          dueAtMillis > draft.nowMillis() ? dueAtMillis : 0);
-    } else if (intent instanceof Intent.Acknowledge acknowledge) {
-      if (!hold(Kind.ACKNOWLEDGE, acknowledge.position(), Optional.empty(), "")) {
-        QueuePlanner.requireOptional(acknowledge);
+    switch (intent) {
+      case Intent.Enqueue enqueue -> enqueue(enqueue, 0);
+      case Intent.EnqueueDelayed delayed -> {
+        long dueAtMillis = QueueDelayPlanner.dueAtMillis(delayed, draft);
+        enqueue(
+            new Intent.Enqueue(delayed.queue(), delayed.message(), OnDuplicate.REFUSE),
+            dueAtMillis > draft.nowMillis() ? dueAtMillis : 0);
       }
-    } else if (intent instanceof Intent.AcknowledgeLease leased) {
-      acknowledge(leased);
-    } else if (intent instanceof Intent.Move move) {
-      DestinationImage target = QueuePlanner.target(move, draft);
-      hold(Kind.MOVE, move.position(), Optional.of(target), "");
-    } else if (intent instanceof Intent.DeadLetter letter) {
-      DestinationImage channel = draft.require(Destination.deadLetterChannel(letter.channel()));
-      hold(Kind.DEAD_LETTER, letter.position(), Optional.of(channel), letter.reason());
-    } else if (intent instanceof Intent.Restore restore) {
-      draft
-          .entry(restore.position())
-          .map(entry -> DeadLetterPlanner.target(restore, entry, draft))
-          .ifPresent(target -> hold(Kind.RESTORE, restore.position(), Optional.of(target), ""));
-    } else if (intent instanceof Intent.Settle settle) {
-      settle(settle);
-    } else {
-      promises.put(ordinal, others.promise(ordinal, intent).orElseThrow(() -> notInBranch(intent)));
-      commitBytes += 256 + 2 * intent.weightBytes();
+      case Intent.Acknowledge acknowledge -> {
+        if (!hold(Kind.ACKNOWLEDGE, acknowledge.position(), Optional.empty(), "")) {
+          QueuePlanner.requireOptional(acknowledge);
+        }
+      }
+      case Intent.AcknowledgeLease leased -> acknowledge(leased);
+      case Intent.Move move -> {
+        DestinationImage target = QueuePlanner.target(move, draft);
+        hold(Kind.MOVE, move.position(), Optional.of(target), "");
+      }
+      case Intent.DeadLetter letter -> {
+        DestinationImage channel = draft.require(Destination.deadLetterChannel(letter.channel()));
+        hold(Kind.DEAD_LETTER, letter.position(), Optional.of(channel), letter.reason());
+      }
+      case Intent.Restore restore ->
+          draft
+              .entry(restore.position())
+              .map(entry -> DeadLetterPlanner.target(restore, entry, draft))
+              .ifPresent(target -> hold(Kind.RESTORE, restore.position(), Optional.of(target), ""));
+      case Intent.Settle settle -> settle(settle);
+      default -> {
+        promises.put(
+            ordinal, others.promise(ordinal, intent).orElseThrow(() -> notInBranch(intent)));
+        commitBytes += 256 + 2 * intent.weightBytes();
+      }
     }
     ordinal++;
   }
@@ -213,7 +217,7 @@ final class BranchPlanner {
     requireNoTopic(position);
     draft.requireFree(position);
     if (target.isPresent()) { // The commit rewrites the whole message, so it must be readable.
-      Optional<EntryRecord> unused = draft.entry(position);
+      var _ = draft.entry(position);
     }
     taken.add(position);
     countCommit(message.get(), target.isPresent());

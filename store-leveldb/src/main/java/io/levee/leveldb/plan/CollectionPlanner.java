@@ -140,7 +140,7 @@ final class CollectionPlanner {
 
   /** Replacing an item needs its old size, so the item must be readable. */
   static void requireReadable(int id, Bytes key, Draft draft) {
-    long unused = storedBytes(id, key, draft);
+    var _ = storedBytes(id, key, draft);
   }
 
   /** Returns the counted bytes of the stored item. 0 means absent, because a key always counts. */

@@ -15,7 +15,7 @@ final class AppendFuture extends OomSafeFuture<Appended> {
 
   AppendFuture(CompletableFuture<Receipt> commit, Appended appended) {
     this.commit = commit;
-    CompletableFuture<Boolean> unused = commit.handle((receipt, failure) -> end(appended, failure));
+    var _ = commit.handle((receipt, failure) -> end(appended, failure));
   }
 
   @Override

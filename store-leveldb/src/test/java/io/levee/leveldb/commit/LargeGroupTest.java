@@ -71,7 +71,7 @@ final class LargeGroupTest {
     List<CompletableFuture<String>> callbacks = new ArrayList<>();
     asOneGroup(
         () -> {
-          Future<Receipt> unused = startAndAwaitBlocked(enqueuing(QUEUE));
+          var _ = startAndAwaitBlocked(enqueuing(QUEUE));
           callbacks.add(
               enqueuing(QUEUE)
                   .commitAsync(CommitDurability.SYNC)

@@ -239,7 +239,7 @@ final class OverlappingSyncsTest {
   @Test
   void commitsBeyondTheLimitShareTheNextSync() throws Exception {
     for (int i = 0; i < SyncPolicy.MAX_SYNCS; i++) {
-      var unused = hold(SYNC, tx -> tx.enqueue(QUEUE, MESSAGE));
+      var _ = hold(SYNC, tx -> tx.enqueue(QUEUE, MESSAGE));
     }
     CompletableFuture<Receipt> one = submit(SYNC, tx -> tx.enqueue(QUEUE, MESSAGE));
     CompletableFuture<Receipt> other = submit(SYNC, tx -> tx.enqueue(QUEUE, MESSAGE));
@@ -254,7 +254,7 @@ final class OverlappingSyncsTest {
 
   @Test
   void aCallerThatWaitsForAnEarlierSyncCanBeInterrupted() {
-    var unused = hold(SYNC, tx -> tx.enqueue(QUEUE, MESSAGE));
+    var _ = hold(SYNC, tx -> tx.enqueue(QUEUE, MESSAGE));
     Supplier<Position> interrupted =
         () -> {
           Thread.currentThread().interrupt();

@@ -40,8 +40,7 @@ class RecordsTest {
   private static final TopicOptions KEEP_NEWEST =
       TopicOptions.KEEP_ALL.compacting(new Compaction(5, 6));
 
-  private record Case(
-      Object record, Bytes sealed, BiFunction<byte[], byte[], ? extends Object> reader) {
+  record Case(Object record, Bytes sealed, BiFunction<byte[], byte[], ? extends Object> reader) {
     @Override
     public String toString() {
       return record.getClass().getSimpleName() + " of " + sealed.size() + " bytes";

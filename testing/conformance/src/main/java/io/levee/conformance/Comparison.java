@@ -34,7 +34,7 @@ record Comparison(ListedClass test, Optional<ClassResult> kahaDb, Optional<Class
         baseline ->
             baseline.failures().forEach(known -> worse.removeIf(test -> isSame(known, test))));
     worse.addAll(missing());
-    return worse;
+    return List.copyOf(worse);
   }
 
   private static boolean isSame(TestOutcome one, TestOutcome other) {

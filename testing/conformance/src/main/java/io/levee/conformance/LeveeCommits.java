@@ -59,6 +59,6 @@ final class LeveeCommits {
       others.forEach(name -> lines.add("- `" + name + "` at `" + of(name) + "`"));
       lines.add("");
     }
-    return lines;
+    return List.copyOf(lines);
   }
 }

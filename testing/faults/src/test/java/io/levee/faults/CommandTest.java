@@ -102,7 +102,7 @@ class CommandTest {
   @ParameterizedTest
   @CsvSource({"false, 0", "true, 1"})
   void aWorkloadCanAskForTheLastChecksOfABadSeries(boolean asks, int ends) throws IOException {
-    Campaign<Topology> campaign = campaign(0).workload((run, unused) -> new Losing(run, asks));
+    Campaign<Topology> campaign = campaign(0).workload((run, _) -> new Losing(run, asks));
     String printed = run(List.of(campaign), Command.BAD, "test --rounds 1");
 
     assertThat(printed.contains("LOST at the end")).isEqualTo(asks);
@@ -113,7 +113,7 @@ class CommandTest {
 
   @Test
   void aFindingAtTheEndCountsAgainstTheLastRound() throws IOException {
-    Campaign<Topology> campaign = campaign(-1).workload((run, unused) -> new Losing(run, false));
+    Campaign<Topology> campaign = campaign(-1).workload((run, _) -> new Losing(run, false));
     String printed = run(List.of(campaign), Command.BAD, "test --rounds 3");
 
     assertThat(printed).contains("2 good rounds, 1 bad series");
@@ -124,7 +124,7 @@ class CommandTest {
   void anInterruptedRunSaysHowToGoOn() throws IOException {
     Thread main = Thread.currentThread();
     Check<Topology> interruptsSecondSeries =
-        (run, unused) -> {
+        (run, _) -> {
           if (run.number() == 1) {
             main.interrupt();
             Thread.sleep(Run.LIMIT.toMillis());

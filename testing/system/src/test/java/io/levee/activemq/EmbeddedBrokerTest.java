@@ -9,11 +9,9 @@ import io.levee.activemq.replication.LeaderFence;
 import io.levee.activemq.scheduler.JobsAfterStart;
 import io.levee.activemq.transaction.ScheduledSends;
 import io.levee.store.CommitDurability;
-import io.levee.store.Receipt;
 import io.levee.store.StoreTransaction;
 import jakarta.jms.TextMessage;
 import java.io.IOException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.BrokerPlugin;
@@ -166,6 +164,6 @@ final class EmbeddedBrokerTest extends FaultCase {
           await().until(() -> caller.getState() == Thread.State.WAITING);
           caller.interrupt();
         });
-    CompletableFuture<Receipt> unused = blocker.commitAsync(CommitDurability.BUFFERED);
+    var _ = blocker.commitAsync(CommitDurability.BUFFERED);
   }
 }

@@ -70,7 +70,7 @@ final class Clients {
   }
 
   Ledger ledger(Source source) {
-    return ledgers.computeIfAbsent(source, unused -> new Ledger());
+    return ledgers.computeIfAbsent(source, _ -> new Ledger());
   }
 
   void restart(boolean kill) throws Exception {

@@ -166,26 +166,26 @@ final class Run {
   }
 
   private boolean complete(Work work, Task task) throws Exception {
-    if (work instanceof Fill fill) {
-      return clients.fill(fill, task);
-    } else if (work instanceof Consume consume) {
-      return clients.consume(consume, task);
-    } else if (work instanceof Stall stall) {
-      return clients.stall(stall.consumer(), task);
-    } else if (work instanceof Browse browse) {
-      return clients.browse(browse, task);
-    } else if (work instanceof Manage manage) {
-      return JmxClient.run(clients, manage, task);
-    } else if (work instanceof Audit audit) {
-      return clients.audit(audit.sources(), task);
-    } else if (work instanceof Subscribe subscribe) {
-      clients.open(subscribe.source(), Ack.AUTO).connection().close();
-    } else if (work instanceof Restart restart) {
-      clients.restart(restart.kill());
-    } else {
-      Thread.sleep(Scenario.SHORT_SCAN * 3 / 2);
-    }
-    return true;
+    return switch (work) {
+      case Fill fill -> clients.fill(fill, task);
+      case Consume consume -> clients.consume(consume, task);
+      case Stall stall -> clients.stall(stall.consumer(), task);
+      case Browse browse -> clients.browse(browse, task);
+      case Manage manage -> JmxClient.run(clients, manage, task);
+      case Audit audit -> clients.audit(audit.sources(), task);
+      case Subscribe subscribe -> {
+        clients.open(subscribe.source(), Ack.AUTO).connection().close();
+        yield true;
+      }
+      case Restart restart -> {
+        clients.restart(restart.kill());
+        yield true;
+      }
+      default -> {
+        Thread.sleep(Scenario.SHORT_SCAN * 3 / 2);
+        yield true;
+      }
+    };
   }
 
   static Thread spawn(Runnable action) {

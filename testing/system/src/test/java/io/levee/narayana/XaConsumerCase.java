@@ -126,7 +126,7 @@ abstract class XaConsumerCase {
         return handler.handle(job, tx);
       }
 
-      /** A rollback must not have made the message available before it is settled. */
+      // A rollback must not have made the message available before it is settled.
       @Override
       public Settlement failed(QueueDelivery job, Throwable cause) {
         failures.add(cause);

@@ -275,7 +275,7 @@ final class XaConsumerSettlementTest extends XaConsumerCase {
               StoreTransaction blocker = store.begin();
               blocker.enqueue(RESULTS, Message.of(Bytes.EMPTY, Bytes.EMPTY));
               blocker.beforeVisible(receipt -> writer.acquireUninterruptibly());
-              var unused = blocker.commitAsync(CommitDurability.BUFFERED);
+              var _ = blocker.commitAsync(CommitDurability.BUFFERED);
               while (!writer.hasQueuedThreads()) {
                 Thread.sleep(1);
               }

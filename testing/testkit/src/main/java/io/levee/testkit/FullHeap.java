@@ -77,7 +77,7 @@ public final class FullHeap {
       throws InterruptedException {
     runCleaners(); // not in the stage, where its pause would look like a wait for memory
     // The JDK fires the newest stage first.
-    CompletableFuture<Throwable> unused =
+    var _ =
         commit.handle(
             (result, ignored) -> {
               try {

@@ -50,7 +50,7 @@ public final class MemoryDisk {
   }
 
   synchronized void giveBack(Object oldHolder) {
-    if (holder == oldHolder) {
+    if (oldHolder.equals(holder)) {
       holder = null;
     }
   }
@@ -77,7 +77,7 @@ public final class MemoryDisk {
   }
 
   private void refuseUnlessHeldBy(Object caller) {
-    if (holder != caller) {
+    if (!caller.equals(holder)) {
       throw new EngineException(Code.CLOSED, "the process of this engine has died");
     }
   }

@@ -32,6 +32,7 @@ public final class RaftFiles {
   public static final String MEMBERS = "raft-meta.conf";
   public static final String STATE = "levee.state";
 
+  private static final String FALLBACK_MEMBERS = "raft-meta.bootstrap";
   private static final String FORMATS = "levee.formats";
   private static final Pattern SEGMENT =
       Pattern.compile("log_(?:inprogress_)?(\\d{1,18})(?:-(\\d{1,18}))?");
@@ -87,6 +88,8 @@ public final class RaftFiles {
 
   /** Sets the member list that Ratis starts with. */
   public void writeMembers(MemberList members) throws IOException {
+    // Ratis would refuse to start if this file were damaged, or the fallback list had changed.
+    FileTrees.delete(current.resolve(FALLBACK_MEMBERS));
     if (members.index() < 0) {
       FileTrees.delete(current.resolve(MEMBERS));
     } else {
@@ -104,7 +107,7 @@ public final class RaftFiles {
             Peer.parse(line.substring(0, Math.max(0, space))),
             Integer.valueOf(line.substring(space + 1)));
       }
-      return formats;
+      return Map.copyOf(formats);
     } catch (IllegalArgumentException damaged) {
       return Map.of(); // unknown members count as the oldest format
     }

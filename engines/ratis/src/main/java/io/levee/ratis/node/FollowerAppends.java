@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Saves a follower one thread per append. Ratis 3.3.0 orders its appends in a chain of futures
+ * Saves a follower one thread per append. Ratis 3.3.1 orders its appends in a chain of futures
  * whose steps run on the default executor, which starts a new thread for each task on a machine
  * with up to two processors. A step only passes the append to Ratis's own pool, so it can run in
  * place.

@@ -44,7 +44,7 @@ final class Lease {
     CompletableFuture<Long> reply = raft.apply(command);
     Object key = new Object();
     pending.put(key, reply);
-    var unused = reply.whenComplete((index, failure) -> pending.remove(key));
+    var _ = reply.whenComplete((index, failure) -> pending.remove(key));
     if (ended.isDone()) {
       failPending(); // end() may have missed the reply
     }

@@ -6,7 +6,7 @@ import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.util.AwaitToRun;
 
 /**
- * Avoids a deadlock in Ratis 3.3.0. Its log's {@code close} holds the write lock while it joins the
+ * Avoids a deadlock in Ratis 3.3.1. Its log's {@code close} holds the write lock while it joins the
  * cache eviction thread, which may be waiting for that lock. So that thread has to end first.
  */
 final class LogCacheEviction {

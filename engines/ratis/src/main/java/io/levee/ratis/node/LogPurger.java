@@ -66,7 +66,7 @@ final class LogPurger {
         store.takeSnapshot(new EntryId(entry.getTerm(), purge));
       }
       // Ratis logs a failure and reports it to the state machine.
-      var unused = log.purge(purge);
+      var _ = log.purge(purge);
     }
   }
 }

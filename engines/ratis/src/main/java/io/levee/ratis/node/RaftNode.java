@@ -469,7 +469,7 @@ final class RaftNode implements AutoCloseable {
       String id = followers.get(i).getId().getId().toStringUtf8();
       lag.put(id, Math.max(0, committed - Math.max(matched[i], known.getOrDefault(id, -1L))));
     }
-    return lag;
+    return Map.copyOf(lag);
   }
 
   /** A lower bound on the end of the log, for the case that its files were damaged meanwhile. */

@@ -22,7 +22,7 @@ import org.apache.ratis.util.ProtoUtils;
 /**
  * Passes the other nodes' requests to Ratis one after another, as Raft assumes. Thread-safe.
  *
- * <p>Ratis 3.3.0 accepts entries at once, but puts them into its log only after the previous
+ * <p>Ratis 3.3.1 accepts entries at once, but puts them into its log only after the previous
  * request's fsync. Meanwhile it votes without them. It also drops a request that starts at the same
  * index, whatever its length or term, and then confirms and commits it. Each can lose a commit.
  *

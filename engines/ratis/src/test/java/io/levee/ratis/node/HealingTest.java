@@ -50,7 +50,7 @@ class HealingTest {
   private String victim;
   private NodeFiles files;
 
-  private interface Damage {
+  interface Damage {
     void to(NodeFiles files) throws IOException;
   }
 

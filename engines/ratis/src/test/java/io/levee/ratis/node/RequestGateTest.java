@@ -125,7 +125,7 @@ final class RequestGateTest {
 
   @Test
   void aLongerRequestAfterAReconnectIsStoredWhole() {
-    var unused = syncOneAndQueueTwo();
+    var _ = syncOneAndQueueTwo();
     old.disconnect();
 
     Leader reconnected = new Leader("old", 1);
@@ -141,7 +141,7 @@ final class RequestGateTest {
   @Test
   void aResentRequestIsConfirmedIfItsOriginalIsCommittedMeanwhile() {
     disk.hold();
-    var unused = old.send(entry(1, 0), 1, entry(1, 1));
+    var _ = old.send(entry(1, 0), 1, entry(1, 1));
     disk.awaitSync();
 
     CompletableFuture<AppendEntriesReplyProto> resent = old.send(entry(1, 0), 1, entry(1, 1));
@@ -153,7 +153,7 @@ final class RequestGateTest {
 
   @Test
   void aFollowerWithAHungDiskHoldsALimitedAmountAndThenResumes() {
-    var unused = syncOneAndQueueTwo();
+    var _ = syncOneAndQueueTwo();
     old.padding = ByteString.copyFrom(new byte[3 << 20]);
 
     CompletableFuture<AppendEntriesReplyProto> last = null;
@@ -172,7 +172,7 @@ final class RequestGateTest {
 
   @Test
   void aNewLeadersEntryReplacesAQueuedOne() {
-    var unused = syncOneAndQueueTwo();
+    var _ = syncOneAndQueueTwo();
 
     Leader next = new Leader("new", 2);
     CompletableFuture<AppendEntriesReplyProto> replacing = next.send(entry(1, 1), 2, entry(2, 2));
@@ -199,7 +199,7 @@ final class RequestGateTest {
   void aHeartbeatIsAnsweredDuringAnFsyncButCommitsNoEntryThatWillBeReplaced() {
     assertConfirmed(old.send(entry(1, 0), 0, entry(1, 1)), 1);
     disk.hold();
-    var unused = old.send(entry(1, 1), 0, entry(1, 2));
+    var _ = old.send(entry(1, 1), 0, entry(1, 2));
     disk.awaitSync();
     Leader next = new Leader("new", 2);
     CompletableFuture<AppendEntriesReplyProto> replacing = next.send(entry(1, 0), 0, entry(2, 1));
@@ -233,7 +233,7 @@ final class RequestGateTest {
   /** Returns the reply to entry 2, which Ratis has accepted but not yet put into its log. */
   private CompletableFuture<AppendEntriesReplyProto> syncOneAndQueueTwo() {
     disk.hold();
-    var unused = old.send(entry(1, 0), 0, entry(1, 1));
+    var _ = old.send(entry(1, 0), 0, entry(1, 1));
     disk.awaitSync();
     CompletableFuture<AppendEntriesReplyProto> queued = old.send(entry(1, 1), 0, entry(1, 2));
     old.awaitArrival();

@@ -149,6 +149,7 @@ final class BorrowLimit {
     return size() - granted.size() > keep;
   }
 
+  @SuppressWarnings("ReferenceEquality") // a holder is an identity
   private boolean isDeadlocked() {
     return granted.size() == size()
         && granted.stream()

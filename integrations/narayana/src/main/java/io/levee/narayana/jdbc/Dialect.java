@@ -67,7 +67,7 @@ enum Dialect {
       }
     }
 
-    /** Some hosted servers do not allow this function. */
+    // Some hosted servers do not allow this function.
     private String systemIdentifier(Connection connection) throws SQLException {
       try (Statement statement = connection.createStatement();
           ResultSet row =
@@ -80,7 +80,7 @@ enum Dialect {
       }
     }
 
-    /** The driver hides the branches of other users and databases. */
+    // The driver hides the branches of other users and databases.
     @Override
     List<PreparedBranch> list(Connection connection, XAResource resource) throws SQLException {
       String query =
@@ -128,7 +128,7 @@ enum Dialect {
                   base64.encodeToString(xid.getBranchQualifier())));
     }
 
-    /** A session that waits for a standby is left alone, or its commit could be lost. */
+    // A session that waits for a standby is left alone, or its commit could be lost.
     @Override
     boolean terminate(Connection connection, Handle session) throws SQLException {
       String query =
@@ -148,7 +148,7 @@ enum Dialect {
 
   /** Any user lists the branches of the whole server, and can complete them. */
   MARIADB {
-    /** The upper bits of {@code uuid_short} are the server's id and start time. */
+    // The upper bits of {@code uuid_short} are the server's id and start time.
     private static final String BOOT = "concat(@@hostname, ':', @@port, ':', uuid_short() >> 24)";
 
     @Override
@@ -175,7 +175,7 @@ enum Dialect {
       }
     }
 
-    /** Takes the shorter of the limits for reading and for writing transactions. */
+    // Takes the shorter of the limits for reading and for writing transactions.
     private IdleTimer.Limits idleLimits(Connection connection) throws SQLException {
       String query =
           "show session variables where variable_name = 'wait_timeout'"
@@ -198,7 +198,7 @@ enum Dialect {
           outside);
     }
 
-    /** Containers of different clusters can share their host name, port and directory. */
+    // Containers of different clusters can share their host name, port and directory.
     private String serverUid(Connection connection) throws SQLException {
       String query = "show global variables where variable_name in ('server_uid', 'server_uuid')";
       try (Statement statement = connection.createStatement();
@@ -218,7 +218,7 @@ enum Dialect {
                   xid.getFormatId()));
     }
 
-    /** The server also calls a table in memory or a temporary one full. */
+    // The server also calls a table in memory or a temporary one full.
     @Override
     boolean meansFullDisk(Connection connection, SQLException tableFull) throws SQLException {
       String query =

@@ -71,6 +71,7 @@ final class JdbcGuard implements InvocationHandler {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
   public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
     if (method.getDeclaringClass() == Object.class) {
       return switch (method.getName()) {
@@ -127,14 +128,12 @@ final class JdbcGuard implements InvocationHandler {
   private boolean isIgnored(Connection connection, Method method, Object[] arguments)
       throws SQLException {
     String name = method.getName();
-    switch (name) {
-      case "close" -> {
-        return true; // some drivers would roll the branch back
-      }
+    return switch (name) {
+      case "close" -> true; // some drivers would roll the branch back
       case "commit" -> throw refusal(name, "only the transaction manager commits.");
       case "rollback", "abort" -> {
         if (name.equals("rollback") && arguments != null) {
-          return false; // to a savepoint
+          yield false; // to a savepoint
         }
         SQLException refusal =
             refusal(name, "only the transaction manager rolls back. It will now refuse to commit.");
@@ -145,21 +144,19 @@ final class JdbcGuard implements InvocationHandler {
         if ((boolean) arguments[0]) {
           throw refusal(name, "only the transaction manager commits.");
         }
-        return true;
+        yield true;
       }
       case "setTransactionIsolation" -> {
         if (!branch.hasStatements()) {
-          return false;
+          yield false;
         }
         if (connection.getTransactionIsolation() != (int) arguments[0]) {
           throw refusal(name, "some drivers would commit. Call it before the first statement.");
         }
-        return true;
+        yield true;
       }
-      default -> {
-        return false;
-      }
-    }
+      default -> false;
+    };
   }
 
   /** Returns whether a setter of the connection leaves nothing behind for the next borrower. */

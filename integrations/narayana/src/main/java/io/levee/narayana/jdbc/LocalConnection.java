@@ -76,6 +76,7 @@ final class LocalConnection {
         .connection;
   }
 
+  @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
   private Object guard(Class<?> type, Object target) {
     return Proxy.newProxyInstance(
         LocalConnection.class.getClassLoader(),

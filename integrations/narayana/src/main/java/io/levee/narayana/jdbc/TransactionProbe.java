@@ -54,8 +54,7 @@ final class TransactionProbe {
     probe.setDaemon(true);
     probe.start();
     for (int parked = 0; parked < PARKED_CHECKS; ) {
-      var unused =
-          result.copy().completeOnTimeout(null, CHECK_MILLIS, TimeUnit.MILLISECONDS).join();
+      var _ = result.copy().completeOnTimeout(null, CHECK_MILLIS, TimeUnit.MILLISECONDS).join();
       if (result.isDone()) {
         return result.join();
       }

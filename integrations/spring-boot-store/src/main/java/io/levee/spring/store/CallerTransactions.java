@@ -98,6 +98,7 @@ final class CallerTransactions {
   }
 
   /** Runs {@code statements} in the caller's transaction, or commits them if there is none. */
+  @SuppressWarnings("ReferenceEquality") // a transaction is an identity
   boolean write(String queue, Function<Pending, Boolean> statements) {
     Watched current = innermost.get();
     if (current == null || current.holder == null || current.holder != getResource(source)) {
@@ -343,6 +344,7 @@ final class CallerTransactions {
       forget(transaction);
     }
 
+    @SuppressWarnings("ReferenceEquality") // a transaction is an identity
     private boolean isInnermost(TransactionExecution transaction) {
       return innermost.get() != null && innermost.get().transaction == transaction;
     }

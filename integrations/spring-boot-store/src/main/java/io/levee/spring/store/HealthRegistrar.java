@@ -41,6 +41,7 @@ record HealthRegistrar(BeanFactory beans, Environment environment, ClassLoader l
             });
   }
 
+  @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
   private InvocationHandler indicator() {
     HealthCheck check =
         new HealthCheck(

@@ -51,7 +51,7 @@ final class JobHeaders {
         headers.put(URLDecoder.decode(parts[0], UTF_8), URLDecoder.decode(parts[1], UTF_8));
       }
     }
-    return headers;
+    return Map.copyOf(headers);
   }
 
   private static String escape(String text) {

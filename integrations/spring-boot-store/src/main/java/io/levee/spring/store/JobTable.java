@@ -53,10 +53,6 @@ final class JobTable {
 
   private record Keyed(String id, String owner) {}
 
-  private static final String INSERT =
-      "insert into %s (id, application, queue, owner, due, priority, job_key, attempts, channel,"
-          + " reason, headers, payload) values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)";
-
   private final JdbcTemplate jdbc;
   private final Dialect dialect;
   private final String application;
@@ -80,7 +76,10 @@ final class JobTable {
         dialect == Dialect.MYSQL
             ? "/*M!110602 set statement innodb_snapshot_isolation = off for */ "
             : "";
-    this.insert = INSERT.formatted(table);
+    this.insert =
+        ("insert into %s (id, application, queue, owner, due, priority, job_key, attempts, channel,"
+                + " reason, headers, payload) values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)")
+            .formatted(table);
   }
 
   /**

@@ -180,7 +180,7 @@ final class LocalJobs implements JobStore, SmartLifecycle {
   /** Opens the store, so that an unusable one fails the start also if nothing listens. */
   @Override
   public void start() {
-    MessageStore unused = store.get();
+    var _ = store.get();
     running = true;
   }
 

@@ -328,7 +328,7 @@ final class PayloadClasses {
 
   private static boolean isJdk(Class<?> type) {
     return type.getClassLoader() == null
-        || type.getClassLoader() == ClassLoader.getPlatformClassLoader();
+        || type.getClassLoader().equals(ClassLoader.getPlatformClassLoader());
   }
 
   private static List<?> valuesOf(Part part, List<?> holders) {

@@ -169,7 +169,7 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
         lazily &= change.addTo(transaction);
       }
       if (lazily) {
-        var unused = transaction.commitLazily().whenComplete((receipt, e) -> copied(e));
+        var _ = transaction.commitLazily().whenComplete((receipt, e) -> copied(e));
       } else {
         LocalCopies.commit(transaction);
         copied(null);

@@ -136,7 +136,7 @@ final class RowListener implements QueueHandler, Transactor {
       }
     }
     if (open.copies().hasBacklog(run.delivery.queue())) {
-      var unused = acknowledgement.commitLazily().exceptionally(e -> unacknowledged(open, e));
+      var _ = acknowledgement.commitLazily().exceptionally(e -> unacknowledged(open, e));
     } else {
       commitUnlessLapsed(acknowledgement);
     }

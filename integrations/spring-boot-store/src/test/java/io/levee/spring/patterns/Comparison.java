@@ -197,10 +197,16 @@ final class Comparison {
   }
 
   private Outcome outcome(Run run) {
-    String select = "select id - %1$d from entry where id between %1$d and %1$d + 99";
     List<Integer> rows =
         Stream.of(plain.jdbc, plain.secondJdbc)
-            .flatMap(jdbc -> jdbc.queryForList(select.formatted(run.id), Integer.class).stream())
+            .flatMap(
+                jdbc ->
+                    jdbc
+                        .queryForList(
+                            "select id - %1$d from entry where id between %1$d and %1$d + 99"
+                                .formatted(run.id),
+                            Integer.class)
+                        .stream())
             .sorted()
             .toList();
     int counter =

@@ -45,8 +45,10 @@ final class MySqlPatterns extends PatternsContract {
             .arguments("--socket=mysql.sock")
             .errorsTo(files.resolve("mysql.log"))
             .start();
-    String url = "jdbc:mysql://127.0.0.1:%d/shop?user=root&createDatabaseIfNotExist=true";
-    return new Database(url.formatted(port), "select sleep(600)")
+    return new Database(
+            "jdbc:mysql://127.0.0.1:%d/shop?user=root&createDatabaseIfNotExist=true"
+                .formatted(port),
+            "select sleep(600)")
         .afterItsFirstSeconds()
         .withTables();
   }

@@ -115,6 +115,7 @@ final class Line extends DelegatingDataSource {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
     public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
       String name = method.getName();
       if (name.equals("equals")) {

@@ -59,6 +59,7 @@ public final class HeaderOutput extends OutputStream {
     return Bytes.copyOf(bytes, 0, size);
   }
 
+  @SuppressWarnings("ReferenceEquality") // the same array, not an equal one
   private boolean isContent(byte[] data, int offset, int length) {
     return content != null
         && data == content.getData()

@@ -108,18 +108,18 @@ enum BodyType {
 
   private Object decode(byte[] content) throws IOException {
     ByteBuffer in = ByteBuffer.wrap(content);
-    if (this == TEXT) {
-      return TypedValues.decodeText(in, in.getInt());
-    } else if (this == MAP) {
-      return TypedValues.decodeMap(in, 0);
-    } else if (this == BYTES) {
-      return content;
-    }
-    List<Object> values = new ArrayList<>();
-    while (in.hasRemaining()) {
-      values.add(TypedValues.decode(in, 1));
-    }
-    return values;
+    return switch (this) {
+      case TEXT -> TypedValues.decodeText(in, in.getInt());
+      case MAP -> TypedValues.decodeMap(in, 0);
+      case BYTES -> content;
+      default -> {
+        List<Object> values = new ArrayList<>();
+        while (in.hasRemaining()) {
+          values.add(TypedValues.decode(in, 1));
+        }
+        yield values;
+      }
+    };
   }
 
   @SuppressWarnings("unchecked") // TypedValues makes every map

@@ -61,33 +61,31 @@ public final class RecordWriter {
   }
 
   private void value(Object value) throws IOException {
-    if (value == null) {
-      json.writeNull();
-    } else if (value instanceof String text) {
-      text(text);
-    } else if (value instanceof Boolean flag) {
-      json.writeBoolean(flag);
-    } else if (value instanceof Number number) {
-      number(number);
-    } else if (value instanceof Enum<?> constant) {
-      json.writeString(Text.of(constant));
-    } else if (value instanceof byte[] bytes) {
-      json.writeBinary(bytes);
-    } else if (value instanceof Bytes bytes) {
-      Optional<String> text = Text.readable(bytes);
-      value(text.isPresent() ? text.get() : Map.of(Text.BASE64, bytes.toArray()));
-    } else if (value instanceof RawBody body) {
-      try (InputStream in = body.open()) {
-        json.writeBinary(in, -1);
+    switch (value) {
+      case null -> json.writeNull();
+      case String text -> text(text);
+      case Boolean flag -> json.writeBoolean(flag);
+      case Number number -> number(number);
+      case Enum<?> constant -> json.writeString(Text.of(constant));
+      case byte[] bytes -> json.writeBinary(bytes);
+      case Bytes bytes -> {
+        Optional<String> text = Text.readable(bytes);
+        value(text.isPresent() ? text.get() : Map.of(Text.BASE64, bytes.toArray()));
       }
-    } else if (value instanceof List<?> list) {
-      json.writeStartArray();
-      for (Object element : list) {
-        value(element);
+      case RawBody body -> {
+        try (InputStream in = body.open()) {
+          json.writeBinary(in, -1);
+        }
       }
-      json.writeEndArray();
-    } else {
-      object(value instanceof JsonObject object ? object.fields() : (Map<?, ?>) value);
+      case List<?> list -> {
+        json.writeStartArray();
+        for (Object element : list) {
+          value(element);
+        }
+        json.writeEndArray();
+      }
+      case JsonObject object -> object(object.fields());
+      default -> object((Map<?, ?>) value);
     }
   }
 

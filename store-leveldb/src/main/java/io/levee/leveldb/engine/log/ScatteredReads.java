@@ -26,7 +26,7 @@ final class ScatteredReads {
 
   /** Counts a read, and returns whether the caller should now load the segment. */
   synchronized boolean add(long segment, long nowNanos) {
-    Count count = bySegment.computeIfAbsent(segment, unused -> new Count());
+    Count count = bySegment.computeIfAbsent(segment, _ -> new Count());
     if (count.reads == THRESHOLD) {
       count.reads = nowNanos - count.loadedAtNanos < REPEAT_NANOS ? THRESHOLD : 1;
       return false;

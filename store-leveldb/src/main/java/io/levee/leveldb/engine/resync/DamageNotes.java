@@ -18,7 +18,7 @@ public final class DamageNotes {
   /** Notes a fault. {@code predicate} continues a sentence that begins with the file's name. */
   public synchronized void add(Path file, String predicate) {
     String name = file.getFileName().toString();
-    Set<String> notes = byFile.computeIfAbsent(name, unused -> new LinkedHashSet<>());
+    Set<String> notes = byFile.computeIfAbsent(name, _ -> new LinkedHashSet<>());
     String note = name + " " + predicate + ".";
     if (!notes.contains(note)) {
       notes.add(notes.size() < MAX_PER_FILE ? note : name + " has more damage.");

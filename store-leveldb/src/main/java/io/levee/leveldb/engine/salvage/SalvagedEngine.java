@@ -57,7 +57,7 @@ final class SalvagedEngine implements RawEngine {
     scan(
         key,
         Arrays.copyOf(key, key.length + 1),
-        (unused, value) -> {
+        (_, value) -> {
           found[0] = value;
           return false;
         });
@@ -116,7 +116,7 @@ final class SalvagedEngine implements RawEngine {
       table.scan(
           key,
           Arrays.copyOf(key, key.length + 1),
-          (unused, stored) -> {
+          (_, stored) -> {
             found[0] = stored;
             return false;
           });

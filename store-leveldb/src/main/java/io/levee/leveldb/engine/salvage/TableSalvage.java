@@ -202,7 +202,7 @@ final class TableSalvage implements EntryCursor {
         }
         entries.add(new IndexEntry(in.key(), in.sequence(), in.isTombstone() ? null : value));
       }
-      return entries;
+      return List.copyOf(entries);
     } catch (EngineException malformed) {
       return List.of();
     }

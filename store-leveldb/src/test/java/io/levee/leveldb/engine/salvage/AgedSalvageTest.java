@@ -175,32 +175,32 @@ class AgedSalvageTest {
         List.of(near, used - 1 - near, random.nextInt(used), random.nextInt(used))
             .get(random.nextInt(4));
     files.put(name, ByteBuffer.wrap(bytes));
-    switch (random.nextInt(6)) {
+    return switch (random.nextInt(6)) {
       case 0 -> {
         files.remove(name);
-        return new Damage("deleted", name, 0, bytes.length);
+        yield new Damage("deleted", name, 0, bytes.length);
       }
       case 1 -> {
         files.put(name, ByteBuffer.wrap(Arrays.copyOf(bytes, at)));
-        return new Damage("truncated", name, at, bytes.length);
+        yield new Damage("truncated", name, at, bytes.length);
       }
       case 2 -> {
         int start = at / 4096 * 4096;
         Arrays.fill(bytes, start, Math.min(bytes.length, start + 4096), (byte) 0);
-        return new Damage("zeroed", name, start, start + 4096);
+        yield new Damage("zeroed", name, start, start + 4096);
       }
       case 3 -> {
         int end = Math.min(bytes.length, at + 512);
         for (int i = at; i < end; i++) {
           bytes[i] = (byte) random.nextInt();
         }
-        return new Damage("overwritten", name, at, end);
+        yield new Damage("overwritten", name, at, end);
       }
       default -> {
         bytes[at] ^= (byte) (1 << random.nextInt(8));
-        return new Damage("flipped", name, at, at + 1);
+        yield new Damage("flipped", name, at, at + 1);
       }
-    }
+    };
   }
 
   /** A copy needs its key, which a table stores relative to the earlier keys of the block. */

@@ -53,6 +53,6 @@ final class ShellPins {
                       || GENERATED_IDENTITY.matcher(value.asText()).matches();
               facts.add(path + (varies ? ": " + value.getNodeType() : " = " + value));
             });
-    return facts;
+    return List.copyOf(facts);
   }
 }

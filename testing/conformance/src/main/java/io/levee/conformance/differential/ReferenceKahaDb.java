@@ -143,7 +143,7 @@ class ReferenceKahaDb extends KahaDBPersistenceAdapter {
   @Override
   public MessageStore createQueueMessageStore(ActiveMQQueue queue) throws IOException {
     return new ProxyMessageStore(super.createQueueMessageStore(queue)) {
-      /** KahaDB subtracts the messages that a branch holds from its stored count at every start. */
+      // KahaDB subtracts the messages that a branch holds from its stored count at every start.
       @Override
       public void start() throws Exception {
         super.start();
@@ -157,7 +157,7 @@ class ReferenceKahaDb extends KahaDBPersistenceAdapter {
   @Override
   public TopicMessageStore createTopicMessageStore(ActiveMQTopic topic) throws IOException {
     return new ProxyTopicMessageStore(super.createTopicMessageStore(topic)) {
-      /** KahaDB includes messages held by a recovered branch, and the cursor then reads ahead. */
+      // KahaDB includes messages held by a recovered branch, and the cursor then reads ahead.
       @Override
       public int getMessageCount(String client, String name) throws IOException {
         Object store = ((ProxyTopicMessageStore) getDelegate()).getDelegate();

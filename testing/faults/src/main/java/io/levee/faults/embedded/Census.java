@@ -32,7 +32,7 @@ final class Census {
   private static final String ITEM = "50";
   private static final int ENTRY_FIXED_BYTES = 22;
   private static final Comparator<Copy> LOG_ORDER =
-      Comparator.comparing(Copy::file).thenComparing(Copy::start);
+      Comparator.comparing(Copy::file).thenComparingInt(Copy::start);
 
   private final NavigableMap<String, List<Copy>> byKey = new TreeMap<>();
 

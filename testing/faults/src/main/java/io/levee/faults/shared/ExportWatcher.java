@@ -49,10 +49,10 @@ final class ExportWatcher implements AutoCloseable {
       for (WatchEvent<?> event : key.pollEvents()) {
         if (event.context() instanceof Path name) {
           Path file = directories.get(key).resolve(name);
-          if (event.kind() == ENTRY_CREATE) {
+          if (event.kind().equals(ENTRY_CREATE)) {
             changes.add("+" + root.relativize(file));
             watch(file);
-          } else if (event.kind() == ENTRY_DELETE) {
+          } else if (event.kind().equals(ENTRY_DELETE)) {
             changes.add("-" + root.relativize(file));
           } else if (written.add(file)) {
             changes.add("~" + root.relativize(file));

@@ -49,7 +49,7 @@ public class StubResource implements XAResource {
 
   @Override
   public boolean isSameRM(XAResource other) {
-    return other == this;
+    return equals(other);
   }
 
   @Override

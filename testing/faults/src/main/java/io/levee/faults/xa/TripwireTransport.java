@@ -59,7 +59,7 @@ final class TripwireTransport extends TransportFilter {
     if (command instanceof TransactionInfo request && CALLS.containsKey(request.getType())) {
       Step call = CALLS.get(request.getType());
       awaitingReply.put(request.getCommandId(), call);
-      var unused = trips.test(new Moment(When.LOST, call)); // the request goes to a dead broker
+      var _ = trips.test(new Moment(When.LOST, call)); // the request goes to a dead broker
     }
     super.oneway(command);
   }

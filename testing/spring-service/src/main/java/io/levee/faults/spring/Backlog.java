@@ -198,8 +198,11 @@ final class Backlog {
 
   private static void enqueue(Instance service, long first, int count, Duration delay)
       throws IOException {
-    String request = "{\"first\":%s,\"count\":%s,\"seconds\":%s}";
-    requireOk(service.post("/delayed", request.formatted(first, count, delay.toSeconds())));
+    requireOk(
+        service.post(
+            "/delayed",
+            "{\"first\":%s,\"count\":%s,\"seconds\":%s}"
+                .formatted(first, count, delay.toSeconds())));
   }
 
   private static void requireOk(int status) throws IOException {

@@ -362,7 +362,7 @@ final class JmxOperationsTest extends FaultCase {
     fill(kind);
     List<WeakReference<MessageId>> removed = new ArrayList<>();
     MessageReferenceFilter all =
-        (unused, message) -> {
+        (_, message) -> {
           int n = ((Message) message.getMessage()).getIntProperty("n");
           if (n >= 400 && n < 600) {
             removed.add(new WeakReference<>(message.getMessage().getMessageId()));

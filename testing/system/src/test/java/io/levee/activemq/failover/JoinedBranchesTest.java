@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A branch of two connections has one outcome, and neither connection keeps it afterwards. */
 final class JoinedBranchesTest extends FailoverCase {
 
-  private enum Ending {
+  enum Ending {
     ONE_PHASE,
     TWO_PHASES,
     ROLLBACK,

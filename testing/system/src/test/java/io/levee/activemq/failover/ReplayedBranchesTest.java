@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The rule for XA branches holds over repeated failovers of one connection. */
 final class ReplayedBranchesTest extends FailoverCase {
 
-  private enum Failover {
+  enum Failover {
     RECONNECT,
     RESTART,
     NEW_LEADER

@@ -94,7 +94,7 @@ final class RemovalRaceTest extends RemovalCase {
     StoreTransaction stalling = store.begin();
     stalling.remember(new MessageIdentity(Bytes.utf8("stall"), System.nanoTime() & Long.MAX_VALUE));
     stalling.beforeVisible(receipt -> resume.join());
-    CompletableFuture<?> unused = stalling.commitAsync(CommitDurability.BUFFERED);
+    var _ = stalling.commitAsync(CommitDurability.BUFFERED);
     until(() -> resume.getNumberOfDependents() > 0);
   }
 

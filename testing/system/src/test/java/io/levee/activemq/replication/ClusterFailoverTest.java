@@ -276,8 +276,10 @@ final class ClusterFailoverTest {
     standbys.forEach(TestBroker::close);
     String other = standbys.get(0).id();
     try {
-      String line = "Node %s steps down, because it has lost its majority: no reply from node %s";
-      await().atMost(LIMIT).until(() -> log.has(line.formatted(id, other)));
+      String line =
+          "Node %s steps down, because it has lost its majority: no reply from node %s"
+              .formatted(id, other);
+      await().atMost(LIMIT).until(() -> log.has(line));
     } finally {
       for (TestBroker standby : standbys) {
         standby.start();

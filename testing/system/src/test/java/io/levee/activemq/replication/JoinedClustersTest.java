@@ -33,19 +33,6 @@ final class JoinedClustersTest {
   private static final String QUEUE = "orders";
   private static final int COUNT = 100;
   private static final int PER_VISIT = 10;
-  private static final String CONFIGURATION =
-      """
-      <beans xmlns="http://www.springframework.org/schema/beans"
-             xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-             xsi:schemaLocation="
-               http://www.springframework.org/schema/beans
-               http://www.springframework.org/schema/beans/spring-beans.xsd
-               http://activemq.apache.org/schema/core
-               http://activemq.apache.org/schema/core/activemq-core.xsd">
-        <broker xmlns="http://activemq.apache.org/schema/core" brokerName="recipe" start="false"
-                persistent="false" useJmx="false">%s</broker>
-      </beans>
-      """;
 
   private final List<String> received = new ArrayList<>();
 
@@ -94,7 +81,20 @@ final class JoinedClustersTest {
   }
 
   private static void join(TestCluster cluster, TestCluster other) throws Exception {
-    String xml = CONFIGURATION.formatted(recipeFor(other));
+    String xml =
+        """
+        <beans xmlns="http://www.springframework.org/schema/beans"
+               xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+               xsi:schemaLocation="
+                 http://www.springframework.org/schema/beans
+                 http://www.springframework.org/schema/beans/spring-beans.xsd
+                 http://activemq.apache.org/schema/core
+                 http://activemq.apache.org/schema/core/activemq-core.xsd">
+          <broker xmlns="http://activemq.apache.org/schema/core" brokerName="recipe" start="false"
+                  persistent="false" useJmx="false">%s</broker>
+        </beans>
+        """
+            .formatted(recipeFor(other));
     cluster.each(node -> node.with(broker -> apply(xml, broker))).start();
   }
 

@@ -44,35 +44,6 @@ final class LaunchedNode implements BrokerPlugin {
   /** Its recovery is the point {@code DESTINATION_RECOVERY}. */
   static final String QUEUE = "orders";
 
-  private static final String CONFIGURATION =
-      """
-      <beans xmlns="http://www.springframework.org/schema/beans"
-             xmlns:amq="http://activemq.apache.org/schema/core"
-             xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-             xsi:schemaLocation="
-               http://www.springframework.org/schema/beans
-               http://www.springframework.org/schema/beans/spring-beans.xsd
-               http://activemq.apache.org/schema/core
-               http://activemq.apache.org/schema/core/activemq-core.xsd">
-        <bean id="test" class="%s" factory-method="current"/>
-        <amq:broker id="replicatedBroker" brokerName="launched" dataDirectory="%s" start="false"
-                    schedulerSupport="true" useShutdownHook="false">
-          <amq:destinations><amq:queue physicalName="configured"/></amq:destinations>
-          <amq:persistenceAdapter>
-            <bean factory-bean="test" factory-method="newAdapter"/>
-          </amq:persistenceAdapter>
-          <amq:plugins><ref bean="test"/></amq:plugins>
-          <amq:shutdownHooks>
-            <bean class="org.apache.activemq.hooks.SpringContextHook"/>
-          </amq:shutdownHooks>
-          <amq:transportConnectors><amq:transportConnector uri="%s"/></amq:transportConnectors>
-        </amq:broker>
-        <bean id="broker" class="io.levee.activemq.LauncherBroker">
-          <constructor-arg ref="replicatedBroker"/>
-        </bean>
-      </beans>
-      """;
-
   private static final ThreadLocal<LaunchedNode> CURRENT = new ThreadLocal<>();
 
   private final TestBroker node;
@@ -87,7 +58,34 @@ final class LaunchedNode implements BrokerPlugin {
     this.configuration =
         Files.writeString(
             root.resolve("activemq.xml"),
-            CONFIGURATION.formatted(getClass().getName(), root.resolve("data"), node.url()));
+            """
+            <beans xmlns="http://www.springframework.org/schema/beans"
+                   xmlns:amq="http://activemq.apache.org/schema/core"
+                   xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+                   xsi:schemaLocation="
+                     http://www.springframework.org/schema/beans
+                     http://www.springframework.org/schema/beans/spring-beans.xsd
+                     http://activemq.apache.org/schema/core
+                     http://activemq.apache.org/schema/core/activemq-core.xsd">
+              <bean id="test" class="%s" factory-method="current"/>
+              <amq:broker id="replicatedBroker" brokerName="launched" dataDirectory="%s" start="false"
+                          schedulerSupport="true" useShutdownHook="false">
+                <amq:destinations><amq:queue physicalName="configured"/></amq:destinations>
+                <amq:persistenceAdapter>
+                  <bean factory-bean="test" factory-method="newAdapter"/>
+                </amq:persistenceAdapter>
+                <amq:plugins><ref bean="test"/></amq:plugins>
+                <amq:shutdownHooks>
+                  <bean class="org.apache.activemq.hooks.SpringContextHook"/>
+                </amq:shutdownHooks>
+                <amq:transportConnectors><amq:transportConnector uri="%s"/></amq:transportConnectors>
+              </amq:broker>
+              <bean id="broker" class="io.levee.activemq.LauncherBroker">
+                <constructor-arg ref="replicatedBroker"/>
+              </bean>
+            </beans>
+            """
+                .formatted(getClass().getName(), root.resolve("data"), node.url()));
   }
 
   void start() {

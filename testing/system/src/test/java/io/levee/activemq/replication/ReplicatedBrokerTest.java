@@ -70,7 +70,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 final class ReplicatedBrokerTest {
 
-  private interface Setting {
+  interface Setting {
     void apply(BrokerService broker, LeveePersistenceAdapter adapter) throws Exception;
   }
 

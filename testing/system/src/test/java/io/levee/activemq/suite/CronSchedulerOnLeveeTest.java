@@ -28,6 +28,7 @@ public class CronSchedulerOnLeveeTest extends JmsCronSchedulerTest {
    * If one does, the messages that were sent before it come twice until the last one has come.
    */
   @Override
+  @SuppressWarnings("JUnitMethodInvoked") // runs ActiveMQ's test unchanged
   public void testSimulatenousCron() throws Exception {
     await()
         .atMost(Duration.ofMinutes(1))

@@ -186,7 +186,7 @@ final class HeldMessagesTest extends XaBrokerCase {
 
     ((ActiveMQConnection) connection).getTransport().stop();
     await().until(() -> broker.getBroker().getClients().length == 0);
-    var unused = catchThrowable(connection::close); // it may report the lost transport
+    var _ = catchThrowable(connection::close); // it may report the lost transport
 
     openConsumer(false, 6);
     assertRemaining(List.of("first", "second", "third"));

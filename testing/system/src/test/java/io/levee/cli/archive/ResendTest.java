@@ -347,11 +347,13 @@ final class ResendTest {
 
   @Test
   void skippedLinesAreNotRecordedAsSent() throws Exception {
-    String line = "{'destination':'a','body':'%d','expiration':%d}";
     Path file =
         write(
             IntStream.rangeClosed(1, 5)
-                .mapToObj(n -> line.formatted(n, n == 4 ? 1000 : 0))
+                .mapToObj(
+                    n ->
+                        "{'destination':'a','body':'%d','expiration':%d}"
+                            .formatted(n, n == 4 ? 1000 : 0))
                 .toArray(String[]::new));
 
     assertThat(resend(file, "--from-line", 3, "--expired", "skip").status()).isZero();

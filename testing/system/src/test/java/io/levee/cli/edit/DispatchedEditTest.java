@@ -350,7 +350,7 @@ final class DispatchedEditTest {
     container.setReceiveTimeout(50);
     container.setMessageListener(
         (SessionAwareMessageListener<Message>)
-            (message, unused) -> {
+            (message, _) -> {
               if (number(message) > 0) {
                 committed.add(number(message));
                 return;

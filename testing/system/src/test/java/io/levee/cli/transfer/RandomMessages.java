@@ -57,36 +57,30 @@ final class RandomMessages {
   }
 
   private Message body(Session session) throws JMSException {
-    switch (random.nextInt(6)) {
-      case 0 -> {
-        return session.createTextMessage(random.nextInt(8) == 0 ? null : text());
-      }
+    return switch (random.nextInt(6)) {
+      case 0 -> session.createTextMessage(random.nextInt(8) == 0 ? null : text());
       case 1 -> {
         BytesMessage message = session.createBytesMessage();
         message.writeBytes(bytes(random.nextInt(10) == 0 ? 9_000 : 40));
-        return message;
+        yield message;
       }
       case 2 -> {
         MapMessage message = session.createMapMessage();
         for (int i = random.nextInt(6); i > 0; i--) {
           message.setObject(random.nextInt(9) == 0 ? "k" + text() : "k" + i, value(11));
         }
-        return message;
+        yield message;
       }
       case 3 -> {
         StreamMessage message = session.createStreamMessage();
         for (int i = random.nextInt(6); i > 0; i--) {
           message.writeObject(value(11));
         }
-        return message;
+        yield message;
       }
-      case 4 -> {
-        return session.createObjectMessage(new Tripwire(random.nextLong()));
-      }
-      default -> {
-        return session.createMessage();
-      }
-    }
+      case 4 -> session.createObjectMessage(new Tripwire(random.nextLong()));
+      default -> session.createMessage();
+    };
   }
 
   private void headers(Message message) throws JMSException {

@@ -94,7 +94,7 @@ record ModelGroupView(ModelStore model, String topic, String name) implements Co
       group.position = log.nextBehind(group.position);
       log.messageAt(group.position).ifPresent(message -> handOut(group, message, 1, out));
     }
-    out.deliveries.sort(Comparator.comparing(Delivery::position));
+    out.deliveries.sort(Comparator.comparingLong(Delivery::position));
     return new Deliveries(out.deliveries, lapsed);
   }
 

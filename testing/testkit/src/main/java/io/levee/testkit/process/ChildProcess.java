@@ -59,7 +59,7 @@ public final class ChildProcess implements AutoCloseable {
   public String readLine(Duration limit) throws InterruptedException, TimeoutException {
     if (queuing == null) {
       queuing = readInBackground(line -> queued.add(Optional.of(line)));
-      var unused = queuing.whenComplete((nothing, failure) -> queued.add(Optional.empty()));
+      var _ = queuing.whenComplete((nothing, failure) -> queued.add(Optional.empty()));
     }
     Optional<String> line = queued.poll(limit.toNanos(), TimeUnit.NANOSECONDS);
     if (line == null) {

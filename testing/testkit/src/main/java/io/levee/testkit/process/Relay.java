@@ -106,7 +106,7 @@ public final class Relay implements AutoCloseable {
       InputStream in = from.getInputStream();
       byte[] buffer = new byte[8192];
       for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-        if (from == link.server) {
+        if (from.equals(link.server)) {
           LockSupport.parkNanos(latency.toNanos());
         }
         if (!link.hangs && !lost.getAsBoolean()) {

@@ -5,7 +5,7 @@ import java.lang.reflect.Field;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Internal to Levee: replaces the code that writes Ratis's term and vote. Ratis 3.3.0 empties the
+ * Internal to Levee: replaces the code that writes Ratis's term and vote. Ratis 3.3.1 empties the
  * file on a full disk and does not sync its directory. It has no extension point for this, and the
  * class to override is package-private.
  */
@@ -32,7 +32,7 @@ public final class LeveeVoteFile extends RaftStorageMetadataFileImpl {
           .getMethod("set", Object.class)
           .invoke(ref, new LeveeVoteFile((RaftStorageImpl) storage, writer));
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("This version of Ratis is not supported. Use 3.3.0.", e);
+      throw new IllegalStateException("This version of Ratis is not supported. Use 3.3.1.", e);
     }
   }
 

@@ -50,7 +50,7 @@ enum XaSql {
       return value(sql, "select pg_is_in_recovery()::text").equals("true");
     }
 
-    /** A promoted standby has the same system id. An older copy has it too, but lacks commits. */
+    // A promoted standby has the same system id. An older copy has it too, but lacks commits.
     @Override
     boolean isAt(Location logged, Statement sql) throws SQLException {
       if (logged.system().isEmpty()) { // some hosted servers hide it
@@ -94,7 +94,7 @@ enum XaSql {
       return !Set.of("0", "OFF").contains(value(sql, "select @@read_only"));
     }
 
-    /** An address that lets the driver choose among servers proves nothing. */
+    // An address that lets the driver choose among servers proves nothing.
     @Override
     boolean isAt(Location logged, Statement sql) throws SQLException {
       String instance = value(sql, "select concat(@@hostname, ':', @@port, ':', @@datadir)");
@@ -122,7 +122,7 @@ enum XaSql {
       }
     }
 
-    /** Another user may not see the branches. */
+    // Another user may not see the branches.
     @Override
     boolean isAt(Location logged, Statement sql) throws SQLException {
       Connection connection = sql.getConnection();

@@ -49,6 +49,7 @@ public final class LossCount {
     return new LossListing.Count(recorded - saved, doubtful);
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // the annotation is not a dependency
   public void note(String format, Object... arguments) {
     if (notes.size() < MAX_NOTES) {
       notes.add(String.format(Locale.ROOT, format, arguments));

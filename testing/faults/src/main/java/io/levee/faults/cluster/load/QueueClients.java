@@ -241,7 +241,7 @@ public abstract class QueueClients implements Workload {
     return ActiveMQDestination.createDestination(name, ActiveMQDestination.QUEUE_TYPE);
   }
 
-  private interface Step {
+  interface Step {
     void take() throws JMSException, InterruptedException;
   }
 

@@ -8,9 +8,9 @@ import io.levee.store.topic.TopicOptions;
 import java.util.List;
 
 /** Builds the results of {@code INFO FOR}. */
-final class Info {
+final class InfoResults {
 
-  private Info() {}
+  private InfoResults() {}
 
   /** The topics and collections of the database in use. */
   static ObjectNode database(Session session) {
