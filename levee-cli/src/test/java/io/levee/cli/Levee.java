@@ -28,7 +28,7 @@ public final class Levee {
     }
 
     public String lastLine() {
-      return out.get(out.size() - 1);
+      return out.getLast();
     }
   }
 

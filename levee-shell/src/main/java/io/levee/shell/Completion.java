@@ -30,7 +30,7 @@ final class Completion implements Completer {
   Stream<String> offers(List<Token> before) {
     List<Token> statement = StatementSource.isComplete(before) ? List.of() : before;
     IntervalSet next = NextWords.after(statement);
-    int last = statement.isEmpty() ? Token.EOF : statement.get(statement.size() - 1).getType();
+    int last = statement.isEmpty() ? Token.EOF : statement.getLast().getType();
     return Stream.concat(
         next.toList().stream().flatMap(Completion::word),
         next.contains(ShellLexer.NAME) ? names(last) : Stream.of());

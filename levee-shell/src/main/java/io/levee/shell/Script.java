@@ -106,7 +106,7 @@ final class Script {
    */
   private static List<Token> terminated(List<Token> statement, boolean lineEnded) {
     boolean whole = lineEnded || READS.contains(statement.get(0).getType());
-    Token last = statement.get(statement.size() - 1);
+    Token last = statement.getLast();
     if (!whole || StatementSource.isComplete(statement) || last.getType() == ShellLexer.UNCLOSED) {
       return statement;
     }

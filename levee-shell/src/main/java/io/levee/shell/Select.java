@@ -64,7 +64,7 @@ record Select(TableName table, Optional<String> identity, int limit) implements 
       }
       left = page.more() || items.size() > limit;
       more = page.more() && items.size() < limit;
-      request = more ? request.after(items.get(items.size() - 1).key()) : request;
+      request = more ? request.after(items.getLast().key()) : request;
     }
     ObjectNode answer = Answers.records(items.subList(0, Math.min(limit, items.size())));
     return left ? answer.put("more", true) : answer;

@@ -30,7 +30,7 @@ final class StatementParser {
    * @throws ShellException {@code SYNTAX_ERROR} or {@code WRONG_OPTION}
    */
   static Statement parse(List<Token> tokens, Consumer<String> warnings) {
-    requireClosed(tokens.get(tokens.size() - 1));
+    requireClosed(tokens.getLast());
     requireShallow(tokens);
     ShellParser parser = new ShellParser(new CommonTokenStream(new ListTokenSource(tokens)));
     parser.removeErrorListeners();

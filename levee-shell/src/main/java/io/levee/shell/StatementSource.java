@@ -46,7 +46,7 @@ final class StatementSource {
 
   static boolean isComplete(List<Token> statement) {
     return !statement.isEmpty()
-        && statement.get(statement.size() - 1).getType() == ShellLexer.SEMICOLON;
+        && statement.getLast().getType() == ShellLexer.SEMICOLON;
   }
 
   private List<Token> readStatement() {

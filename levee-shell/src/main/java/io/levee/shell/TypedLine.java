@@ -48,7 +48,7 @@ record TypedLine(String line, int cursor, List<Token> tokens) implements Complet
   /** The token that is being typed; empty between tokens. */
   @Override
   public String word() {
-    Token last = tokens.isEmpty() ? null : tokens.get(tokens.size() - 1);
+    Token last = tokens.isEmpty() ? null : tokens.getLast();
     boolean touched = last != null && last.getStopIndex() + 1 == cursor;
     return touched && Character.isLetterOrDigit(last.getText().codePointAt(0))
         ? last.getText()

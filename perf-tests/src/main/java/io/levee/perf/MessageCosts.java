@@ -46,7 +46,7 @@ final class MessageCosts {
 
   /** Messages per second in the last round. */
   double lastRate() {
-    return rounds.get(rounds.size() - 1).rate();
+    return rounds.getLast().rate();
   }
 
   void report(String prefix, Scenario scenario) {

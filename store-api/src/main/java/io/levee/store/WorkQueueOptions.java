@@ -36,7 +36,7 @@ public record WorkQueueOptions(
         "backoffMillis must not contain a negative delay:",
         backoffMillis);
     require(
-        !backoffMillis.isEmpty() && backoffMillis.get(backoffMillis.size() - 1) > 0,
+        !backoffMillis.isEmpty() && backoffMillis.getLast() > 0,
         "backoffMillis must end with a positive delay, because the last one repeats:",
         backoffMillis);
     require(

@@ -160,7 +160,7 @@ final class ArchiveRestoreTest extends ArchiveCase {
     archived();
     close();
     List<Path> files = archiveFiles(".commits");
-    Path both = files.get(files.size() - 1);
+    Path both = files.getLast();
     assertThat(both.getFileName().toString()).startsWith("%012d-%012d".formatted(last - 1, last));
     // A successor copies again what its predecessor had not yet recorded as archived.
     Path second =

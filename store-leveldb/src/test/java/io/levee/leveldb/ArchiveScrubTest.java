@@ -48,7 +48,7 @@ final class ArchiveScrubTest extends ArchiveCase {
     send(1);
     archived();
     List<Path> files = archiveFiles(".commits");
-    return files.get(files.size() - 1);
+    return files.getLast();
   }
 
   @ParameterizedTest

@@ -137,7 +137,7 @@ final class ArchiveTimelineTest extends ArchiveCase {
     send(1);
     close();
     List<Path> files = archiveFiles(".commits");
-    Files.write(files.get(files.size() - 1), Files.readAllBytes(foreign));
+    Files.write(files.getLast(), Files.readAllBytes(foreign));
 
     assertRefused(
         Code.CORRUPT,

@@ -135,7 +135,7 @@ final class ClientOrder {
 
   /** A copy of {@code ack} that covers only {@code range}. */
   static MessageAck narrow(MessageAck ack, List<MessageKey> range) {
-    MessageKey last = range.get(range.size() - 1);
+    MessageKey last = range.getLast();
     MessageAck part = new MessageAck();
     ack.copy(part);
     part.setDestination(last.destination());

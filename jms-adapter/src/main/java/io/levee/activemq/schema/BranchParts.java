@@ -204,7 +204,7 @@ public final class BranchParts {
     List<BranchInfo> all = new ArrayList<>();
     Page<BranchInfo> page = new Page<>(List.of(), true);
     while (page.more()) {
-      page = store.dtx().list(all.isEmpty() ? 0 : all.get(all.size() - 1).number(), PAGE);
+      page = store.dtx().list(all.isEmpty() ? 0 : all.getLast().number(), PAGE);
       all.addAll(page.items());
     }
     return all;

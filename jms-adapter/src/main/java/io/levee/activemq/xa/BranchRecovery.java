@@ -168,7 +168,7 @@ public final class BranchRecovery {
         Page<BranchOperation> page = gate.call(store -> store.dtx().operations(id, from, PAGE));
         all.addAll(page.items());
         more = page.more();
-        after = more ? all.get(all.size() - 1).ordinal() : after;
+        after = more ? all.getLast().ordinal() : after;
       } catch (DamagedMessageException reported) { // the branch can still be rolled back
         after = reported.operation().orElseThrow();
       }

@@ -152,7 +152,7 @@ public final class HeldMessages {
         ack.copy(unheld);
         unheld.setPoisonCause(ack.getPoisonCause());
         unheld.setFirstMessageId(rest.get(0).getMessageId());
-        unheld.setLastMessageId(rest.get(rest.size() - 1).getMessageId());
+        unheld.setLastMessageId(rest.getLast().getMessageId());
         unheld.setMessageCount(rest.size());
         next.acknowledge(exchange, unheld);
       }

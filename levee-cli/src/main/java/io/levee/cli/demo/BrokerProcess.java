@@ -143,7 +143,7 @@ final class BrokerProcess {
             .formatted(
                 process.exitValue(),
                 log(),
-                lines.isEmpty() ? "is empty." : "ends with: " + lines.get(lines.size() - 1)));
+                lines.isEmpty() ? "is empty." : "ends with: " + lines.getLast()));
   }
 
   /** Ends the process as {@code kill -9} does, and waits until it is gone. */

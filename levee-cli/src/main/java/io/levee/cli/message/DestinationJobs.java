@@ -98,7 +98,7 @@ public final class DestinationJobs implements MessageSource {
       boolean any = false;
       for (List<FoundMessage> page = after(Bookmark.START);
           !page.isEmpty();
-          page = after(page.get(page.size() - 1).position())) {
+          page = after(page.getLast().position())) {
         found += page.stream().filter(job -> !job.isUnreadable()).count();
         any = true;
       }

@@ -100,7 +100,7 @@ public final class DestinationSource implements MessageSource {
                 new Slice(
                     page.stream().filter(candidate).map(this::found).toList(),
                     page.size(),
-                    bookmark(page.get(page.size() - 1).position())));
+                    bookmark(page.getLast().position())));
   }
 
   /** Reads from the first lane that has messages after {@code position}. */

@@ -37,14 +37,14 @@ public interface MessageSource {
   default Optional<Slice> scan(Bookmark position, Predicate<StoredMessage> candidate) {
     return Optional.of(after(position))
         .filter(page -> !page.isEmpty())
-        .map(page -> new Slice(page, page.size(), page.get(page.size() - 1).position()));
+        .map(page -> new Slice(page, page.size(), page.getLast().position()));
   }
 
   /** As {@link #after(Bookmark)}, among the messages that are {@code wanted}. */
   default List<FoundMessage> after(Bookmark position, Predicate<FoundMessage> wanted) {
     for (List<FoundMessage> page = after(position);
         !page.isEmpty();
-        page = after(page.get(page.size() - 1).position())) {
+        page = after(page.getLast().position())) {
       List<FoundMessage> found = page.stream().filter(wanted).toList();
       if (!found.isEmpty()) {
         return found;

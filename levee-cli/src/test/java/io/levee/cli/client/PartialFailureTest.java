@@ -35,7 +35,7 @@ final class PartialFailureTest {
   /** The other lines show the progress. */
   private static void assertLastLine(ForkedJvm command, String pattern) throws IOException {
     List<String> lines = command.readAll();
-    assertThat(lines.get(lines.size() - 1)).matches(pattern);
+    assertThat(lines.getLast()).matches(pattern);
     assertThat(lines).filteredOn(line -> !line.matches("\\[.*|[\\d,]+ received")).hasSize(1);
     assertThat(command.exitCode()).isEqualTo(Exit.BAD);
   }

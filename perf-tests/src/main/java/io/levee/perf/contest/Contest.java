@@ -149,7 +149,7 @@ public final class Contest {
     boolean afterCold = false;
     for (Trial trial : workload.trials()) {
       if (trial.continues() && afterCold) {
-        stages.get(stages.size() - 1).add(new Step(trial, trial.settings().get(0)));
+        stages.getLast().add(new Step(trial, trial.settings().get(0)));
       } else {
         for (List<Setting> group :
             trial.cold() ? trial.settings().stream().map(List::of).toList() : trial.groups()) {

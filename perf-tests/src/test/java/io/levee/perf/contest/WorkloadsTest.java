@@ -190,7 +190,7 @@ class WorkloadsTest {
 
   private static Setting smallest(Trial trial) {
     List<Setting> settings = trial.settings();
-    Map<String, Long> values = new LinkedHashMap<>(settings.get(settings.size() - 1).values());
+    Map<String, Long> values = new LinkedHashMap<>(settings.getLast().values());
     if (trial.work().equals("sends")) {
       values.putIfAbsent("consumers", 1L); // the default, so that equal cases are recognized
     }

@@ -117,7 +117,7 @@ public final class DamagedRecords {
     return keys.stream()
         .findFirst()
         .filter(DamagedRecords::isRecord)
-        .map(key -> new Damaged(Bytes.wrap(key), !Arrays.equals(key, keys.get(keys.size() - 1))));
+        .map(key -> new Damaged(Bytes.wrap(key), !Arrays.equals(key, keys.getLast())));
   }
 
   private static boolean isRecord(byte[] key) {

@@ -116,7 +116,7 @@ public final class StoreEditor implements Editor {
           transaction.commit().outcomes().stream()
               .filter(outcome -> outcome.status() == Receipt.Status.APPLIED)
               .count());
-      after = batch.get(batch.size() - 1).sequence();
+      after = batch.getLast().sequence();
     }
   }
 

@@ -109,7 +109,7 @@ final class IndexWriter {
   private int addByCursor(List<byte[]> keys, List<byte[]> values, Batch batch) {
     int done = 0;
     try (IndexReader.Cursor old =
-        reader.cursor(KeyRange.closed(keys.get(0), keys.get(keys.size() - 1)))) {
+        reader.cursor(KeyRange.closed(keys.get(0), keys.getLast()))) {
       old.seek(keys.get(0));
       for (; done < keys.size(); done++) {
         byte[] key = keys.get(done);

@@ -77,7 +77,7 @@ public final class EraseChore implements Housekeeper.Chore {
     while (from != 0 && !stopping.isRequested()) {
       List<Erased> found = new ArrayList<>();
       boolean done = find(destinationId, lane, from, counters.low(), found, unreadable);
-      long next = done ? 0 : found.get(found.size() - 1).position().sequence() + 1;
+      long next = done ? 0 : found.getLast().position().sequence() + 1;
       boolean whole = unreadable.first().isEmpty();
       if (whole || !found.isEmpty()) {
         long nextFrom = unreadable.first().map(key -> sequence(key)).orElse(next);
@@ -143,7 +143,7 @@ public final class EraseChore implements Housekeeper.Chore {
             new Intent.EraseDelayedEntries(queueId, schedule.generation(), found, done));
       }
       if (more) {
-        left = KeyRange.closedOpen(found.get(found.size() - 1).key().toArray(), left.end());
+        left = KeyRange.closedOpen(found.getLast().key().toArray(), left.end());
       }
     }
     unreadable.rethrow();

@@ -54,7 +54,7 @@ public final class EraseItemsChore implements Housekeeper.Chore {
       if (whole || !keys.isEmpty()) {
         gateway.execute(new Intent.EraseItems(id, keys, done && whole));
       }
-      from = keys.isEmpty() ? from : keys.get(keys.size() - 1);
+      from = keys.isEmpty() ? from : keys.getLast();
       if (whole) {
         erasedThrough.put(id, from);
       }

@@ -80,7 +80,7 @@ public final class DelayedJobs {
               .<Intent>map(job -> new Intent.RemoveDelayedEntry(queue, Due.of(job.key())))
               .toList();
       removed += gateway.execute(removals, CommitDurability.BUFFERED).appliedCount();
-      jobs = delays.jobsAfter(queue, jobs.get(jobs.size() - 1).key(), PAGE_JOBS).items();
+      jobs = delays.jobsAfter(queue, jobs.getLast().key(), PAGE_JOBS).items();
     }
     return removed;
   }

@@ -145,7 +145,7 @@ public final class MessageReader {
       return found;
     }
     Map<Position, RedeliveryRecord> states =
-        states(found.get(0).position(), found.get(found.size() - 1).position());
+        states(found.get(0).position(), found.getLast().position());
     return found.stream()
         .map(
             message ->
@@ -182,7 +182,7 @@ public final class MessageReader {
         found.isEmpty() || !hasStates(view.id())
             ? Optional.of(Map.of())
             : CorruptionErrors.readUnlessCorrupt(
-                () -> states(found.get(0).position(), found.get(found.size() - 1).position()));
+                () -> states(found.get(0).position(), found.getLast().position()));
     List<Queued> queued = new ArrayList<>(found.size());
     for (EntryPage.Found each : found) {
       RedeliveryRecord state =

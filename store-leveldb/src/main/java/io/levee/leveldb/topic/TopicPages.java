@@ -89,7 +89,7 @@ public final class TopicPages {
     }
 
     long lastOr(long none) {
-      return messages.isEmpty() ? none : messages.get(messages.size() - 1).position();
+      return messages.isEmpty() ? none : messages.getLast().position();
     }
 
     boolean beginsAt(long position) {

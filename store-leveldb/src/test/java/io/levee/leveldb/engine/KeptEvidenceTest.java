@@ -309,6 +309,6 @@ class KeptEvidenceTest {
   }
 
   private static String last(List<String> names) {
-    return names.get(names.size() - 1);
+    return names.getLast();
   }
 }

@@ -61,7 +61,7 @@ final class StoreCopierTest {
       OpenedEngine opened = TestStore.open(temporary.resolve("copy" + copy));
       try (Engine engine = opened.engine()) {
         List<Integer> numbers = TestStore.numbers(engine);
-        int last = numbers.get(numbers.size() - 1);
+        int last = numbers.getLast();
         assertThat(last).isGreaterThanOrEqualTo(confirmedBefore.get(copy));
         assertThat(numbers).isEqualTo(range(last - WINDOW + 1, last));
         assertThat(opened.report().warnings(temporary)).isEmpty();

@@ -77,7 +77,7 @@ public final class StoreFiles {
 
   public static Path newestSegment(Path store) throws IOException {
     List<Path> segments = segments(store);
-    return segments.get(segments.size() - 1);
+    return segments.getLast();
   }
 
   public static void flip(Path file, int at) throws IOException {

@@ -114,7 +114,7 @@ final class DamagedMessageTest {
     send(ORDERS, 305, 306);
     Levee.Result browsed = Levee.run("browse", store(), "orders");
     assertThat(browsed.status()).as("%s", browsed).isZero();
-    assertThat(browsed.text()).contains(ids.get(ids.size() - 1));
+    assertThat(browsed.text()).contains(ids.getLast());
 
     broker.stop();
     broker.start();

@@ -128,7 +128,7 @@ final class ReopenedStoreTest extends ReopeningCase {
     MessageConsumer prefetching = plain.createConsumer(RESULTS);
     while (sent.size() < 100) {
       sent.add("message " + sent.size());
-      FailoverCase.send(plain, RESULTS, sent.get(sent.size() - 1));
+      FailoverCase.send(plain, RESULTS, sent.getLast());
     }
     FailoverCase.awaitPrefetched(prefetching, 100);
     Session session = transacted ? session(Session.SESSION_TRANSACTED) : plain;
@@ -255,7 +255,7 @@ final class ReopenedStoreTest extends ReopeningCase {
   void aJobFiresOnlyIfItsFailedCommitWasWritten(boolean written) throws Exception {
     Session session = session(Session.SESSION_TRANSACTED);
     FailoverCase.schedule(session, QUEUE, "scheduled");
-    FailoverCase.roundTrip(connections.get(connections.size() - 1));
+    FailoverCase.roundTrip(connections.getLast());
     failNextSync(written);
 
     assertThatThrownBy(session::commit).isInstanceOf(JMSException.class);

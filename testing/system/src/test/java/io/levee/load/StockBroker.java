@@ -107,7 +107,7 @@ final class StockBroker implements AutoCloseable {
   /** Returns the last output of a dead broker. */
   String lastOutput() throws IOException {
     List<String> lines = process.readAll();
-    return lines.isEmpty() ? "" : lines.get(lines.size() - 1);
+    return lines.isEmpty() ? "" : lines.getLast();
   }
 
   /** Returns a started connection on which redeliveries never end in the dead-letter queue. */

@@ -253,7 +253,7 @@ public final class StoreText {
       Page<T> next = page.apply(after);
       next.items().forEach(printer::print);
       List<T> items = next.items();
-      after = items.isEmpty() ? after : sequence.applyAsLong(items.get(items.size() - 1));
+      after = items.isEmpty() ? after : sequence.applyAsLong(items.getLast());
       more = next.more();
     }
   }

@@ -196,7 +196,7 @@ public final class RaftFiles {
   public void sync() throws IOException {
     List<Segment> segments = segments();
     if (!segments.isEmpty()) {
-      DurableFiles.sync(segments.get(segments.size() - 1).file());
+      DurableFiles.sync(segments.getLast().file());
     }
     DurableFiles.sync(current);
   }

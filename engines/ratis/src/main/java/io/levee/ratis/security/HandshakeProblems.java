@@ -80,7 +80,7 @@ final class HandshakeProblems {
 
   static String rootMessage(Throwable failure) {
     List<Throwable> causes = causes(failure);
-    return String.valueOf(causes.get(causes.size() - 1).getMessage());
+    return String.valueOf(causes.getLast().getMessage());
   }
 
   static boolean has(Throwable failure, Class<? extends Throwable> type) {

@@ -214,7 +214,7 @@ final class DetachTest {
 
   private void appendToLog(int... bytes) throws IOException {
     List<RaftFiles.Segment> segments = raftFiles().segments();
-    Path open = segments.get(segments.size() - 1).file();
+    Path open = segments.getLast().file();
     try (OutputStream out = Files.newOutputStream(open, StandardOpenOption.APPEND)) {
       for (int each : bytes) {
         out.write(each);

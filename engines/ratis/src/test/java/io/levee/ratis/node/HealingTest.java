@@ -231,7 +231,7 @@ class HealingTest {
     if (watchdogIsLate) {
       new NodeInternals(cluster.node(damaged)).stopWatchdog();
     }
-    new NodeFiles(cluster.directory(damaged)).flip("store", sent.get(sent.size() - 1));
+    new NodeFiles(cluster.directory(damaged)).flip("store", sent.getLast());
 
     assertThatThrownBy(() -> bodies(leader.store(), "orders"))
         .isInstanceOfSatisfying(

@@ -191,7 +191,7 @@ final class Adoption {
               !page.isEmpty();
               page = browse(queue, lane, after[lane])) {
             complete &= adoptPage(page.stream().map(message -> stray(queue, message)));
-            after[lane] = page.get(page.size() - 1).position().sequence();
+            after[lane] = page.getLast().position().sequence();
           }
         }
         if (!more) {
@@ -200,7 +200,7 @@ final class Adoption {
         List<DelayedJob> page = store.delays().jobsAfter(queue, last, JobTable.PAGE).items();
         complete &= adoptPage(page.stream().map(job -> stray(queue, job)));
         more = !page.isEmpty();
-        last = more ? page.get(page.size() - 1).key() : last;
+        last = more ? page.getLast().key() : last;
       } catch (StoreException e) {
         requireGone(e);
       }
@@ -220,7 +220,7 @@ final class Adoption {
         return complete;
       }
       complete &= adoptPage(page.stream().map(letter -> stray(channel, letter)));
-      after = page.get(page.size() - 1).message().position().sequence();
+      after = page.getLast().message().position().sequence();
     }
   }
 
@@ -234,7 +234,7 @@ final class Adoption {
         batches.add(new ArrayList<>());
         bytes = stray.bytes();
       }
-      batches.get(batches.size() - 1).add(stray);
+      batches.getLast().add(stray);
     }
     boolean complete = true;
     for (List<Stray> batch : batches) {

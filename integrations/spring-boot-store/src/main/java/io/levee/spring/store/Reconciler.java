@@ -298,7 +298,7 @@ final class Reconciler {
         fill(rows);
         inStep = true;
         if (rows.size() == JobTable.PAGE) {
-          last = Optional.of(rows.get(rows.size() - 1));
+          last = Optional.of(rows.getLast());
           return true;
         }
       } finally {
@@ -338,7 +338,7 @@ final class Reconciler {
       List<Ref> rows = page(last, untilMillis);
       boolean found = fill(rows);
       boolean more = rows.size() == JobTable.PAGE;
-      last = more ? Optional.of(rows.get(rows.size() - 1)) : Optional.empty();
+      last = more ? Optional.of(rows.getLast()) : Optional.empty();
       return more && (found || !dueOnly);
     }
 

@@ -190,7 +190,7 @@ final class UndoLog {
       while (!page.isEmpty()) {
         List<Position> positions = page.stream().map(StoredMessage::position).toList();
         apply(transaction -> positions.forEach(transaction::acknowledge));
-        long after = positions.get(positions.size() - 1).sequence();
+        long after = positions.getLast().sequence();
         page = store.browse(destination, PageRequest.after(after, PAGE).inLane(lane)).items();
       }
     }

@@ -110,6 +110,6 @@ public final class Catalog {
   }
 
   private static RunFiles last(List<RunFiles> line) {
-    return line.get(line.size() - 1);
+    return line.getLast();
   }
 }

@@ -110,7 +110,7 @@ final class RunFiles {
     List<ArchiveFile> files = list(directory);
     for (int i = 1; i < files.size(); i++) {
       if (files.get(i).first() > files.get(i - 1).last() + 1) {
-        long newest = files.get(files.size() - 1).first();
+        long newest = files.getLast().first();
         return list(directory).stream().filter(file -> file.first() <= newest).toList();
       }
     }

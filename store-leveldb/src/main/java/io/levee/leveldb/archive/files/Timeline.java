@@ -102,7 +102,7 @@ public final class Timeline {
 
   /** The newest commit that is known to have been made. */
   public long lastCommit() {
-    return runs.get(runs.size() - 1).lastCommit;
+    return runs.getLast().lastCommit;
   }
 
   public long firstTimeMillis() {
@@ -149,7 +149,7 @@ public final class Timeline {
   private List<Range> findRanges() {
     List<Range> found = new ArrayList<>();
     for (ArchiveFile base : bases()) {
-      Range newest = found.isEmpty() ? null : found.get(found.size() - 1);
+      Range newest = found.isEmpty() ? null : found.getLast();
       if (newest != null && base.last() <= newest.last().last()) {
         newest.bases().add(base);
       } else {

@@ -52,7 +52,7 @@ final class DestinationCopy {
             });
       }
     }
-    DestinationHistory newest = histories.get(histories.size() - 1);
+    DestinationHistory newest = histories.getLast();
     byte[] name = Keys.destination(newest.destination);
     DestinationOptions options = newest.record.options().withLanes(lanes.size());
     copy.target.accept(

@@ -155,7 +155,7 @@ final class Pruner {
     }
     List<ArchiveFile> bases = timeline.bases();
     return bases.isEmpty()
-        || Files.getLastModifiedTime(bases.get(bases.size() - 1).path()).toMillis() <= expired;
+        || Files.getLastModifiedTime(bases.getLast().path()).toMillis() <= expired;
   }
 
   private void verify(Timeline timeline, ArchiveFile base) throws IOException {

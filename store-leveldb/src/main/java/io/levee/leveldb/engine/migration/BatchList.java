@@ -29,7 +29,7 @@ record BatchList(
             file,
             BatchHeader.BYTES,
             (offset, head, gap) -> {
-              long last = valid.isEmpty() ? before : valid.get(valid.size() - 1).lastSequence();
+              long last = valid.isEmpty() ? before : valid.getLast().lastSequence();
               BatchHeader.parse(offset, head)
                   .filter(b -> gap == WalReader.NONE || b.canFollowGap(gap, last, !valid.isEmpty()))
                   .ifPresent(gap == WalReader.NONE ? valid::add : afterGap::add);

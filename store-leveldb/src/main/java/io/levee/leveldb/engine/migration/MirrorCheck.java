@@ -82,7 +82,7 @@ final class MirrorCheck {
 
   private long lastSyncedEnd() {
     List<BatchHeader> valid = mirror.valid();
-    return valid.size() < 2 ? 0 : valid.get(valid.size() - 1).syncedEnd();
+    return valid.size() < 2 ? 0 : valid.getLast().syncedEnd();
   }
 
   /** The files cannot prove this case, so a mirror that is empty or torn counts as damaged. */

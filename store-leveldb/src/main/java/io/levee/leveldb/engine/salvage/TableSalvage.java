@@ -156,7 +156,7 @@ final class TableSalvage implements EntryCursor {
       keysAfterDamage.add(first);
     }
     endLoss(first, successor(first)); // a newer version of that key may be lost
-    lastIntactKey = entries.get(entries.size() - 1).key();
+    lastIntactKey = entries.getLast().key();
     ready.addAll(entries);
     return true;
   }

@@ -245,7 +245,7 @@ public final class TopicChore implements Housekeeper.Chore {
     }
 
     long lastOr(long none) {
-      return packs.isEmpty() ? none : packs.get(packs.size() - 1).last();
+      return packs.isEmpty() ? none : packs.getLast().last();
     }
   }
 

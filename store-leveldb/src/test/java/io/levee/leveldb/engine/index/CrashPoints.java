@@ -64,7 +64,7 @@ public final class CrashPoints extends FileSystemProvider {
     Observer record =
         () -> {
           if (copies.isEmpty()
-              || !IndexFixture.contents(copies.get(copies.size() - 1))
+              || !IndexFixture.contents(copies.getLast())
                   .equals(IndexFixture.contents(directory))) {
             copies.add(IndexFixture.copy(directory, scratch.resolve("point-" + copies.size())));
           }

@@ -140,7 +140,7 @@ class AgedSalvageTest {
       int queue = random.nextInt(8) > 0 ? 0 : 1 + random.nextInt(2);
       List<String> waiting = queues.get(queue);
       waiting.add(key("q" + queue + "-", n));
-      store.put(waiting.get(waiting.size() - 1), n % smallEvery == 0 ? 60 : 400);
+      store.put(waiting.getLast(), n % smallEvery == 0 ? 60 : 400);
       if (waiting.size() > backlogs[queue]) {
         store.delete(waiting.remove(queue == 2 ? random.nextInt(waiting.size()) : 0));
       }

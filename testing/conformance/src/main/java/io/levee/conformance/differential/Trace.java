@@ -37,7 +37,7 @@ final class Trace {
 
   synchronized void observe(String observation) {
     if (!aborted) {
-      steps.get(steps.size() - 1).add(observation);
+      steps.getLast().add(observation);
     }
   }
 
@@ -66,7 +66,7 @@ final class Trace {
     }
     observe(source, failure);
     if (!aborted) {
-      Collections.rotate(steps.get(steps.size() - 1), 1);
+      Collections.rotate(steps.getLast(), 1);
     }
   }
 

@@ -61,7 +61,7 @@ public final class Stores {
     List<StoredMessage> messages = new ArrayList<>();
     Page<StoredMessage> page;
     do {
-      long after = messages.isEmpty() ? 0 : messages.get(messages.size() - 1).position().sequence();
+      long after = messages.isEmpty() ? 0 : messages.getLast().position().sequence();
       page = browse.apply(PageRequest.after(after, PAGE).inLane(lane));
       messages.addAll(page.items());
     } while (page.more());

@@ -163,7 +163,7 @@ final class DamagedCopies {
 
   private Reply read(StoreChild child, List<String> reads) throws InterruptedException {
     reads.add(store.newRead());
-    return child.call("read", reads.get(reads.size() - 1)).requireDoneOrDamaged();
+    return child.call("read", reads.getLast()).requireDoneOrDamaged();
   }
 
   /** Judges a refused open by the fingerprints of the files before and after it. */

@@ -132,9 +132,9 @@ final class DamagedStore {
    */
   private Damage choose(RawFiles raw, List<Copy> targets, boolean newest) {
     List<String> logs = raw.files(Kind.INDEX_LOG);
-    int used = newest ? Damage.usedBytes(raw.content(logs.get(logs.size() - 1))) : 0;
+    int used = newest ? Damage.usedBytes(raw.content(logs.getLast())) : 0;
     if (used > 0) {
-      return at(raw, logs.get(logs.size() - 1), used - 1 - random.nextInt(Math.min(used, 1024)));
+      return at(raw, logs.getLast(), used - 1 - random.nextInt(Math.min(used, 1024)));
     }
     List<Kind> kinds =
         Stream.of(Kind.values())

@@ -142,11 +142,11 @@ final class RawFiles {
     List<String> segments = files(Kind.SEGMENT);
     List<Fragment> all = records.getOrDefault(file, List.of());
     if (all.isEmpty()
-        || !file.equals(segments.get(segments.size() - 1))
+        || !file.equals(segments.getLast())
         || damage.operation() == Damage.Operation.DELETE) {
       return Optional.empty();
     }
-    Fragment last = all.get(all.size() - 1);
+    Fragment last = all.getLast();
     ByteBuffer tail = ByteBuffer.wrap(files.get("levee.tail"));
     boolean sameSegment = tail.getLong(8) == ByteBuffer.wrap(content(file)).getLong(16);
     long covered = sameSegment ? tail.getLong(16) : 0;

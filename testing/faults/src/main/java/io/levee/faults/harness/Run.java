@@ -121,7 +121,7 @@ public final class Run {
     launcher.arguments(Stream.of(arguments).map(Object::toString).toList());
     children.removeIf(Child::hasEnded);
     children.add(new Child(launcher, directory.resolve(log), listener));
-    return children.get(children.size() - 1);
+    return children.getLast();
   }
 
   /** A child that still runs usually belongs to a bad series, so it first logs its threads. */

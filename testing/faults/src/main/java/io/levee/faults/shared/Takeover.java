@@ -145,7 +145,7 @@ final class Takeover {
                   changes.size(),
                   step,
                   pair.openingChanges,
-                  changes.isEmpty() ? "none" : changes.get(changes.size() - 1)));
+                  changes.isEmpty() ? "none" : changes.getLast()));
       bringBack();
       awaitFormerOwnerActs();
       trace("former owner", watcher);

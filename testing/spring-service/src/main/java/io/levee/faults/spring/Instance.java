@@ -157,7 +157,7 @@ final class Instance implements AutoCloseable {
   }
 
   private Path log() {
-    return logs.get(logs.size() - 1);
+    return logs.getLast();
   }
 
   /** Returns the log line of each failed attempt so far. */

@@ -88,7 +88,7 @@ final class RedeliveryPluginTest extends FaultCase {
     List<String> rest = new ArrayList<>();
     while (rest.size() < 3) {
       rest.add(next(consumer));
-      if (rest.get(rest.size() - 1).equals("poison")) {
+      if (rest.getLast().equals("poison")) {
         session.rollback();
       } else {
         session.commit();

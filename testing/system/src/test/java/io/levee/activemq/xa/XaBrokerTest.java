@@ -77,7 +77,7 @@ final class XaBrokerTest extends XaBrokerCase {
     resource.start(xid(1), XAResource.TMNOFLAGS);
     while (texts.size() < 250) { // more than the queue's page
       texts.add("m" + texts.size());
-      send(session, texts.get(texts.size() - 1));
+      send(session, texts.getLast());
     }
     resource.end(xid(1), XAResource.TMSUCCESS);
     resource.prepare(xid(1));

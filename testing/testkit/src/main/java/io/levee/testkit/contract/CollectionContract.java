@@ -215,7 +215,7 @@ public abstract class CollectionContract extends StoreContractCase {
     Page<Item> page = store.collections().browse(STOCK, first);
     page.items().forEach(item -> keys.add(item.key().toUtf8()));
     while (page.more()) {
-      page = store.collections().browse(STOCK, first.after(key(keys.get(keys.size() - 1))));
+      page = store.collections().browse(STOCK, first.after(key(keys.getLast())));
       page.items().forEach(item -> keys.add(item.key().toUtf8()));
     }
     return keys;

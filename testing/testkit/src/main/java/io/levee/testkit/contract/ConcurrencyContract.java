@@ -240,7 +240,7 @@ public abstract class ConcurrencyContract extends StoreContractCase {
     boolean last;
     do {
       last = ended.get();
-      long after = seen.isEmpty() ? 0 : seen.get(seen.size() - 1);
+      long after = seen.isEmpty() ? 0 : seen.getLast();
       Page<StoredMessage> page;
       do {
         page = store.browse(ORDERS, PageRequest.after(after, 10));

@@ -36,7 +36,7 @@ final class ModelAppend implements Appended {
   @Override
   public synchronized long last() {
     requireCommitted();
-    return positions.isEmpty() ? 0 : positions.get(positions.size() - 1);
+    return positions.isEmpty() ? 0 : positions.getLast();
   }
 
   @Override

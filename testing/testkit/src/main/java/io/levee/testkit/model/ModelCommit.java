@@ -392,7 +392,7 @@ final class ModelCommit {
     ModelTopic topic = state.topic(name);
     List<TopicMessage> together = new ArrayList<>();
     for (TopicMessage message : messages) {
-      if (!together.isEmpty() && !follows(message, together.get(together.size() - 1))) {
+      if (!together.isEmpty() && !follows(message, together.getLast())) {
         appendNew(topic, together, appended);
         together.clear();
       }

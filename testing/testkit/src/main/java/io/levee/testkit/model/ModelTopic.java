@@ -242,7 +242,7 @@ final class ModelTopic {
     List<StoredTopicMessage> page = page(behind, limit);
     // A full one ends with its last message: nobody has looked whether anything is behind it.
     boolean full = page.size() == limit || !isPageOpen(bytes(page));
-    long next = full ? page.get(page.size() - 1).position() : Math.max(after, last);
+    long next = full ? page.getLast().position() : Math.max(after, last);
     return new TopicPage(page, lapsedBehind(after, nowMillis), Seek.after(next));
   }
 
@@ -252,7 +252,7 @@ final class ModelTopic {
     Collections.reverse(before);
     List<StoredTopicMessage> page = page(before, limit);
     long next =
-        page.isEmpty() ? firstHeld(nowMillis) - 1 : page.get(page.size() - 1).position() - 1;
+        page.isEmpty() ? firstHeld(nowMillis) - 1 : page.getLast().position() - 1;
     return new TopicPage(page, 0, Seek.after(next));
   }
 

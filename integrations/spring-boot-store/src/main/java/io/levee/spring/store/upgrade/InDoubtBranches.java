@@ -128,7 +128,7 @@ public final class InDoubtBranches {
   private void list(Bytes node) throws SQLException, InterruptedException {
     for (List<BranchInfo> page = store.list(0, 1000).items();
         !page.isEmpty();
-        page = store.list(page.get(page.size() - 1).number(), 1000).items()) {
+        page = store.list(page.getLast().number(), 1000).items()) {
       page.stream().filter(it -> isOf(node, it.id())).forEach(it -> inStore.put(it.id(), it));
     }
     if (dialect == null) {

@@ -73,7 +73,7 @@ public final class TableFile implements AutoCloseable {
     try (TableFile file = new TableFile(table, bytes)) {
       List<Handle> blocks = file.footer().blocks();
       long start = blocks.get(0).offset();
-      byte[] all = file.read(start, (int) (blocks.get(blocks.size() - 1).end() - start));
+      byte[] all = file.read(start, (int) (blocks.getLast().end() - start));
       for (Handle block : blocks) {
         file.verifyBlock(block, all, (int) (block.offset() - start));
       }

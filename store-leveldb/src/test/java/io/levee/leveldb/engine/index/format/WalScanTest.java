@@ -280,7 +280,7 @@ final class WalScanTest {
   @Test
   void aMergeThatLevelDbTookForUnwrittenIsLeftOut() throws IOException {
     List<byte[]> edits = edits();
-    byte[] flush = flushOfAnotherTable(edits.get(edits.size() - 1), 78);
+    byte[] flush = flushOfAnotherTable(edits.getLast(), 78);
     int table = Math.toIntExact(NumberedFiles.in(store, NumberedFiles.TABLE).lastKey());
     ByteArrayOutputStream merge = new ByteArrayOutputStream();
     merge.write(edit(6, 0, table));
@@ -335,7 +335,7 @@ final class WalScanTest {
   void aTornLastManifestEditIsLeftOut() throws IOException {
     Path manifest = newest(NumberedFiles.MANIFEST);
     List<byte[]> edits = edits();
-    edits.add(flushOfAnotherTable(edits.get(edits.size() - 1), 77));
+    edits.add(flushOfAnotherTable(edits.getLast(), 77));
     WalWriter.write(manifest, edits);
     resize(manifest, Files.size(manifest) - 5);
 
@@ -392,7 +392,7 @@ final class WalScanTest {
   void anInterruptedPrepareLeavesTheSameContents(boolean closed, @TempDir Path scratch)
       throws IOException {
     List<byte[]> edits = edits();
-    edits.add(edits.size() - 1, flushOfAnotherTable(edits.get(edits.size() - 1), 77));
+    edits.add(edits.size() - 1, flushOfAnotherTable(edits.getLast(), 77));
     WalWriter.write(newest(NumberedFiles.MANIFEST), edits);
     resize(log, Files.size(log) + 100);
     assertThat(closed && IndexFiles.markClosed(store)).isEqualTo(closed);

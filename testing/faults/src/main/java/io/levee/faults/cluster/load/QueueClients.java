@@ -301,7 +301,7 @@ public abstract class QueueClients implements Workload {
           number < end;
           number++) {
         targets.add(traffic.destination().apply(number));
-        for (String label : labels(targets.get(targets.size() - 1), number)) {
+        for (String label : labels(targets.getLast(), number)) {
           items.add(new Item(label, name, number));
         }
       }

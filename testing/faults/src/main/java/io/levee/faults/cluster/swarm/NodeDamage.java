@@ -49,7 +49,7 @@ record NodeDamage(Path directory, SplittableRandom random) {
     if (segments.isEmpty()) {
       return NO_FILE;
     }
-    RaftSegment newest = segments.get(segments.size() - 1);
+    RaftSegment newest = segments.getLast();
     String name = newest.file().getFileName().toString();
     return name.contains("inprogress")
         ? "append " + newest.tear(random) + " bytes to " + name

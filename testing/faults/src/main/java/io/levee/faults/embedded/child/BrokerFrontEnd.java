@@ -210,7 +210,7 @@ final class BrokerFrontEnd implements FrontEnd {
           break;
         }
         received.add(cell(queue, message));
-        Contents.requireDue(received.get(received.size() - 1), System.currentTimeMillis());
+        Contents.requireDue(received.getLast(), System.currentTimeMillis());
       }
       return received;
     }

@@ -132,7 +132,7 @@ final class EmbeddedFrontEnd implements FrontEnd {
       List<Prefix.Cell> received = new ArrayList<>();
       for (StoredMessage message : own.subList(Math.max(0, own.size() - count), own.size())) {
         received.add(Contents.cell(store, queue, message));
-        Contents.requireDue(received.get(received.size() - 1), message.storedAtMillis());
+        Contents.requireDue(received.getLast(), message.storedAtMillis());
         if (count % 2 == 0) {
           transaction.acknowledge(message.position());
         } else {

@@ -78,7 +78,7 @@ public abstract class QueueConsumerContract extends WorkQueueContractCase {
           }
         };
     consumers.add(QueueConsumer.start(store, queue, workers, options, recording));
-    return consumers.get(consumers.size() - 1);
+    return consumers.getLast();
   }
 
   private static Settlement bill(QueueDelivery delivery, StoreTransaction transaction) {
