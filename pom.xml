@@ -20,6 +20,7 @@
   </licenses>
 
   <modules>
+    <module>bom</module>
     <module>store-api</module>
     <module>engines/api</module>
     <module>engines/rocksdb</module>
@@ -45,8 +46,6 @@
     <module>examples/spring-service</module>
     <module>perf-tests</module>
     <module>testing/compatibility</module>
-    <!-- Not first, because Maven looks up a prefix such as "spotless" in the first module. -->
-    <module>bom</module>
   </modules>
 
   <properties>

@@ -22,12 +22,11 @@ final class BranchTurnsTest {
   void aSecondCallWaitsThroughAnInterruptAndKeepsTheFlag() throws Exception {
     List<String> order = new CopyOnWriteArrayList<>();
     FutureTask<Boolean> second =
-        new FutureTask<>(
-            () -> {
-              Thread.currentThread().interrupt();
-              turns.take(BRANCH, () -> order.add("second"));
-              return Thread.interrupted();
-            });
+        new FutureTask<>(() -> {
+          Thread.currentThread().interrupt();
+          turns.take(BRANCH, () -> order.add("second"));
+          return Thread.interrupted();
+        });
     Thread thread = new Thread(second);
 
     turns.take(
@@ -55,13 +54,12 @@ final class BranchTurnsTest {
   @Test
   void aFailedStepEndsItsTurn() {
     IOException failure = new IOException("refused");
-    assertThatThrownBy(
-            () ->
-                turns.take(
-                    BRANCH,
-                    () -> {
-                      throw failure;
-                    }))
+    assertThatThrownBy(() ->
+            turns.take(
+                BRANCH,
+                () -> {
+                  throw failure;
+                }))
         .isSameAs(failure);
 
     assertThat(turns.<String, RuntimeException>take(BRANCH, () -> "done")).isEqualTo("done");

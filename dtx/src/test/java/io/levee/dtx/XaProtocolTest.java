@@ -542,11 +542,10 @@ class XaProtocolTest extends XaCase {
     CountDownLatch stands = new CountDownLatch(1);
     StoreTransaction standstill = store.begin();
     standstill.enqueue(ORDERS, message("before"));
-    standstill.beforeVisible(
-        receipt -> {
-          stands.countDown();
-          awaitUninterruptibly(goOn);
-        });
+    standstill.beforeVisible(receipt -> {
+      stands.countDown();
+      awaitUninterruptibly(goOn);
+    });
     CompletableFuture<Receipt> before = standstill.commitAsync(CommitDurability.SYNC);
     stands.await();
     sendAndEnd(ONE, "a");

@@ -123,12 +123,11 @@ public final class BookOrders {
    * an operator) resolve it.
    */
   private void book(StoredMessage order, String text) throws Exception {
-    narayana.transact(
-        () -> {
-          StoreTransaction work = narayana.transaction(store);
-          work.consume(order.position());
-          work.enqueue(INVOICES, Message.of(Bytes.EMPTY, Bytes.utf8("invoice for " + text)));
-          Bookings.add(narayana.connection(database), order.position().sequence(), text);
-        });
+    narayana.transact(() -> {
+      StoreTransaction work = narayana.transaction(store);
+      work.consume(order.position());
+      work.enqueue(INVOICES, Message.of(Bytes.EMPTY, Bytes.utf8("invoice for " + text)));
+      Bookings.add(narayana.connection(database), order.position().sequence(), text);
+    });
   }
 }

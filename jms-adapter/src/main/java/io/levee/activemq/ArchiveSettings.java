@@ -112,21 +112,19 @@ abstract class ArchiveSettings extends ReplicationSettings {
   /** The archive of an adapter whose absolute directory is {@code home}; empty if it is off. */
   final Optional<ArchiveOptions> archive(Path home) {
     return archiveDirectory
-        .or(
-            () ->
-                archiveDataLogs
-                    .filter(on -> on)
-                    .map(on -> directoryArchive.orElse(home.resolve(KAHADB_DEFAULT))))
-        .map(
-            directory ->
-                new ArchiveOptions(
-                    directory,
-                    // KahaDB never deletes what it has archived.
-                    retentionIsSet || !archiveDataLogs.orElse(false)
-                        ? limits.retentionMillis()
-                        : FOREVER_MILLIS,
-                    limits.maxBytes(),
-                    limits.maxBacklogBytes()));
+        .or(() ->
+            archiveDataLogs
+                .filter(on -> on)
+                .map(on -> directoryArchive.orElse(home.resolve(KAHADB_DEFAULT))))
+        .map(directory ->
+            new ArchiveOptions(
+                directory,
+                // KahaDB never deletes what it has archived.
+                retentionIsSet || !archiveDataLogs.orElse(false)
+                    ? limits.retentionMillis()
+                    : FOREVER_MILLIS,
+                limits.maxBytes(),
+                limits.maxBacklogBytes()));
   }
 
   /** Returns {@code options} with the archive of an adapter whose directory is {@code home}. */
@@ -200,12 +198,11 @@ abstract class ArchiveSettings extends ReplicationSettings {
   /** A standby cannot read the store, and would learn of the refusal only when it is needed. */
   private static void warnOfLastArchive(Path store) {
     ArchiveHint.read(store)
-        .ifPresent(
-            archive ->
-                warn(
-                    ("The store has archived to %s, but archiveDirectory is not set. While that"
-                            + " archive is on, this broker can neither start nor take over.")
-                        .formatted(archive)));
+        .ifPresent(archive ->
+            warn(
+                ("The store has archived to %s, but archiveDirectory is not set. While that"
+                        + " archive is on, this broker can neither start nor take over.")
+                    .formatted(archive)));
   }
 
   private static void warn(String message) {

@@ -141,11 +141,10 @@ public final class BrokerSupervisor implements AutoCloseable {
     CompletableFuture<Void> stopped = new CompletableFuture<>();
     CompletableFuture<Void> wake = new CompletableFuture<>();
     stopNow = wake;
-    broker.addShutdownHook(
-        () -> {
-          stopped.complete(null);
-          wake.complete(null);
-        });
+    broker.addShutdownHook(() -> {
+      stopped.complete(null);
+      wake.complete(null);
+    });
     broker.setStartAsync(false);
     try {
       broker.start();
@@ -178,14 +177,13 @@ public final class BrokerSupervisor implements AutoCloseable {
     }
     adapter.cancelWaitWhen(() -> closed);
     BrokerNode next = adapter.node();
-    next.whenStarted(
-        () -> {
-          node = Optional.of(next);
-          running.complete(null);
-          if (closed) {
-            next.cancelWait();
-          }
-        });
+    next.whenStarted(() -> {
+      node = Optional.of(next);
+      running.complete(null);
+      if (closed) {
+        next.cancelWait();
+      }
+    });
     return adapter;
   }
 

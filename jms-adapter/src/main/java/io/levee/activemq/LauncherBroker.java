@@ -50,11 +50,10 @@ public final class LauncherBroker extends BrokerService {
   public void addShutdownHook(Runnable hook) {
     terminated
         .thenRun(hook)
-        .exceptionally(
-            e -> {
-              LOG.warn("A shutdown hook of the broker has failed", e);
-              return null;
-            });
+        .exceptionally(e -> {
+          LOG.warn("A shutdown hook of the broker has failed", e);
+          return null;
+        });
   }
 
   @Override

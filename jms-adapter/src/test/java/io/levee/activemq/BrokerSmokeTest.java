@@ -27,14 +27,13 @@ final class BrokerSmokeTest {
 
   @Test
   void onlyUnacknowledgedMessagesSurviveARestart() throws Exception {
-    withBroker(
-        session -> {
-          MessageProducer producer = session.createProducer(QUEUE);
-          for (String text : List.of("first", "second", "third")) {
-            producer.send(session.createTextMessage(text));
-          }
-          expect(session, "first");
-        });
+    withBroker(session -> {
+      MessageProducer producer = session.createProducer(QUEUE);
+      for (String text : List.of("first", "second", "third")) {
+        producer.send(session.createTextMessage(text));
+      }
+      expect(session, "first");
+    });
 
     withBroker(session -> expect(session, "second", "third"));
   }

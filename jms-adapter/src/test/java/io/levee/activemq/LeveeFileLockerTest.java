@@ -111,11 +111,10 @@ final class LeveeFileLockerTest {
 
   private static Future<Void> startWaiting(SharedFileLocker locker) {
     FutureTask<Void> start =
-        new FutureTask<>(
-            () -> {
-              locker.start();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          locker.start();
+          return null;
+        });
     new Thread(start).start();
     await().until(locker::isStarted);
     await().during(Duration.ofMillis(200)).until(() -> !start.isDone());

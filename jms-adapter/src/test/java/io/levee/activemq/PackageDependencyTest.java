@@ -109,15 +109,13 @@ final class PackageDependencyTest {
   @Test
   void noPublicSignatureOfTheBeansExposesAnInternalType() {
     assertThat(MAIN.getPackage(ROOT).getClasses())
-        .filteredOn(
-            type ->
-                type.getModifiers().contains(JavaModifier.PUBLIC)
-                    || type.isEquivalentTo(AdapterSettings.class))
+        .filteredOn(type ->
+            type.getModifiers().contains(JavaModifier.PUBLIC)
+                || type.isEquivalentTo(AdapterSettings.class))
         .flatMap(JavaClass::getMembers)
-        .filteredOn(
-            member ->
-                member.getModifiers().contains(JavaModifier.PUBLIC)
-                    || member.getModifiers().contains(JavaModifier.PROTECTED))
+        .filteredOn(member ->
+            member.getModifiers().contains(JavaModifier.PUBLIC)
+                || member.getModifiers().contains(JavaModifier.PROTECTED))
         .flatMap(JavaMember::getAllInvolvedRawTypes)
         .isNotEmpty()
         .noneMatch(type -> type.getPackageName().startsWith(ROOT + "."));

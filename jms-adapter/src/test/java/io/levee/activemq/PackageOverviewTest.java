@@ -59,13 +59,13 @@ class PackageOverviewTest {
             .map(line -> line.substring(" *".length()).strip())
             .collect(partitioningBy(line -> line.startsWith("import "), joining("\n")));
     return """
+    %s
+    public class Example {
+      public static void run(java.io.File directory) throws Exception {
         %s
-        public class Example {
-          public static void run(java.io.File directory) throws Exception {
-            %s
-          }
-        }
-        """
+      }
+    }
+    """
         .formatted(isImport.get(true), isImport.get(false));
   }
 }

@@ -97,13 +97,12 @@ final class SpringConfigurationTest {
             new ByteArrayResource(xml.getBytes(StandardCharsets.UTF_8)))) {
       assertThat(context.getBean(TopicLogPlugin.class).policies())
           .singleElement()
-          .satisfies(
-              policy -> {
-                assertThat(policy.getDestination()).isEqualTo(new ActiveMQTopic("news.>"));
-                assertThat(policy.options().retainMillis()).isEqualTo(86_400_000);
-                assertThat(policy.options().retainBytes()).isEqualTo(2L << 30);
-                assertThat(policy.options().retainMessages()).isEqualTo(1_000);
-              });
+          .satisfies(policy -> {
+            assertThat(policy.getDestination()).isEqualTo(new ActiveMQTopic("news.>"));
+            assertThat(policy.options().retainMillis()).isEqualTo(86_400_000);
+            assertThat(policy.options().retainBytes()).isEqualTo(2L << 30);
+            assertThat(policy.options().retainMessages()).isEqualTo(1_000);
+          });
     }
   }
 
@@ -147,12 +146,11 @@ final class SpringConfigurationTest {
     assertThat(Introspector.getBeanInfo(bean).getPropertyDescriptors())
         .filteredOn(each -> each.getName().matches(".*(Millis|Period|SleepInterval|Delay)"))
         .isNotEmpty()
-        .allSatisfy(
-            each -> {
-              context(bean.getSimpleName(), property(each.getName(), "5s"), "").close();
-              assertThat(firstError(bean.getSimpleName(), each.getName(), "1M", ""))
-                  .contains(each.getName() + ": '1M' is not a duration");
-            });
+        .allSatisfy(each -> {
+          context(bean.getSimpleName(), property(each.getName(), "5s"), "").close();
+          assertThat(firstError(bean.getSimpleName(), each.getName(), "1M", ""))
+              .contains(each.getName() + ": '1M' is not a duration");
+        });
   }
 
   @ParameterizedTest

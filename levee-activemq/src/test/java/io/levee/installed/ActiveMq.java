@@ -37,11 +37,10 @@ enum ActiveMq {
               name -> name.matches("(activemq|spring)-.*") && !replacements.containsKey(name));
     }
     Map<String, Path> jars = new TreeMap<>();
-    originals.forEach(
-        (artifact, original) -> {
-          Path jar = replacements.getOrDefault(artifact, original);
-          jars.put(built.relativize(original).resolveSibling(jar.getFileName()).toString(), jar);
-        });
+    originals.forEach((artifact, original) -> {
+      Path jar = replacements.getOrDefault(artifact, original);
+      jars.put(built.relativize(original).resolveSibling(jar.getFileName()).toString(), jar);
+    });
     return jars;
   }
 

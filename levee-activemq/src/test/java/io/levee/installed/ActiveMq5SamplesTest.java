@@ -34,10 +34,9 @@ final class ActiveMq5SamplesTest {
             .awaitStarted()) {
       assertThat(broker.console()).contains("Copied 3 messages", "index: RocksDB");
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(InstalledBroker.metrics(monitorPort))
-                      .contains("levee_active 1.0", "levee_failed 0.0", "{destination=\""));
+          .untilAsserted(() ->
+              assertThat(InstalledBroker.metrics(monitorPort))
+                  .contains("levee_active 1.0", "levee_failed 0.0", "{destination=\""));
       String url = "tcp://127.0.0.1:" + broker.address("tcp").getPort();
       terminal.output("echo late | levee send --file - --lines --queue late --url " + url);
       terminal.output("levee move levee late --to 'over openwire' --all --online --yes");

@@ -94,10 +94,9 @@ final class ArchiveTest {
 
       assertThat(jars)
           .isNotEmpty()
-          .allSatisfy(
-              jar ->
-                  assertThat(Files.getPosixFilePermissions(jar))
-                      .contains(PosixFilePermission.OTHERS_READ));
+          .allSatisfy(jar ->
+              assertThat(Files.getPosixFilePermissions(jar))
+                  .contains(PosixFilePermission.OTHERS_READ));
     }
   }
 

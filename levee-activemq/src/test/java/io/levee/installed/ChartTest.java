@@ -103,12 +103,11 @@ final class ChartTest {
             "LEVEE_ARCHIVE_LIMIT", "80gb",
             "LEVEE_ARCHIVE_BACKLOG", "1gb");
 
-    variables.forEach(
-        (name, value) -> {
-          assertThat(container(release).at("env").named(name).text("value")).isEqualTo(value);
-          assertThat(release.object("ConfigMap", "mq-config").text("data", "activemq.xml"))
-              .contains("${" + name + ":");
-        });
+    variables.forEach((name, value) -> {
+      assertThat(container(release).at("env").named(name).text("value")).isEqualTo(value);
+      assertThat(release.object("ConfigMap", "mq-config").text("data", "activemq.xml"))
+          .contains("${" + name + ":");
+    });
     assertThat(pod(release).at("spec", "initContainers").named("maintenance").list("volumeMounts"))
         .contains(mount);
     Manifest volume = pod(release).at("spec", "volumes").named("levee-archive");

@@ -130,9 +130,8 @@ final class ConfigurationTest {
     NodeList found = select(configuration, path);
     return IntStream.range(0, found.getLength())
         .mapToObj(index -> (Attr) found.item(index))
-        .map(
-            each ->
-                each.getOwnerElement().getTagName() + " " + each.getName() + "=" + each.getValue())
+        .map(each ->
+            each.getOwnerElement().getTagName() + " " + each.getName() + "=" + each.getValue())
         .toList();
   }
 

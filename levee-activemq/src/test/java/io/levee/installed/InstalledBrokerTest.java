@@ -69,10 +69,9 @@ final class InstalledBrokerTest {
       assertThat(storeIn(broker)).isEqualTo(installation.data().resolve("levee").toString());
       await()
           .atMost(Duration.ofMinutes(1))
-          .untilAsserted(
-              () ->
-                  assertThat(InstalledBroker.metrics(monitorPort))
-                      .contains("levee_active 1.0", "levee_failed 0.0", "{destination=\""));
+          .untilAsserted(() ->
+              assertThat(InstalledBroker.metrics(monitorPort))
+                  .contains("levee_active 1.0", "levee_failed 0.0", "{destination=\""));
     }
   }
 

@@ -38,13 +38,12 @@ final class ManualTest {
 
     assertThat(links)
         .anyMatch(link -> link.getFragment() != null)
-        .allSatisfy(
-            link -> {
-              assertThat(zip.files()).contains(link.getPath());
-              if (link.getFragment() != null) {
-                assertThat(anchors(link.getPath())).contains(link.getFragment());
-              }
-            });
+        .allSatisfy(link -> {
+          assertThat(zip.files()).contains(link.getPath());
+          if (link.getFragment() != null) {
+            assertThat(anchors(link.getPath())).contains(link.getFragment());
+          }
+        });
   }
 
   @Test

@@ -287,10 +287,8 @@ final class RollingRestart {
     int seconds = set.number("minReadySeconds");
     await()
         .atMost(LIMIT)
-        .until(
-            () ->
-                pods.values().stream().filter(pod -> pod.isReadyFor(seconds)).count()
-                    == pods.size());
+        .until(() ->
+            pods.values().stream().filter(pod -> pod.isReadyFor(seconds)).count() == pods.size());
   }
 
   private int leader() {

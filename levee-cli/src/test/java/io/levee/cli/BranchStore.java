@@ -68,22 +68,20 @@ public record BranchStore(Path directory) {
 
   /** As many branches as {@code bodies}, each of which stores one. */
   public void prepare(String... bodies) throws IOException {
-    open(
-        store -> {
-          for (int number = 1; number <= bodies.length; number++) {
-            String body = bodies[number - 1];
-            prepare(store, branch(number), tx -> tx.enqueue(ORDERS, message(body)));
-          }
-          return null;
-        });
+    open(store -> {
+      for (int number = 1; number <= bodies.length; number++) {
+        String body = bodies[number - 1];
+        prepare(store, branch(number), tx -> tx.enqueue(ORDERS, message(body)));
+      }
+      return null;
+    });
   }
 
   /** The bodies that a consumer would get. */
   public List<String> bodies() throws IOException {
-    return open(
-        store ->
-            store.browse(ORDERS, PageRequest.first(100)).items().stream()
-                .map(message -> message.body().orElseThrow().toUtf8())
-                .toList());
+    return open(store ->
+        store.browse(ORDERS, PageRequest.first(100)).items().stream()
+            .map(message -> message.body().orElseThrow().toUtf8())
+            .toList());
   }
 }

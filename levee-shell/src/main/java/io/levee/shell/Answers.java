@@ -47,9 +47,8 @@ final class Answers {
     ArrayNode messages = answer.putArray("messages");
     deliveries
         .messages()
-        .forEach(
-            delivery ->
-                messages.add(message(delivery.message()).put("deliveries", delivery.deliveries())));
+        .forEach(delivery ->
+            messages.add(message(delivery.message()).put("deliveries", delivery.deliveries())));
     return withLapsed(answer, deliveries.lapsed());
   }
 

@@ -87,20 +87,18 @@ final class Catalogue {
 
   void put(Kind kind, String name, Object value) {
     store.collections().declare(COLLECTION);
-    store.transact(
-        tx -> {
-          tx.put(COLLECTION, kind.key(name), Json.bytes(value));
-          return tx;
-        });
+    store.transact(tx -> {
+      tx.put(COLLECTION, kind.key(name), Json.bytes(value));
+      return tx;
+    });
   }
 
   void remove(Kind kind, String name) {
     if (!isEmpty()) {
-      store.transact(
-          tx -> {
-            tx.delete(COLLECTION, kind.key(name));
-            return tx;
-          });
+      store.transact(tx -> {
+        tx.delete(COLLECTION, kind.key(name));
+        return tx;
+      });
     }
   }
 }

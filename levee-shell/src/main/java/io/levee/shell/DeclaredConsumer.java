@@ -60,12 +60,11 @@ record DeclaredConsumer(
 
   private ObjectNode mapped(JsonNode message) {
     ObjectNode record = Json.object();
-    fields.forEach(
-        (from, to) -> {
-          if (message.has(from)) {
-            record.set(to, message.get(from));
-          }
-        });
+    fields.forEach((from, to) -> {
+      if (message.has(from)) {
+        record.set(to, message.get(from));
+      }
+    });
     return record;
   }
 }

@@ -16,20 +16,16 @@ record Delay(TableName table, List<Row> rows, long delayMillis) implements State
     ObjectNode answer = Json.object();
     ArrayNode messages = answer.putArray("messages");
     List<Row> named = Insert.named(rows, session);
-    named.forEach(
-        row ->
-            messages
-                .addObject()
-                .put("identity", row.identity())
-                .put("due", due.toString())
-                .set("value", row.value()));
-    return session.change(
-        tx -> {
-          named.forEach(
-              row ->
-                  tx.appendAt(
-                      topic, rules.message(row.identity(), row.value()), due.toEpochMilli()));
-          return committed -> answer;
-        });
+    named.forEach(row ->
+        messages
+            .addObject()
+            .put("identity", row.identity())
+            .put("due", due.toString())
+            .set("value", row.value()));
+    return session.change(tx -> {
+      named.forEach(row ->
+          tx.appendAt(topic, rules.message(row.identity(), row.value()), due.toEpochMilli()));
+      return committed -> answer;
+    });
   }
 }

@@ -32,11 +32,10 @@ record Delete(TableName table, String identity) implements Statement {
   private ObjectNode delete(Session session) {
     String collection = Rewrite.changeable(session, table);
     Bytes key = Bytes.utf8(identity);
-    return session.change(
-        tx -> {
-          boolean there = tx.get(collection, key).isPresent();
-          tx.delete(collection, key);
-          return committed -> Json.object().put("deleted", there);
-        });
+    return session.change(tx -> {
+      boolean there = tx.get(collection, key).isPresent();
+      tx.delete(collection, key);
+      return committed -> Json.object().put("deleted", there);
+    });
   }
 }

@@ -38,12 +38,11 @@ final class InfoResults {
     ObjectNode readers = answer.putObject("consumers");
     topic
         .readers()
-        .forEach(
-            reader ->
-                readers
-                    .putObject(reader.name())
-                    .put("position", reader.position())
-                    .put("lag", reader.lag()));
+        .forEach(reader ->
+            readers
+                .putObject(reader.name())
+                .put("position", reader.position())
+                .put("lag", reader.lag()));
     ObjectNode groups = answer.putObject("groups");
     topic.groups().forEach(group -> addFigures(groups.putObject(group.name()), group, session));
     addConsumers(answer, session, topic.name());
@@ -75,19 +74,17 @@ final class InfoResults {
     }
     options
         .publicRate()
-        .ifPresent(
-            rate ->
-                answer.put(
-                    "public_rate", rate.messages() + " per " + Durations.text(rate.perMillis())));
+        .ifPresent(rate ->
+            answer.put(
+                "public_rate", rate.messages() + " per " + Durations.text(rate.perMillis())));
     options
         .compaction()
-        .ifPresent(
-            compaction ->
-                answer
-                    .put("compact_on", rules.compactOn())
-                    .put("after", Durations.text(compaction.minLagMillis()))
-                    .put("tombstones", Durations.text(compaction.tombstoneMillis()))
-                    .put("messages", topic.count()));
+        .ifPresent(compaction ->
+            answer
+                .put("compact_on", rules.compactOn())
+                .put("after", Durations.text(compaction.minLagMillis()))
+                .put("tombstones", Durations.text(compaction.tombstoneMillis()))
+                .put("messages", topic.count()));
   }
 
   private static void addFigures(ObjectNode answer, GroupInfo group, Session session) {

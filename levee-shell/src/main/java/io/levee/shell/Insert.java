@@ -44,11 +44,10 @@ record Insert(TableName table, List<Row> rows) implements Statement {
     if (!session.isSignedIn()) {
       return appendForAnyone(session, topic, messages, rows);
     }
-    return session.change(
-        tx -> {
-          Appended appended = tx.append(topic, messages);
-          return committed -> committed ? appended(rows, appended) : unplaced(rows);
-        });
+    return session.change(tx -> {
+      Appended appended = tx.append(topic, messages);
+      return committed -> committed ? appended(rows, appended) : unplaced(rows);
+    });
   }
 
   private static ObjectNode appendForAnyone(
@@ -93,11 +92,10 @@ record Insert(TableName table, List<Row> rows) implements Statement {
     if (!session.isSignedIn()) {
       throw Session.signInRequired();
     }
-    return session.change(
-        tx -> {
-          rows.forEach(row -> put(tx, collection, row));
-          return committed -> listed("records", rows);
-        });
+    return session.change(tx -> {
+      rows.forEach(row -> put(tx, collection, row));
+      return committed -> listed("records", rows);
+    });
   }
 
   private static void put(StoreTransaction tx, String collection, Row row) {

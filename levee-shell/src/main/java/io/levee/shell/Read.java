@@ -42,11 +42,10 @@ record Read(TableName table, Optional<String> consumer, Optional<Long> after, in
 
   private ObjectNode readOn(Session session, String reader, Answers answers) {
     String topic = session.nameOf(table);
-    return session.change(
-        tx -> {
-          after.ifPresent(position -> tx.seek(topic, reader, Seek.after(position)));
-          ObjectNode page = answers.messages(tx.read(topic, reader, limit));
-          return committed -> page;
-        });
+    return session.change(tx -> {
+      after.ifPresent(position -> tx.seek(topic, reader, Seek.after(position)));
+      ObjectNode page = answers.messages(tx.read(topic, reader, limit));
+      return committed -> page;
+    });
   }
 }

@@ -21,20 +21,19 @@ record Rewrite(TableName table, String identity, UnaryOperator<JsonNode> change,
   public ObjectNode run(Session session) {
     String collection = changeable(session, table);
     Bytes key = Bytes.utf8(identity);
-    return session.change(
-        tx -> {
-          Optional<JsonNode> before = tx.get(collection, key).map(Json::parsed);
-          if (mustExist && before.isEmpty()) {
-            throw Refusal.NO_SUCH_RECORD.because(
-                "Collection %s has no record %s. Use UPSERT to create it."
-                    .formatted(collection, identity));
-          }
-          JsonNode value = change.apply(before.orElseGet(Json::object));
-          tx.put(collection, key, Json.bytes(value));
-          ObjectNode answer = Json.object();
-          answer.putArray("records").addObject().put("identity", identity).set("value", value);
-          return committed -> answer;
-        });
+    return session.change(tx -> {
+      Optional<JsonNode> before = tx.get(collection, key).map(Json::parsed);
+      if (mustExist && before.isEmpty()) {
+        throw Refusal.NO_SUCH_RECORD.because(
+            "Collection %s has no record %s. Use UPSERT to create it."
+                .formatted(collection, identity));
+      }
+      JsonNode value = change.apply(before.orElseGet(Json::object));
+      tx.put(collection, key, Json.bytes(value));
+      ObjectNode answer = Json.object();
+      answer.putArray("records").addObject().put("identity", identity).set("value", value);
+      return committed -> answer;
+    });
   }
 
   /** Returns the collection's name in the store. Refuses a topic. */

@@ -38,11 +38,10 @@ final class Script {
     while (more && (sound || keepGoing)) {
       more = attempt(() -> runNext(statements));
     }
-    attempt(
-        () -> {
-          session.close();
-          return false;
-        });
+    attempt(() -> {
+      session.close();
+      return false;
+    });
     return sound;
   }
 

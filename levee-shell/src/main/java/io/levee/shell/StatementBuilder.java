@@ -185,21 +185,20 @@ final class StatementBuilder extends ShellBaseVisitor<Statement> {
         command.number() == null
             ? 1
             : (int) Words.whole(command.number(), "PARALLELISM", 1, MOST_WORKERS);
-    return declaration(
-        s ->
-            new Definitions(s)
-                .consumer(
-                    new DeclaredConsumer(
-                        s.inDatabase(command.name().getText()),
-                        s.nameOf(Words.table(command.source)),
-                        Words.text(command.consumer()),
-                        s.nameOf(Words.table(command.target)),
-                        Words.text(command.field()),
-                        fields,
-                        quarantine,
-                        parallelism,
-                        ""),
-                    ifAbsent));
+    return declaration(s ->
+        new Definitions(s)
+            .consumer(
+                new DeclaredConsumer(
+                    s.inDatabase(command.name().getText()),
+                    s.nameOf(Words.table(command.source)),
+                    Words.text(command.consumer()),
+                    s.nameOf(Words.table(command.target)),
+                    Words.text(command.field()),
+                    fields,
+                    quarantine,
+                    parallelism,
+                    ""),
+                ifAbsent));
   }
 
   @Override

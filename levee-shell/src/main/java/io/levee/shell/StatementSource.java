@@ -45,8 +45,7 @@ final class StatementSource {
   }
 
   static boolean isComplete(List<Token> statement) {
-    return !statement.isEmpty()
-        && statement.getLast().getType() == ShellLexer.SEMICOLON;
+    return !statement.isEmpty() && statement.getLast().getType() == ShellLexer.SEMICOLON;
   }
 
   private List<Token> readStatement() {

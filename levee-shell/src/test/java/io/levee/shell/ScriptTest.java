@@ -97,11 +97,10 @@ final class ScriptTest extends ShellCase {
   @Test
   void aValueThatIsNoJsonIsReplacedAsAWholeOrNotAtAll() {
     store.collections().declare("its");
-    store.transact(
-        tx -> {
-          tx.put("its", Bytes.utf8("k"), Bytes.fromHex("ff00"));
-          return tx;
-        });
+    store.transact(tx -> {
+      tx.put("its", Bytes.utf8("k"), Bytes.fromHex("ff00"));
+      return tx;
+    });
     assertThat(says("UPDATE `its`:'k' SET a = 1;")).isEqualTo("WrongOption");
     assertThat(store.collections().get("its", Bytes.utf8("k"))).contains(Bytes.fromHex("ff00"));
     assertThat(says("UPDATE `its`:'k' = 1;")).contains("'value':1");
@@ -184,11 +183,10 @@ final class ScriptTest extends ShellCase {
         PipedWriter answer = new PipedWriter();
         PipedReader output = new PipedReader(answer)) {
       CompletableFuture<Boolean> sound =
-          CompletableFuture.supplyAsync(
-              () -> {
-                PrintWriter out = new PrintWriter(answer, true);
-                return shell.run(input, true, false, out, out);
-              });
+          CompletableFuture.supplyAsync(() -> {
+            PrintWriter out = new PrintWriter(answer, true);
+            return shell.run(input, true, false, out, out);
+          });
       script.write("DEFINE NAMESPACE a;\n");
       script.flush();
       assertThat(new BufferedReader(output).readLine()).isEqualTo("{\"defined\":true}");

@@ -52,10 +52,8 @@ final class TopicConsumerTest extends ShellCase {
   void aConsumerStopsAtAMessageThatItCannotWriteAndSaysWhy() {
     does(CONSUMER + "; CREATE sales = { id: 1 }; CREATE sales = { nothing: 2 };");
     eventually()
-        .untilAsserted(
-            () ->
-                assertThat(info("sales", "ingested_by/rows_in/stopped"))
-                    .contains("identity field id"));
+        .untilAsserted(() ->
+            assertThat(info("sales", "ingested_by/rows_in/stopped")).contains("identity field id"));
     reopen();
     assertThat(info("sales", "ingested_by/rows_in/running")).isEqualTo("false");
     assertThat(info("sales", "ingested_by/rows_in/stopped")).contains("identity field id");

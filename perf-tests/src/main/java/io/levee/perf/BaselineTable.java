@@ -33,12 +33,12 @@ final class BaselineTable {
 
   String markdown() {
     return """
-        | Row | Workload | Reference | Current | Ratio (range) | Required | Met | Goal | Met |
-        |---|---|--:|--:|--:|---|---|---|---|
-        %s
-        Values are medians. The reference is the baseline unless the row names another.
-        Ratios are current / reference within each round; for open times, the inverse.
-        """
+    | Row | Workload | Reference | Current | Ratio (range) | Required | Met | Goal | Met |
+    |---|---|--:|--:|--:|---|---|---|---|
+    %s
+    Values are medians. The reference is the baseline unless the row names another.
+    Ratios are current / reference within each round; for open times, the inverse.
+    """
         .formatted(rows);
   }
 

@@ -80,11 +80,10 @@ final class BaselineWorkloads {
 
   private static Trial scaled(Trial trial, List<Goal> rows, double scale, double roundSeconds) {
     Map<String, List<Long>> choices = new LinkedHashMap<>(trial.choices());
-    choices.replaceAll(
-        (name, values) ->
-            name.toLowerCase(Locale.ROOT).endsWith("messages")
-                ? values.stream().map(count -> scaled(count, scale)).toList()
-                : values);
+    choices.replaceAll((name, values) ->
+        name.toLowerCase(Locale.ROOT).endsWith("messages")
+            ? values.stream().map(count -> scaled(count, scale)).toList()
+            : values);
     if (scale > 1) { // a round must not be cut short like a pass of the warm-up
       choices.put("passSeconds", List.of((long) Math.ceil(roundSeconds)));
     }

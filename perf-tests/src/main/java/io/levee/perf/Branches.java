@@ -94,16 +94,15 @@ final class Branches extends SmallHeapScenario {
     try (MessageStore store = open(directory)) {
       int destination = store.declare(QUEUE).id();
       Load.fill(store, QUEUE, payload, branches / 2);
-      inThreads(
-          number -> {
-            StoreTransaction work = store.begin();
-            if (number % 2 == 0) {
-              work.enqueue(QUEUE, payload.message(number));
-            } else {
-              work.acknowledge(new Position(destination, 0, number / 2 + 1));
-            }
-            store.dtx().prepare(branch(number), work);
-          });
+      inThreads(number -> {
+        StoreTransaction work = store.begin();
+        if (number % 2 == 0) {
+          work.enqueue(QUEUE, payload.message(number));
+        } else {
+          work.acknowledge(new Position(destination, 0, number / 2 + 1));
+        }
+        store.dtx().prepare(branch(number), work);
+      });
     }
   }
 
@@ -114,12 +113,11 @@ final class Branches extends SmallHeapScenario {
     for (int thread = 0; thread < threads; thread++) {
       int first = thread;
       parts.add(
-          pool.submit(
-              () -> {
-                for (int number = first; number < branches; number += threads) {
-                  prepare.accept(number);
-                }
-              }));
+          pool.submit(() -> {
+            for (int number = first; number < branches; number += threads) {
+              prepare.accept(number);
+            }
+          }));
     }
     pool.shutdown();
     for (Future<?> part : parts) {

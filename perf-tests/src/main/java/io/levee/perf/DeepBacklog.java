@@ -216,9 +216,8 @@ final class DeepBacklog extends Scenario {
     for (Result result : found) {
       result
           .turns()
-          .forEach(
-              (peer, turns) ->
-                  turns.get(0).figures().forEach((key, value) -> report(result, peer, key, value)));
+          .forEach((peer, turns) ->
+              turns.get(0).figures().forEach((key, value) -> report(result, peer, key, value)));
     }
     if (found.size() == 2 && found.get(0).turns().containsKey(Trial.LEVEE)) {
       atLeast("fill_to_reference", ratio(found, BacklogRun.FILL), LEAST_RATE_RATIO, "x");

@@ -398,9 +398,8 @@ final class RunCommand implements Callable<Integer> {
   /** A machine-readable line with the median for each goal. */
   private static String lastLine(List<Verdict> verdicts) {
     return verdicts.stream()
-        .map(
-            verdict ->
-                String.format(Locale.ROOT, "%s=%.2f", verdict.name(), verdict.value().median()))
+        .map(verdict ->
+            String.format(Locale.ROOT, "%s=%.2f", verdict.name(), verdict.value().median()))
         .collect(Collectors.joining(" "));
   }
 }

@@ -80,9 +80,8 @@ final class WorkerRateScenario extends Scenario {
     try (Stream<Path> files = Files.list(baseline)) {
       String jars =
           files
-              .filter(
-                  jar ->
-                      jar.getFileName().toString().matches("levee-(store-|dtx|narayana).*\\.jar"))
+              .filter(jar ->
+                  jar.getFileName().toString().matches("levee-(store-|dtx|narayana).*\\.jar"))
               .map(Path::toString)
               .collect(Collectors.joining(File.pathSeparator));
       require(!jars.isEmpty(), "--baseline has no levee-store-*.jar: " + baseline);

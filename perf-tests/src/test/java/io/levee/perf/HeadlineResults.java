@@ -51,21 +51,20 @@ final class HeadlineResults {
   /** Returns a round for each value, which is that of all its metrics. */
   static List<Turn> turns(boolean warmedUp, double... values) {
     return DoubleStream.of(values)
-        .mapToObj(
-            value ->
-                Map.of(
-                    Turn.PER_SECOND,
-                    value,
-                    "processor_us",
-                    value,
-                    "first_delivery_ms",
-                    value,
-                    "delivery_p99_ms",
-                    value,
-                    "disk_mb",
-                    value,
-                    Turn.WARMED_UP,
-                    warmedUp ? 1.0 : 0.0))
+        .mapToObj(value ->
+            Map.of(
+                Turn.PER_SECOND,
+                value,
+                "processor_us",
+                value,
+                "first_delivery_ms",
+                value,
+                "delivery_p99_ms",
+                value,
+                "disk_mb",
+                value,
+                Turn.WARMED_UP,
+                warmedUp ? 1.0 : 0.0))
         .map(metrics -> new Turn(metrics, "", List.of(), Map.of()))
         .toList();
   }

@@ -70,12 +70,11 @@ class PerformanceDocumentTest {
     String coldTrials =
         workload.trials().stream()
             .filter(Trial::cold)
-            .map(
-                trial ->
-                    "`%s` %.0f s"
-                        .formatted(
-                            trial.name().equals("cold") ? "stored" : trial.name().substring(5),
-                            trial.lengths().seconds()))
+            .map(trial ->
+                "`%s` %.0f s"
+                    .formatted(
+                        trial.name().equals("cold") ? "stored" : trial.name().substring(5),
+                        trial.lengths().seconds()))
             .collect(Collectors.joining(", "));
 
     assertThat(text(RESULTS).replaceAll("\\s+", " "))

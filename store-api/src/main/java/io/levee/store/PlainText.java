@@ -15,21 +15,20 @@ public final class PlainText {
   public static String of(String text) {
     StringBuilder plain = new StringBuilder();
     text.codePoints()
-        .forEach(
-            c -> {
-              switch (Character.getType(c)) {
-                case Character.CONTROL,
-                    Character.FORMAT,
-                    Character.SURROGATE,
-                    Character.LINE_SEPARATOR,
-                    Character.PARAGRAPH_SEPARATOR -> {
-                  for (char unit : Character.toChars(c)) {
-                    plain.append(String.format(Locale.ROOT, "\\u%04x", (int) unit));
-                  }
-                }
-                default -> plain.appendCodePoint(c);
+        .forEach(c -> {
+          switch (Character.getType(c)) {
+            case Character.CONTROL,
+                Character.FORMAT,
+                Character.SURROGATE,
+                Character.LINE_SEPARATOR,
+                Character.PARAGRAPH_SEPARATOR -> {
+              for (char unit : Character.toChars(c)) {
+                plain.append(String.format(Locale.ROOT, "\\u%04x", (int) unit));
               }
-            });
+            }
+            default -> plain.appendCodePoint(c);
+          }
+        });
     return plain.toString();
   }
 

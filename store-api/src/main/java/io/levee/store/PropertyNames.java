@@ -37,16 +37,13 @@ public record PropertyNames(List<String> known, Map<String, String> refused) {
   /** Returns the names that bind to a record and to the records in it. */
   public static Stream<String> ofRecord(String prefix, Class<?> type) {
     return Arrays.stream(type.getRecordComponents())
-        .flatMap(
-            component -> {
-              String name = prefix + dashed(component.getName());
-              if (component.getType().isRecord()) {
-                return ofRecord(name + ".", component.getType());
-              }
-              return component.getType() == List.class
-                  ? Stream.of(name, name + "[]")
-                  : Stream.of(name);
-            });
+        .flatMap(component -> {
+          String name = prefix + dashed(component.getName());
+          if (component.getType().isRecord()) {
+            return ofRecord(name + ".", component.getType());
+          }
+          return component.getType() == List.class ? Stream.of(name, name + "[]") : Stream.of(name);
+        });
   }
 
   /** Returns the names that bind to the setters of a bean. */
@@ -60,13 +57,12 @@ public record PropertyNames(List<String> known, Map<String, String> refused) {
   /** Returns one message for each property that has no effect. */
   public List<String> check(List<Source> sources) {
     return sources.stream()
-        .flatMap(
-            source ->
-                source.keys().stream()
-                    .filter(key -> key.matches("(?i)levee[._-].+"))
-                    .filter(key -> known.stream().noneMatch(name -> binds(key, source, name)))
-                    .filter(key -> !isEmptyGroup(key, source) && !isPlaceholder(key, sources))
-                    .flatMap(key -> refusal(key, source).or(() -> report(key, source)).stream()))
+        .flatMap(source ->
+            source.keys().stream()
+                .filter(key -> key.matches("(?i)levee[._-].+"))
+                .filter(key -> known.stream().noneMatch(name -> binds(key, source, name)))
+                .filter(key -> !isEmptyGroup(key, source) && !isPlaceholder(key, sources))
+                .flatMap(key -> refusal(key, source).or(() -> report(key, source)).stream()))
         .map(PlainText::of)
         .toList();
   }

@@ -105,10 +105,9 @@ final class QueueWorkers extends WorkerPool<QueueDelivery> {
     WorkQueueOptions options = queue.options().deadLetteringTo(channel, 1);
     withdrawing.add(position(delivery));
     try {
-      retrying(
-          () ->
-              store.workQueue(queue.destination(), options).reject(delivery, reason(failure))
-                  || deadLetterWithoutLease(delivery, channel, reason(failure)));
+      retrying(() ->
+          store.workQueue(queue.destination(), options).reject(delivery, reason(failure))
+              || deadLetterWithoutLease(delivery, channel, reason(failure)));
     } catch (StoreException e) {
       ConsumerLog.error(
           ("Cannot move message %s of %s to %s. It stays leased, but runs again once the store is"
@@ -152,16 +151,15 @@ final class QueueWorkers extends WorkerPool<QueueDelivery> {
   }
 
   private void settle(QueueDelivery delivery, Settlement settlement, String reason) {
-    retrying(
-        () ->
-            switch (settlement.kind()) {
-              case ACKNOWLEDGE -> queue.acknowledge(delivery);
-              case REJECT -> queue.reject(delivery, reason);
-              case RETRY ->
-                  settlement.delayMillis().isPresent()
-                      ? queue.retry(delivery, reason, settlement.delayMillis().getAsLong())
-                      : queue.retry(delivery, reason);
-            });
+    retrying(() ->
+        switch (settlement.kind()) {
+          case ACKNOWLEDGE -> queue.acknowledge(delivery);
+          case REJECT -> queue.reject(delivery, reason);
+          case RETRY ->
+              settlement.delayMillis().isPresent()
+                  ? queue.retry(delivery, reason, settlement.delayMillis().getAsLong())
+                  : queue.retry(delivery, reason);
+        });
   }
 
   @Override

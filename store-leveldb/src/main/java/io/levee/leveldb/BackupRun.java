@@ -153,11 +153,10 @@ final class BackupRun implements Snapshot.Receiver {
     if (pieces.isEmpty()) {
       identify(piece);
     }
-    piece.forEachEntry(
-        (key, value) -> {
-          requireSealed(key, value);
-          migration.refuseIfNoted(key, value);
-        });
+    piece.forEachEntry((key, value) -> {
+      requireSealed(key, value);
+      migration.refuseIfNoted(key, value);
+    });
     try {
       copiedBytes += writer.add(piece);
     } catch (IOException e) {
@@ -190,15 +189,14 @@ final class BackupRun implements Snapshot.Receiver {
 
   /** The store's id and commit number have the lowest keys, so the first piece has both. */
   private void identify(ContentAddressedPiece first) {
-    first.forEachEntry(
-        (key, value) -> {
-          if (Arrays.equals(key, FORMAT_KEY)) {
-            format = FormatRecord.fromBytes(key, value);
-            Recovery.requireKnown(format);
-          } else if (Arrays.equals(key, HEAD_KEY)) {
-            head = HeadRecord.fromBytes(key, value);
-          }
-        });
+    first.forEachEntry((key, value) -> {
+      if (Arrays.equals(key, FORMAT_KEY)) {
+        format = FormatRecord.fromBytes(key, value);
+        Recovery.requireKnown(format);
+      } else if (Arrays.equals(key, HEAD_KEY)) {
+        head = HeadRecord.fromBytes(key, value);
+      }
+    });
     requireStore();
     writer.previous().ifPresent(this::requireSuccessorOf);
   }

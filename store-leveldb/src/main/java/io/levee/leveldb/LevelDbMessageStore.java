@@ -239,9 +239,8 @@ public final class LevelDbMessageStore implements MessageStore {
 
   @Override
   public Optional<Position> locate(Destination destination, MessageIdentity identity) {
-    return gateway.reading(
-        () ->
-            parts.visible.find(destination).flatMap(view -> parts.messages.locate(view, identity)));
+    return gateway.reading(() ->
+        parts.visible.find(destination).flatMap(view -> parts.messages.locate(view, identity)));
   }
 
   @Override
@@ -313,11 +312,10 @@ public final class LevelDbMessageStore implements MessageStore {
    */
   public void runHousekeeping() {
     gateway.requireMayWait();
-    gateway.reading(
-        () -> {
-          parts.housekeeper.runOnce();
-          return null;
-        });
+    gateway.reading(() -> {
+      parts.housekeeper.runOnce();
+      return null;
+    });
   }
 
   @Override
@@ -337,11 +335,10 @@ public final class LevelDbMessageStore implements MessageStore {
 
   @Override
   public void reclaimSpace() {
-    gateway.reading(
-        () -> {
-          parts.compactions.hurry();
-          return null;
-        });
+    gateway.reading(() -> {
+      parts.compactions.hurry();
+      return null;
+    });
   }
 
   @Override
@@ -365,10 +362,9 @@ public final class LevelDbMessageStore implements MessageStore {
     gateway.requireMayWait();
     return parts
         .archiver
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "The store writes no archive. Open it for writing, with StoreOptions.withArchive."))
+        .orElseThrow(() ->
+            new IllegalStateException(
+                "The store writes no archive. Open it for writing, with StoreOptions.withArchive."))
         .await(timeout);
   }
 
@@ -433,11 +429,10 @@ public final class LevelDbMessageStore implements MessageStore {
    */
   public void checkpointTo(Path directory) {
     Objects.requireNonNull(directory, "directory");
-    gateway.reading(
-        () -> {
-          parts.engine.checkpointTo(directory);
-          return directory;
-        });
+    gateway.reading(() -> {
+      parts.engine.checkpointTo(directory);
+      return directory;
+    });
   }
 
   /** Like {@link #backupTo(Path, ProgressListener)}, without reporting progress. */

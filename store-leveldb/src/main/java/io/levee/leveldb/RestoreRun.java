@@ -96,12 +96,11 @@ final class RestoreRun {
           broker.isPresent() ? directory.resolve(BrokerLayout.STORE) : directory,
           options,
           target ->
-              entries.accept(
-                  (key, value) -> {
-                    if (!TimelineKey.is(key)) {
-                      target.accept(key, value);
-                    }
-                  }));
+              entries.accept((key, value) -> {
+                if (!TimelineKey.is(key)) {
+                  target.accept(key, value);
+                }
+              }));
     } catch (EngineException e) {
       throw e.code() == Code.DISK_FULL ? tooLarge(manifest, directory, options, e) : e;
     }

@@ -207,11 +207,10 @@ public final class StoreBackup {
   static <T> T translating(String failure, ProgressListener progress, Work<T> work) {
     requireNonNull(progress, "progress");
     try {
-      return work.run(
-          (phase, done, total) -> {
-            requireUninterrupted(failure, null);
-            progress.progress(phase, done, total);
-          });
+      return work.run((phase, done, total) -> {
+        requireUninterrupted(failure, null);
+        progress.progress(phase, done, total);
+      });
     } catch (EngineException e) {
       requireUninterrupted(failure, e);
       throw EngineErrors.of(e);

@@ -115,10 +115,8 @@ final class StoreComponents {
         options
             .archive()
             .filter(archive -> !readOnly)
-            .map(
-                archive ->
-                    new Archiver(
-                        archive, unmeasured, image.head().commitNumber(), options.clock()));
+            .map(archive ->
+                new Archiver(archive, unmeasured, image.head().commitNumber(), options.clock()));
     committer =
         new Committer(
             measures,
@@ -210,10 +208,8 @@ final class StoreComponents {
 
   Optional<ArchiveStatus> archiveStatus() {
     return readOnly
-        ? gateway.reading(
-            () ->
-                TimelineKey.storedStatus(
-                    engine, committer.commitNumber(), options.clock().millis()))
+        ? gateway.reading(() ->
+            TimelineKey.storedStatus(engine, committer.commitNumber(), options.clock().millis()))
         : archiver.map(Archiver::status);
   }
 

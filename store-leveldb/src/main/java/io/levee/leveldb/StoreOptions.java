@@ -371,11 +371,10 @@ public record StoreOptions(
 
   /** Returns a copy with the given {@link #archive}. */
   public StoreOptions withArchive(ArchiveOptions archive) {
-    return with(
-        changed -> {
-          changed.archive = Optional.of(archive);
-          changed.endsArchive = false;
-        });
+    return with(changed -> {
+      changed.archive = Optional.of(archive);
+      changed.endsArchive = false;
+    });
   }
 
   /**
@@ -383,11 +382,10 @@ public record StoreOptions(
    * archive's files stay, and a later {@link #withArchive(Path)} continues them after a gap.
    */
   public StoreOptions withoutArchive() {
-    return with(
-        changed -> {
-          changed.archive = Optional.empty();
-          changed.endsArchive = true;
-        });
+    return with(changed -> {
+      changed.archive = Optional.empty();
+      changed.endsArchive = true;
+    });
   }
 
   /** Returns a copy with the given {@link #createIfMissing}. */

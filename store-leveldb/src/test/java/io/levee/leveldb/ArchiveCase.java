@@ -67,15 +67,14 @@ abstract class ArchiveCase extends BackupCase {
     return OPTIONS
         .withWriteBufferBytes(256 << 10)
         .withArchive(archiveOptions)
-        .withClock(
-            () -> {
-              if (Thread.currentThread().getName().equals("levee-archive-commits")
-                  && !diskAnswers.isDone()) {
-                hanging.complete(null);
-                diskAnswers.join();
-              }
-              return clock.instant();
-            });
+        .withClock(() -> {
+          if (Thread.currentThread().getName().equals("levee-archive-commits")
+              && !diskAnswers.isDone()) {
+            hanging.complete(null);
+            diskAnswers.join();
+          }
+          return clock.instant();
+        });
   }
 
   /** Opens {@link #store}, and waits for its base. */
@@ -168,11 +167,9 @@ abstract class ArchiveCase extends BackupCase {
             ProgressListener.NONE,
             replay -> {
               state.clear();
-              replay.forEachChange(
-                  (key, value) ->
-                      state.compute(
-                          Bytes.wrap(key),
-                          (same, old) -> value == null ? null : Bytes.wrap(value)));
+              replay.forEachChange((key, value) ->
+                  state.compute(
+                      Bytes.wrap(key), (same, old) -> value == null ? null : Bytes.wrap(value)));
               return List.of();
             });
     assertThat(state.equals(states.get(replayed.commitNumber())))

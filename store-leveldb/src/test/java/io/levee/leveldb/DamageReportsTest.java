@@ -166,11 +166,10 @@ class DamageReportsTest {
 
     assertThat(report.firstLost())
         .allMatch(LostMessage::certain)
-        .extracting(
-            loss ->
-                loss.destination().orElseThrow()
-                    + " "
-                    + loss.messageId().orElse("at " + loss.position().orElseThrow()))
+        .extracting(loss ->
+            loss.destination().orElseThrow()
+                + " "
+                + loss.messageId().orElse("at " + loss.position().orElseThrow()))
         .containsExactlyInAnyOrder(
             "queue://orders order:105",
             "queue://orders order:130",

@@ -42,115 +42,103 @@ class FailedElsewhereTest {
   @Test
   void earlierAttemptsCountTowardsTheLimit() {
     commit(tx -> tx.enqueueFailed(ORDERS, job(1, 10), 2, 0));
-    session(
-        store -> {
-          WorkQueue queue =
-              store.workQueue(ORDERS, WorkQueueOptions.DEFAULT.deadLetteringTo("dead", 3));
-          QueueDelivery last = queue.receive(0).orElseThrow();
-          assertThat(last.attempt()).isEqualTo(3);
-          queue.retry(last, "again");
-          assertThat(letters(store)).hasSize(1);
-        });
+    session(store -> {
+      WorkQueue queue =
+          store.workQueue(ORDERS, WorkQueueOptions.DEFAULT.deadLetteringTo("dead", 3));
+      QueueDelivery last = queue.receive(0).orElseThrow();
+      assertThat(last.attempt()).isEqualTo(3);
+      queue.retry(last, "again");
+      assertThat(letters(store)).hasSize(1);
+    });
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 2})
   void aRetryKeepsItsDueTime(int redeliveries) {
-    session(
-        store -> {
-          WorkQueue queue = store.workQueue(ORDERS);
-          assertThat(queue.receive(0)).isEmpty();
-          commit(
-              store,
-              tx -> {
-                tx.enqueueFailed(ORDERS, job(1, 10), redeliveries, clock.millis() + 1_000);
-                tx.enqueueFailed(ORDERS, job(2, 10), 7, clock.millis());
-              });
-          QueueDelivery overdue = queue.receive(0).orElseThrow();
-          assertThat(overdue.attempt()).isEqualTo(8);
-          assertThat(queue.acknowledge(overdue)).isTrue();
-          assertThat(queue.receive(0)).isEmpty();
-        });
+    session(store -> {
+      WorkQueue queue = store.workQueue(ORDERS);
+      assertThat(queue.receive(0)).isEmpty();
+      commit(
+          store,
+          tx -> {
+            tx.enqueueFailed(ORDERS, job(1, 10), redeliveries, clock.millis() + 1_000);
+            tx.enqueueFailed(ORDERS, job(2, 10), 7, clock.millis());
+          });
+      QueueDelivery overdue = queue.receive(0).orElseThrow();
+      assertThat(overdue.attempt()).isEqualTo(8);
+      assertThat(queue.acknowledge(overdue)).isTrue();
+      assertThat(queue.receive(0)).isEmpty();
+    });
     clock.advance(Duration.ofSeconds(1));
-    session(
-        store ->
-            assertThat(store.workQueue(ORDERS).receive(0).orElseThrow().attempt())
-                .isEqualTo(redeliveries + 1));
+    session(store ->
+        assertThat(store.workQueue(ORDERS).receive(0).orElseThrow().attempt())
+            .isEqualTo(redeliveries + 1));
   }
 
   @Test
   void aStoredMessageKeepsItsOwnCount() {
     commit(tx -> tx.enqueueFailed(ORDERS, job(1, 10), 0, 0));
-    session(
-        store -> {
-          Receipt receipt = commit(store, tx -> tx.enqueueFailed(ORDERS, job(1, 10), 5, 0));
-          assertThat(receipt.outcomes())
-              .extracting(Receipt.Outcome::status)
-              .containsExactly(Status.DUPLICATE);
-          WorkQueue queue = store.workQueue(ORDERS);
-          assertThat(queue.receive(0).orElseThrow().attempt()).isOne();
-          assertThat(queue.receive(0)).isEmpty();
-        });
+    session(store -> {
+      Receipt receipt = commit(store, tx -> tx.enqueueFailed(ORDERS, job(1, 10), 5, 0));
+      assertThat(receipt.outcomes())
+          .extracting(Receipt.Outcome::status)
+          .containsExactly(Status.DUPLICATE);
+      WorkQueue queue = store.workQueue(ORDERS);
+      assertThat(queue.receive(0).orElseThrow().attempt()).isOne();
+      assertThat(queue.receive(0)).isEmpty();
+    });
   }
 
   @ParameterizedTest
   @ValueSource(ints = {10, 3000})
   void aDeadLetterPassesNoConsumerAndCanBeRestored(int bytes) {
-    session(
-        store -> {
-          WorkQueue queue = store.workQueue(ORDERS);
-          commit(store, tx -> tx.enqueueDeadLetter(ORDERS, job(1, bytes), 4, "dead", "no stock"));
-          assertThat(queue.receive(0)).isEmpty();
-        });
-    session(
-        store -> {
-          DeadLetter letter = store.deadLetters().listFrom("dead", ORDERS, 0, 10).items().get(0);
-          assertThat(letter.reason()).isEqualTo("no stock");
-          assertThat(letter.redeliveries()).isEqualTo(4);
-          assertThat(letter.message().redeliveries()).isEqualTo(4);
-          assertThat(store.deadLetters().origins("dead")).containsExactly(ORDERS);
+    session(store -> {
+      WorkQueue queue = store.workQueue(ORDERS);
+      commit(store, tx -> tx.enqueueDeadLetter(ORDERS, job(1, bytes), 4, "dead", "no stock"));
+      assertThat(queue.receive(0)).isEmpty();
+    });
+    session(store -> {
+      DeadLetter letter = store.deadLetters().listFrom("dead", ORDERS, 0, 10).items().get(0);
+      assertThat(letter.reason()).isEqualTo("no stock");
+      assertThat(letter.redeliveries()).isEqualTo(4);
+      assertThat(letter.message().redeliveries()).isEqualTo(4);
+      assertThat(store.deadLetters().origins("dead")).containsExactly(ORDERS);
 
-          commit(store, tx -> tx.restore(letter.message().position(), Optional.empty()));
-          QueueDelivery restored = store.workQueue(ORDERS).receive(0).orElseThrow();
-          assertThat(restored.attempt()).isOne();
-          assertThat(restored.message().identity()).contains(MessageIdentity.of("app", 1));
-          assertThat(restored.readBody()).isEqualTo(Bytes.utf8("x".repeat(bytes)));
-          assertThat(letters(store)).isEmpty();
-        });
+      commit(store, tx -> tx.restore(letter.message().position(), Optional.empty()));
+      QueueDelivery restored = store.workQueue(ORDERS).receive(0).orElseThrow();
+      assertThat(restored.attempt()).isOne();
+      assertThat(restored.message().identity()).contains(MessageIdentity.of("app", 1));
+      assertThat(restored.readBody()).isEqualTo(Bytes.utf8("x".repeat(bytes)));
+      assertThat(letters(store)).isEmpty();
+    });
   }
 
   @Test
   void aChannelKeepsTheFirstLetterOfAnIdentity() {
-    commit(
-        tx -> {
-          tx.enqueueDeadLetter(ORDERS, job(1, 10), 0, "dead", "first");
-          tx.enqueueDeadLetter(ORDERS, job(1, 10), 1, "dead", "second");
-        });
+    commit(tx -> {
+      tx.enqueueDeadLetter(ORDERS, job(1, 10), 0, "dead", "first");
+      tx.enqueueDeadLetter(ORDERS, job(1, 10), 1, "dead", "second");
+    });
     commit(tx -> tx.enqueueDeadLetter(ORDERS, job(1, 3000), 2, "dead", "third"));
-    session(
-        store ->
-            assertThat(letters(store)).extracting(DeadLetter::reason).containsExactly("first"));
+    session(store ->
+        assertThat(letters(store)).extracting(DeadLetter::reason).containsExactly("first"));
   }
 
   @Test
   void badArgumentsAreRefused() {
     Message job = job(1, 10);
-    session(
-        store -> {
-          assertThatIllegalArgumentException()
-              .isThrownBy(() -> store.begin().enqueueFailed(ORDERS, job, -1, 0));
-          assertThatIllegalArgumentException()
-              .isThrownBy(
-                  () -> store.begin().enqueueDeadLetter(ORDERS, job, 0, "dead", "x".repeat(1025)));
-          assertThat(
-                  refusal(
-                      () -> commit(store, tx -> tx.enqueueDeadLetter(ORDERS, job, 0, "none", ""))))
-              .isEqualTo(Code.UNKNOWN_DESTINATION);
-          assertThat(
-                  refusal(
-                      () -> commit(store, tx -> tx.enqueueDeadLetter(DEAD, job, 0, "dead", ""))))
-              .isEqualTo(Code.WRONG_KIND);
-        });
+    session(store -> {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> store.begin().enqueueFailed(ORDERS, job, -1, 0));
+      assertThatIllegalArgumentException()
+          .isThrownBy(
+              () -> store.begin().enqueueDeadLetter(ORDERS, job, 0, "dead", "x".repeat(1025)));
+      assertThat(
+              refusal(() -> commit(store, tx -> tx.enqueueDeadLetter(ORDERS, job, 0, "none", ""))))
+          .isEqualTo(Code.UNKNOWN_DESTINATION);
+      assertThat(refusal(() -> commit(store, tx -> tx.enqueueDeadLetter(DEAD, job, 0, "dead", ""))))
+          .isEqualTo(Code.WRONG_KIND);
+    });
   }
 
   private static Message job(int number, int bytes) {

@@ -42,108 +42,100 @@ class PriorityLanesTest {
   @Test
   void leasesRetriesDelayedJobsAndBranchesCarryOn() {
     BranchId branch = new BranchId(7, Bytes.utf8("g"), Bytes.utf8("b"));
-    session(
-        store -> {
-          store.declare(ORDERS);
-          List.of("retried", "leased", "waiting").forEach(body -> send(store, body, 0));
-          commit(store, tx -> tx.enqueueAfter(ORDERS, message("delayed"), 1_000));
-          StoreTransaction prepared = store.begin();
-          prepared.enqueue(ORDERS, message("prepared"));
-          store.dtx().prepare(branch, prepared);
-          WorkQueue queue = store.workQueue(ORDERS);
-          queue.retry(queue.receive(0).orElseThrow(), "busy", 1_000);
-          QueueDelivery leased = queue.receive(0).orElseThrow();
+    session(store -> {
+      store.declare(ORDERS);
+      List.of("retried", "leased", "waiting").forEach(body -> send(store, body, 0));
+      commit(store, tx -> tx.enqueueAfter(ORDERS, message("delayed"), 1_000));
+      StoreTransaction prepared = store.begin();
+      prepared.enqueue(ORDERS, message("prepared"));
+      store.dtx().prepare(branch, prepared);
+      WorkQueue queue = store.workQueue(ORDERS);
+      queue.retry(queue.receive(0).orElseThrow(), "busy", 1_000);
+      QueueDelivery leased = queue.receive(0).orElseThrow();
 
-          store.addPriorityLanes(ORDERS);
-          send(store, "low", LOW);
-          send(store, "high", HIGH);
-          commit(store, tx -> tx.enqueueAfter(ORDERS, message("late high").inLane(HIGH), 1_000));
-          store.dtx().commit(branch);
-          clock.advance(Duration.ofSeconds(1));
+      store.addPriorityLanes(ORDERS);
+      send(store, "low", LOW);
+      send(store, "high", HIGH);
+      commit(store, tx -> tx.enqueueAfter(ORDERS, message("late high").inLane(HIGH), 1_000));
+      store.dtx().commit(branch);
+      clock.advance(Duration.ofSeconds(1));
 
-          assertThat(queue.acknowledge(leased)).isTrue();
-          assertThat(drain(queue))
-              .containsExactly(
-                  "high", "late high", "retried", "waiting", "prepared", "delayed", "low");
-        });
+      assertThat(queue.acknowledge(leased)).isTrue();
+      assertThat(drain(queue))
+          .containsExactly("high", "late high", "retried", "waiting", "prepared", "delayed", "low");
+    });
   }
 
   @Test
   void theOrderSurvivesARestartAndTheFirstDeclarationStillWorks() {
     DestinationOptions options = DestinationOptions.DEFAULT.keepingExpired();
     List<String> normal = IntStream.range(0, 300).mapToObj(i -> "normal " + i).toList();
-    session(
-        store -> {
-          store.declare(ORDERS, options);
-          normal.forEach(body -> send(store, body, 0));
-          store.addPriorityLanes(ORDERS);
-          store.addPriorityLanes(ORDERS);
-          send(store, "low", LOW);
-          send(store, "high", HIGH);
-        });
-    session(
-        store -> {
-          assertThat(store.declare(ORDERS, options).messageCount()).isEqualTo(302);
-          assertThat(refusal(() -> store.declare(ORDERS))).isEqualTo(Code.OPTIONS_DIFFER);
-          List<String> served = drain(store.workQueue(ORDERS));
-          assertThat(served).startsWith("high").containsSequence(normal).endsWith("low");
-        });
+    session(store -> {
+      store.declare(ORDERS, options);
+      normal.forEach(body -> send(store, body, 0));
+      store.addPriorityLanes(ORDERS);
+      store.addPriorityLanes(ORDERS);
+      send(store, "low", LOW);
+      send(store, "high", HIGH);
+    });
+    session(store -> {
+      assertThat(store.declare(ORDERS, options).messageCount()).isEqualTo(302);
+      assertThat(refusal(() -> store.declare(ORDERS))).isEqualTo(Code.OPTIONS_DIFFER);
+      List<String> served = drain(store.workQueue(ORDERS));
+      assertThat(served).startsWith("high").containsSequence(normal).endsWith("low");
+    });
   }
 
   @Test
   void aConsumerThatAlreadyWaitsGetsTheFirstJobOfANewLane() {
-    session(
-        store -> {
-          store.declare(ORDERS);
-          CompletableFuture<String> first = new CompletableFuture<>();
-          CompletableFuture<String> second = new CompletableFuture<>();
-          QueueConsumer consumer =
-              QueueConsumer.start(
-                  store,
-                  ORDERS,
-                  1,
-                  (job, tx) -> {
-                    (first.isDone() ? second : first).complete(job.readBody().toUtf8());
-                    return Settlement.ACKNOWLEDGE;
-                  });
-          try (consumer) {
-            send(store, "normal", 0);
-            first.orTimeout(1, TimeUnit.MINUTES).join();
-            store.addPriorityLanes(ORDERS);
-            send(store, "low", LOW);
-            assertThat(second.orTimeout(1, TimeUnit.MINUTES).join()).isEqualTo("low");
-          }
-        });
+    session(store -> {
+      store.declare(ORDERS);
+      CompletableFuture<String> first = new CompletableFuture<>();
+      CompletableFuture<String> second = new CompletableFuture<>();
+      QueueConsumer consumer =
+          QueueConsumer.start(
+              store,
+              ORDERS,
+              1,
+              (job, tx) -> {
+                (first.isDone() ? second : first).complete(job.readBody().toUtf8());
+                return Settlement.ACKNOWLEDGE;
+              });
+      try (consumer) {
+        send(store, "normal", 0);
+        first.orTimeout(1, TimeUnit.MINUTES).join();
+        store.addPriorityLanes(ORDERS);
+        send(store, "low", LOW);
+        assertThat(second.orTimeout(1, TimeUnit.MINUTES).join()).isEqualTo("low");
+      }
+    });
   }
 
   @Test
   void aQueueThatIsDeclaredWithLanesKeepsItsOwnOrder() {
-    session(
-        store -> {
-          store.declare(ORDERS);
-          store.addPriorityLanes(ORDERS);
-          store.remove(ORDERS);
-          store.declare(ORDERS, DestinationOptions.DEFAULT.withLanes(3));
+    session(store -> {
+      store.declare(ORDERS);
+      store.addPriorityLanes(ORDERS);
+      store.remove(ORDERS);
+      store.declare(ORDERS, DestinationOptions.DEFAULT.withLanes(3));
 
-          store.addPriorityLanes(ORDERS);
-          List.of(2, 1, 0).forEach(lane -> send(store, "lane " + lane, lane));
+      store.addPriorityLanes(ORDERS);
+      List.of(2, 1, 0).forEach(lane -> send(store, "lane " + lane, lane));
 
-          assertThat(drain(store.workQueue(ORDERS))).containsExactly("lane 0", "lane 1", "lane 2");
-          assertThat(refusal(() -> store.declare(ORDERS))).isEqualTo(Code.OPTIONS_DIFFER);
-          assertThat(store.collections().list()).isEmpty();
-        });
+      assertThat(drain(store.workQueue(ORDERS))).containsExactly("lane 0", "lane 1", "lane 2");
+      assertThat(refusal(() -> store.declare(ORDERS))).isEqualTo(Code.OPTIONS_DIFFER);
+      assertThat(store.collections().list()).isEmpty();
+    });
   }
 
   @Test
   void onlyADeclaredQueueGetsLanes() {
     Destination news = Destination.topic("news");
-    session(
-        store -> {
-          store.declare(news);
-          assertThat(refusal(() -> store.addPriorityLanes(news))).isEqualTo(Code.WRONG_KIND);
-          assertThat(refusal(() -> store.addPriorityLanes(ORDERS)))
-              .isEqualTo(Code.UNKNOWN_DESTINATION);
-        });
+    session(store -> {
+      store.declare(news);
+      assertThat(refusal(() -> store.addPriorityLanes(news))).isEqualTo(Code.WRONG_KIND);
+      assertThat(refusal(() -> store.addPriorityLanes(ORDERS))).isEqualTo(Code.UNKNOWN_DESTINATION);
+    });
   }
 
   private static List<String> drain(WorkQueue queue) {

@@ -66,17 +66,15 @@ class QueueScheduleCheckTest {
   @BeforeEach
   void fill() {
     change(store -> store.declare(QUEUE));
-    commit(
-        tx -> {
-          tx.enqueue(QUEUE, Message.of(Bytes.EMPTY, Bytes.utf8("now")));
-          tx.enqueueAt(QUEUE, job(1, 10), DUE);
-          tx.enqueueAt(QUEUE, job(2, 3000), DUE);
-        });
-    change(
-        store -> {
-          WorkQueue queue = store.workQueue(QUEUE, WorkQueueOptions.DEFAULT);
-          queue.release(queue.receive(0).orElseThrow(), 3_600_000);
-        });
+    commit(tx -> {
+      tx.enqueue(QUEUE, Message.of(Bytes.EMPTY, Bytes.utf8("now")));
+      tx.enqueueAt(QUEUE, job(1, 10), DUE);
+      tx.enqueueAt(QUEUE, job(2, 3000), DUE);
+    });
+    change(store -> {
+      WorkQueue queue = store.workQueue(QUEUE, WorkQueueOptions.DEFAULT);
+      queue.release(queue.receive(0).orElseThrow(), 3_600_000);
+    });
   }
 
   private static Message job(int number, int bytes) {
@@ -108,37 +106,35 @@ class QueueScheduleCheckTest {
     commit(tx -> tx.enqueue(QUEUE, job(3, 10)));
     commit(tx -> tx.enqueue(QUEUE, job(4, 10)));
     commit(tx -> tx.enqueue(QUEUE, job(5, 3000)));
-    change(
-        store -> {
-          WorkQueue queue = store.workQueue(QUEUE);
-          queue.retry(queue.receive(0).orElseThrow(), "waits");
-          QueueDelivery leased = queue.receive(0).orElseThrow();
-          StoreTransaction removal = store.begin();
-          for (int number = 1; number <= 6; number++) {
-            removal.remove(QUEUE, MessageIdentity.of("app", number));
-          }
-          removal.enqueue(QUEUE, job(5, 10));
+    change(store -> {
+      WorkQueue queue = store.workQueue(QUEUE);
+      queue.retry(queue.receive(0).orElseThrow(), "waits");
+      QueueDelivery leased = queue.receive(0).orElseThrow();
+      StoreTransaction removal = store.begin();
+      for (int number = 1; number <= 6; number++) {
+        removal.remove(QUEUE, MessageIdentity.of("app", number));
+      }
+      removal.enqueue(QUEUE, job(5, 10));
 
-          assertThat(removal.commit().appliedCount()).isEqualTo(6); // all but the sixth removal
-          assertThat(queue.acknowledge(leased)).isFalse();
-          assertThat(store.find(QUEUE).orElseThrow().delayedCount()).isZero();
-          assertThat(queue.receive(0).orElseThrow().readBody().size()).isEqualTo(10);
-          assertThat(store.find(QUEUE).orElseThrow().messageCount()).isEqualTo(2);
-        });
+      assertThat(removal.commit().appliedCount()).isEqualTo(6); // all but the sixth removal
+      assertThat(queue.acknowledge(leased)).isFalse();
+      assertThat(store.find(QUEUE).orElseThrow().delayedCount()).isZero();
+      assertThat(queue.receive(0).orElseThrow().readBody().size()).isEqualTo(10);
+      assertThat(store.find(QUEUE).orElseThrow().messageCount()).isEqualTo(2);
+    });
   }
 
   @Test
   void aDelayedJobIsConsumedOnlyOnce() {
-    change(
-        store -> {
-          MessageIdentity identity = MessageIdentity.of("app", 1);
-          DelayedJob.Key key = store.delays().findJob(QUEUE, identity).orElseThrow().key();
-          commit(store, tx -> tx.consumeJob(QUEUE, key));
+    change(store -> {
+      MessageIdentity identity = MessageIdentity.of("app", 1);
+      DelayedJob.Key key = store.delays().findJob(QUEUE, identity).orElseThrow().key();
+      commit(store, tx -> tx.consumeJob(QUEUE, key));
 
-          assertThat(store.delays().findJob(QUEUE, identity)).isEmpty();
-          assertThat(refusal(() -> commit(store, tx -> tx.consumeJob(QUEUE, key))))
-              .isEqualTo(Code.MESSAGE_GONE);
-        });
+      assertThat(store.delays().findJob(QUEUE, identity)).isEmpty();
+      assertThat(refusal(() -> commit(store, tx -> tx.consumeJob(QUEUE, key))))
+          .isEqualTo(Code.MESSAGE_GONE);
+    });
   }
 
   @Test
@@ -157,12 +153,11 @@ class QueueScheduleCheckTest {
   @Test
   void acceptsPreparedAndAdmittedJobs() {
     BranchId xid = new BranchId(7, Bytes.utf8("g"), Bytes.utf8("b"));
-    change(
-        store -> {
-          StoreTransaction work = store.begin();
-          work.enqueueAt(QUEUE, job(3, 10), DUE);
-          store.dtx().prepare(xid, work);
-        });
+    change(store -> {
+      StoreTransaction work = store.begin();
+      work.enqueueAt(QUEUE, job(3, 10), DUE);
+      store.dtx().prepare(xid, work);
+    });
     change(store -> store.dtx().commit(xid));
     clock.advance(Duration.ofHours(1));
     change(LevelDbMessageStore::runHousekeeping);
@@ -254,12 +249,11 @@ class QueueScheduleCheckTest {
 
   @Test
   void diskUseCountsDelayedJobsButNotRetryKeys() {
-    change(
-        store ->
-            assertThat(store.diskUse(10).holders())
-                .filteredOn(holder -> holder.kind() == DiskHolder.Kind.DESTINATION)
-                .extracting(DiskHolder::count, DiskHolder::bytes)
-                .containsExactly(tuple(3L, 3013L)));
+    change(store ->
+        assertThat(store.diskUse(10).holders())
+            .filteredOn(holder -> holder.kind() == DiskHolder.Kind.DESTINATION)
+            .extracting(DiskHolder::count, DiskHolder::bytes)
+            .containsExactly(tuple(3L, 3013L)));
   }
 
   private static byte[] identity(int number) {

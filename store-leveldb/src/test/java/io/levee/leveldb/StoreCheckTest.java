@@ -102,10 +102,9 @@ class StoreCheckTest {
     replace(keyOf("ENTRY 1/1/1"), null);
     String message = "message 1/1 of queue://orders";
     assertThat(faults())
-        .anyMatch(
-            fault ->
-                fault.matches(
-                    "lane 1 of queue://orders records 1 messages .* contains 0 \\(0 bytes\\)"))
+        .anyMatch(fault ->
+            fault.matches(
+                "lane 1 of queue://orders records 1 messages .* contains 0 \\(0 bytes\\)"))
         .anyMatch(
             fault -> fault.equals(message + " is in the identity index but its record is missing"))
         .anyMatch(fault -> fault.equals(message + " has an expiry but its record is missing"))

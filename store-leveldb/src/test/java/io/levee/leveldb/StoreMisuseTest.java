@@ -140,11 +140,10 @@ class StoreMisuseTest {
     CompletableFuture<Throwable> closing = new CompletableFuture<>();
     StoreTransaction outer = store.begin();
     outer.enqueue(QUEUE, Message.of(Bytes.EMPTY, Bytes.utf8("outer")));
-    outer.beforeVisible(
-        receipt -> {
-          waiting.complete(catchThrowable(inner::commit));
-          closing.complete(catchThrowable(store::close));
-        });
+    outer.beforeVisible(receipt -> {
+      waiting.complete(catchThrowable(inner::commit));
+      closing.complete(catchThrowable(store::close));
+    });
 
     outer.commit();
 
@@ -162,12 +161,11 @@ class StoreMisuseTest {
     CompletableFuture<Integer> expired = new CompletableFuture<>();
     StoreTransaction outer = store.begin();
     outer.enqueue(QUEUE, Message.of(Bytes.EMPTY, Bytes.utf8("outer")));
-    outer.beforeVisible(
-        receipt -> {
-          expiring.complete(catchThrowable(() -> store.expire(clock.millis(), 1)));
-          keeping.complete(catchThrowable(store::runHousekeeping));
-          expired.complete(store.expired(clock.millis(), 1).size());
-        });
+    outer.beforeVisible(receipt -> {
+      expiring.complete(catchThrowable(() -> store.expire(clock.millis(), 1)));
+      keeping.complete(catchThrowable(store::runHousekeeping));
+      expired.complete(store.expired(clock.millis(), 1).size());
+    });
 
     outer.commit();
 
@@ -182,10 +180,9 @@ class StoreMisuseTest {
     store.declare(QUEUE);
     StoreTransaction transaction = store.begin();
     transaction.enqueue(QUEUE, Message.of(Bytes.EMPTY, Bytes.utf8("a")));
-    transaction.beforeVisible(
-        receipt -> {
-          throw new AssertionError("of the action");
-        });
+    transaction.beforeVisible(receipt -> {
+      throw new AssertionError("of the action");
+    });
 
     assertThatIllegalStateException()
         .isThrownBy(transaction::commit)
@@ -269,10 +266,9 @@ class StoreMisuseTest {
     store.declare(QUEUE);
     StoreTransaction transaction = store.begin();
     transaction.enqueue(QUEUE, Message.of(Bytes.EMPTY, Bytes.utf8("a")));
-    transaction.beforeVisible(
-        receipt -> {
-          throw new IllegalArgumentException("of the action");
-        });
+    transaction.beforeVisible(receipt -> {
+      throw new IllegalArgumentException("of the action");
+    });
 
     assertThatIllegalStateException()
         .isThrownBy(transaction::commit)

@@ -54,11 +54,10 @@ final class TopicKindsTest {
                     .subscriptions()
                     .subscribe(NEWS, Bytes.utf8("ann"), Bytes.EMPTY, Start.AT_FIRST),
             () ->
-                store.transact(
-                    tx -> {
-                      tx.enqueue(NEWS, Message.of(Bytes.EMPTY, Bytes.EMPTY));
-                      return tx;
-                    }));
+                store.transact(tx -> {
+                  tx.enqueue(NEWS, Message.of(Bytes.EMPTY, Bytes.EMPTY));
+                  return tx;
+                }));
 
     for (ThrowingCallable call : calls) {
       assertRefused(

@@ -65,13 +65,12 @@ public final class BrokerSetups {
     return new TestBroker(store, directory.resolve("broker"))
         .storeIn(directory)
         .withLevee(adapter -> adapter.setDiskReserve("0"))
-        .with(
-            broker -> {
-              broker.setBrokerName("test");
-              broker.setUseShutdownHook(false);
-              broker.setAdvisorySupport(false);
-              broker.getSystemUsage().getStoreUsage().setLimit(0);
-            });
+        .with(broker -> {
+          broker.setBrokerName("test");
+          broker.setUseShutdownHook(false);
+          broker.setAdvisorySupport(false);
+          broker.getSystemUsage().getStoreUsage().setLimit(0);
+        });
   }
 
   /** Nodes with JMX, a scheduler and the log topics {@code log.>}. */

@@ -49,11 +49,10 @@ final class JmsProxy implements InvocationHandler {
             context,
             resumed,
             () ->
-                resource.updateAndGet(
-                    known ->
-                        known != null
-                            ? known
-                            : new SessionResource(name, context.getXAResource(), resumed, false)));
+                resource.updateAndGet(known ->
+                    known != null
+                        ? known
+                        : new SessionResource(name, context.getXAResource(), resumed, false)));
   }
 
   private static Object wrap(

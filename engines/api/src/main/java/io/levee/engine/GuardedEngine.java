@@ -100,31 +100,28 @@ public final class GuardedEngine implements Engine {
   public void compact(KeyRange range) {
     requireNonNull(range, "range");
     refuseWithinScan("compact");
-    pass(
-        () -> {
-          raw.compact(range);
-          return null;
-        });
+    pass(() -> {
+      raw.compact(range);
+      return null;
+    });
   }
 
   @Override
   public void reclaimSpace() {
-    pass(
-        () -> {
-          raw.reclaimSpace();
-          return null;
-        });
+    pass(() -> {
+      raw.reclaimSpace();
+      return null;
+    });
   }
 
   @Override
   public void checkpointTo(Path directory) {
     requireNonNull(directory, "directory");
     refuseWithinScan("checkpointTo");
-    pass(
-        () -> {
-          raw.checkpointTo(directory);
-          return null;
-        });
+    pass(() -> {
+      raw.checkpointTo(directory);
+      return null;
+    });
   }
 
   @Override

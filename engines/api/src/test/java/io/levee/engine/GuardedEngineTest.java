@@ -37,11 +37,10 @@ final class GuardedEngineTest {
   void theRawEngineIsClosedOnceWhateverHappens() throws Exception {
     List<Callable<Void>> closes = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
-      closes.add(
-          () -> {
-            engine.close();
-            return null;
-          });
+      closes.add(() -> {
+        engine.close();
+        return null;
+      });
     }
     for (Future<Void> close : threads.invokeAll(closes)) {
       close.get();
@@ -124,20 +123,19 @@ final class GuardedEngineTest {
     List<Callable<Boolean>> writers = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
       boolean breaks = i == 4;
-      writers.add(
-          () -> {
-            if (breaks) {
-              raw.nextWriteFailure = new IllegalStateException("the disk is gone");
-            }
-            try {
-              for (int n = 0; n < 500; n++) {
-                write();
-              }
-              return true;
-            } catch (EngineException e) {
-              return false;
-            }
-          });
+      writers.add(() -> {
+        if (breaks) {
+          raw.nextWriteFailure = new IllegalStateException("the disk is gone");
+        }
+        try {
+          for (int n = 0; n < 500; n++) {
+            write();
+          }
+          return true;
+        } catch (EngineException e) {
+          return false;
+        }
+      });
     }
     threads.invokeAll(writers);
 
@@ -169,13 +167,12 @@ final class GuardedEngineTest {
   @Test
   void aVisitorThatThrewNoLongerCountsAsScanning() {
     write();
-    assertThatThrownBy(
-            () ->
-                engine.scan(
-                    ALL,
-                    (key, value) -> {
-                      throw new IllegalStateException("visitor");
-                    }))
+    assertThatThrownBy(() ->
+            engine.scan(
+                ALL,
+                (key, value) -> {
+                  throw new IllegalStateException("visitor");
+                }))
         .hasMessage("visitor");
 
     write();
@@ -188,23 +185,21 @@ final class GuardedEngineTest {
     CountDownLatch scanning = new CountDownLatch(1);
     CountDownLatch interrupted = new CountDownLatch(1);
     Future<Boolean> scan =
-        threads.submit(
-            () ->
-                engine.scan(
-                    ALL,
-                    (key, value) -> {
-                      scanning.countDown();
-                      return awaitUninterrupted(interrupted);
-                    }));
+        threads.submit(() ->
+            engine.scan(
+                ALL,
+                (key, value) -> {
+                  scanning.countDown();
+                  return awaitUninterrupted(interrupted);
+                }));
     awaitUninterrupted(scanning);
     Future<Boolean> close =
-        threads.submit(
-            () -> {
-              Thread.currentThread().interrupt();
-              interrupted.countDown();
-              engine.close();
-              return Thread.currentThread().isInterrupted();
-            });
+        threads.submit(() -> {
+          Thread.currentThread().interrupt();
+          interrupted.countDown();
+          engine.close();
+          return Thread.currentThread().isInterrupted();
+        });
 
     assertThat(scan.get()).isTrue();
     assertThat(close.get()).isTrue();

@@ -114,11 +114,8 @@ final class ManualExamplesTest {
               Stream.of(starter, storeStarter, example)
                   .flatMap(each -> each)
                   .filter(Files::isRegularFile))
-          .anySatisfy(
-              source ->
-                  assertThat(source)
-                      .content(UTF_8)
-                      .containsIgnoringWhitespaces(bean.block().text()));
+          .anySatisfy(source ->
+              assertThat(source).content(UTF_8).containsIgnoringWhitespaces(bean.block().text()));
     }
   }
 

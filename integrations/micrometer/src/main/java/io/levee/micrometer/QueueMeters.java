@@ -85,15 +85,14 @@ public final class QueueMeters implements MeterBinder, AutoCloseable {
             .map(DestinationInfo::destination)
             .filter(destination -> destination.kind() == Destination.Kind.QUEUE)
             .collect(Collectors.toSet());
-    bound.forEach(
-        (registry, bindings) -> {
-          for (Destination queue : List.copyOf(bindings.keySet())) {
-            if (!queues.contains(queue)) {
-              bindings.remove(queue).unbind();
-            }
-          }
-          queues.forEach(queue -> bindings.computeIfAbsent(queue, any -> bind(registry, queue)));
-        });
+    bound.forEach((registry, bindings) -> {
+      for (Destination queue : List.copyOf(bindings.keySet())) {
+        if (!queues.contains(queue)) {
+          bindings.remove(queue).unbind();
+        }
+      }
+      queues.forEach(queue -> bindings.computeIfAbsent(queue, any -> bind(registry, queue)));
+    });
   }
 
   private Binding<?> bind(MeterRegistry registry, Destination queue) {

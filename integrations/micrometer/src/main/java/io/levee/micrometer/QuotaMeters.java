@@ -40,15 +40,14 @@ public final class QuotaMeters implements MeterBinder {
   /** Registers the meters, replacing any with the same names and tags. */
   @Override
   public void bindTo(MeterRegistry registry) {
-    limits.forEach(
-        (quota, limit) ->
-            new Binding<>(
-                    registry,
-                    () -> Optional.ofNullable(usage.get().get(quota)),
-                    tags.and("quota", quota))
-                .about("Bytes stored under the quota, or in its fullest destination")
-                .byteGauge("quota.used", Long::doubleValue)
-                .about("The size at which the quota blocks or refuses producers")
-                .byteGauge("quota.limit", used -> limit.doubleValue()));
+    limits.forEach((quota, limit) ->
+        new Binding<>(
+                registry,
+                () -> Optional.ofNullable(usage.get().get(quota)),
+                tags.and("quota", quota))
+            .about("Bytes stored under the quota, or in its fullest destination")
+            .byteGauge("quota.used", Long::doubleValue)
+            .about("The size at which the quota blocks or refuses producers")
+            .byteGauge("quota.limit", used -> limit.doubleValue()));
   }
 }

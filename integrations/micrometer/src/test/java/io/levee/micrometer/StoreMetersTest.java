@@ -129,13 +129,11 @@ class StoreMetersTest {
 
     assertThat(registry.getMeters())
         .isNotEmpty()
-        .allSatisfy(
-            meter -> {
-              assertThat(meter.getId().getName()).startsWith("levee.");
-              assertThat(meter.getId().getDescription()).isNotBlank();
-              assertThat(meter.measure())
-                  .allSatisfy(each -> assertThat(each.getValue()).isFinite());
-            });
+        .allSatisfy(meter -> {
+          assertThat(meter.getId().getName()).startsWith("levee.");
+          assertThat(meter.getId().getDescription()).isNotBlank();
+          assertThat(meter.measure()).allSatisfy(each -> assertThat(each.getValue()).isFinite());
+        });
   }
 
   @Test

@@ -92,13 +92,12 @@ final class BacklogCollector implements MultiCollector {
   private static GaugeSnapshot each(
       String name, String help, Map<Labels, Backlog> shown, ToDoubleFunction<Backlog> value) {
     GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(help);
-    shown.forEach(
-        (labels, backlog) ->
-            gauge.dataPoint(
-                GaugeDataPointSnapshot.builder()
-                    .labels(labels)
-                    .value(value.applyAsDouble(backlog))
-                    .build()));
+    shown.forEach((labels, backlog) ->
+        gauge.dataPoint(
+            GaugeDataPointSnapshot.builder()
+                .labels(labels)
+                .value(value.applyAsDouble(backlog))
+                .build()));
     return gauge.build();
   }
 }

@@ -51,11 +51,10 @@ final class ScrapeCost {
 
   /** Takes a directory and the number of pairs of rounds. */
   public static void main(String[] arguments) throws Exception {
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, e) -> {
-          System.err.println("scrape-cost: " + e);
-          Runtime.getRuntime().halt(1);
-        });
+    Thread.setDefaultUncaughtExceptionHandler((thread, e) -> {
+      System.err.println("scrape-cost: " + e);
+      Runtime.getRuntime().halt(1);
+    });
     ScrapeCost run = new ScrapeCost();
     run.start(Path.of(arguments[0]));
     run.measure(Integer.parseInt(arguments[1]));

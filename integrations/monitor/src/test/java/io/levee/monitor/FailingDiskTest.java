@@ -127,10 +127,8 @@ final class FailingDiskTest {
 
     await().until(http::probes, List.of(200, 503, 200)::equals);
     await()
-        .untilAsserted(
-            () ->
-                assertThat(http.get("/ready").body())
-                    .startsWith("The store has made no progress for"));
+        .untilAsserted(() ->
+            assertThat(http.get("/ready").body()).startsWith("The store has made no progress for"));
     await().until(http::metrics, all -> all.contains("levee_stalled{cause=\"slow_write\"} 1.0"));
 
     writes.complete(null);
@@ -157,11 +155,10 @@ final class FailingDiskTest {
 
     await().until(http::probes, List.of(503, 503, 503)::equals);
     await()
-        .untilAsserted(
-            () ->
-                assertThat(http.get("/live").body())
-                    .startsWith("The store has failed")
-                    .hasLineCount(1));
+        .untilAsserted(() ->
+            assertThat(http.get("/live").body())
+                .startsWith("The store has failed")
+                .hasLineCount(1));
     await()
         .untilAsserted(
             () -> assertThat(http.metrics()).contains("levee_failed 1.0", "levee_live 0.0"));

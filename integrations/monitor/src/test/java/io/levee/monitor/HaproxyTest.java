@@ -197,12 +197,11 @@ final class HaproxyTest {
 
   /** Makes one node the only active one, and waits until HAProxy has seen that. */
   private void lead(int leader) {
-    nodes.forEach(
-        node ->
-            node.phase =
-                node.equals(nodes.get(leader))
-                    ? MonitoredBroker.Phase.ACTIVE
-                    : MonitoredBroker.Phase.STANDBY);
+    nodes.forEach(node ->
+        node.phase =
+            node.equals(nodes.get(leader))
+                ? MonitoredBroker.Phase.ACTIVE
+                : MonitoredBroker.Phase.STANDBY);
     List<String> expected = Stream.of(0, 1, 2).map(i -> i == leader ? "UP" : "DOWN").toList();
     await().until(this::states, expected::equals);
   }

@@ -149,11 +149,10 @@ final class HttpListenerTest {
     assertThat(reply(oldest)).as("closed for room, and not for its deadline").isEmpty();
     // The thread of an earlier test's listener may still be exiting.
     await()
-        .untilAsserted(
-            () ->
-                assertThat(Thread.getAllStackTraces().keySet())
-                    .filteredOn(thread -> thread.getName().equals("levee-monitor-http"))
-                    .hasSize(1));
+        .untilAsserted(() ->
+            assertThat(Thread.getAllStackTraces().keySet())
+                .filteredOn(thread -> thread.getName().equals("levee-monitor-http"))
+                .hasSize(1));
   }
 
   @Test

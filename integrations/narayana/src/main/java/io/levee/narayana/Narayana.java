@@ -256,12 +256,10 @@ public final class Narayana implements AutoCloseable {
   private volatile boolean stopped; // closed, and the running transactions have completed
 
   private Narayana(Builder builder, Path log) {
-    builder.databases.forEach(
-        (source, name) -> {
-          Builder.Limit limit = builder.limits.get(source);
-          pools.put(
-              source, new DatabasePool(name, source, limit.maxConnections(), limit.maxWait()));
-        });
+    builder.databases.forEach((source, name) -> {
+      Builder.Limit limit = builder.limits.get(source);
+      pools.put(source, new DatabasePool(name, source, limit.maxConnections(), limit.maxWait()));
+    });
     try {
       runtime = NarayanaRuntime.start(log, builder.node, pools.values());
     } catch (RuntimeException | Error e) {
@@ -272,9 +270,8 @@ public final class Narayana implements AutoCloseable {
     manager = new NodeManager(runtime, List.copyOf(pools.values()));
     demarcation = Demarcation.of(manager, builder.springTransactions);
     enlistments = new Enlistments(manager);
-    pools.forEach(
-        (source, pool) ->
-            dataSources.put(source, new JoiningDataSource(source, pool, enlistments)));
+    pools.forEach((source, pool) ->
+        dataSources.put(source, new JoiningDataSource(source, pool, enlistments)));
   }
 
   private void recover(Builder builder) {

@@ -153,9 +153,8 @@ final class NarayanaRuntime {
    */
   private static void configureOrphans(JTAEnvironmentBean jta) {
     jta.setXAResourceRecordWrappingPlugin(
-        new LocationLogger(
-            () ->
-                ownerOf(TransactionImple.getTransaction()).map(owner -> owner.decisions.stores())));
+        new LocationLogger(() ->
+            ownerOf(TransactionImple.getTransaction()).map(owner -> owner.decisions.stores())));
     jta.setXaResourceOrphanFilterClassNames(
         List.of(
             JTANodeNameXAResourceOrphanFilter.class.getName(),
@@ -282,12 +281,11 @@ final class NarayanaRuntime {
   /** Waits for those that are running now. */
   private void awaitTransactions() {
     Map.copyOf(TransactionImple.getTransactions())
-        .forEach(
-            (id, transaction) -> {
-              while (owns(transaction) && ActionManager.manager().get(id) != null) {
-                LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
-              }
-            });
+        .forEach((id, transaction) -> {
+          while (owns(transaction) && ActionManager.manager().get(id) != null) {
+            LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+          }
+        });
   }
 
   private static synchronized void leave(NarayanaRuntime runtime) {

@@ -44,18 +44,15 @@ final class OwnershipCheck {
             new JTAEnvironmentBean(),
             new RecoveryEnvironmentBean());
     current()
-        .forEach(
-            (name, value) -> {
-              boolean expected =
-                  own != null
-                      ? Objects.equals(value, own.get(name))
-                      : value == null
-                          || value.equals(unset.get(name))
-                          || PLACEHOLDERS.contains(value);
-              if (!expected) {
-                signs.add(name + " is " + value);
-              }
-            });
+        .forEach((name, value) -> {
+          boolean expected =
+              own != null
+                  ? Objects.equals(value, own.get(name))
+                  : value == null || value.equals(unset.get(name)) || PLACEHOLDERS.contains(value);
+          if (!expected) {
+            signs.add(name + " is " + value);
+          }
+        });
     if (!running && isSet(RecoveryManager.class, "_recoveryManager")) {
       signs.add("its recovery manager is running");
     }

@@ -143,10 +143,8 @@ final class XaTransactor implements Transactor {
     JobOutages.causing(failure).forEach(job::note);
     return job.outage(timedOut)
         .filter(outage -> outage.certain() || lostRuns.excuse(job.position()))
-        .map(
-            outage ->
-                new ResourceUnavailableException(
-                    outage.message(), outage.cause(), outage.isLasting()));
+        .map(outage ->
+            new ResourceUnavailableException(outage.message(), outage.cause(), outage.isLasting()));
   }
 
   /** Uses a thread for each job, because a cancel blocks if the database does not answer. */

@@ -69,11 +69,10 @@ final class DriverFailureTest {
             .database("stub", database.source)
             .start()) {
       database.beforeSecondPhase = database::terminateSessions;
-      narayana.transact(
-          () -> {
-            narayana.connection(other.source);
-            narayana.connection(database.source);
-          });
+      narayana.transact(() -> {
+        narayana.connection(other.source);
+        narayana.connection(database.source);
+      });
       NarayanaTimers.runFullScan();
       assertThat(database.prepared).hasSize(1);
 
@@ -114,11 +113,10 @@ final class DriverFailureTest {
             fail(XAER_RMFAIL);
           };
 
-      narayana.transact(
-          () -> {
-            narayana.connection(other.source);
-            narayana.transactionManager().getTransaction().enlistResource(broker);
-          });
+      narayana.transact(() -> {
+        narayana.connection(other.source);
+        narayana.transactionManager().getTransaction().enlistResource(broker);
+      });
 
       await().untilAsserted(() -> assertThat(database.outcomes).containsExactly("commit"));
     }

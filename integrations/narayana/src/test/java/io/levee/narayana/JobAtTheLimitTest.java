@@ -69,14 +69,13 @@ final class JobAtTheLimitTest {
     reserveAtBegin = true;
     Connection held = startAndBorrow(Duration.ZERO);
     FutureTask<Void> release =
-        new FutureTask<>(
-            () -> {
-              while (narayana.poolStatus(database).timeouts() == 0) {
-                Thread.sleep(5);
-              }
-              held.close();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          while (narayana.poolStatus(database).timeouts() == 0) {
+            Thread.sleep(5);
+          }
+          held.close();
+          return null;
+        });
     new Thread(release).start();
 
     assertJobSucceeds(
@@ -107,13 +106,12 @@ final class JobAtTheLimitTest {
       assertActive(0);
     }
 
-    narayana.transact(
-        () -> {
-          assertActive(1);
-          narayana.connection(other);
-          narayana.connection(database);
-          assertActive(1);
-        });
+    narayana.transact(() -> {
+      assertActive(1);
+      narayana.connection(other);
+      narayana.connection(database);
+      assertActive(1);
+    });
     assertActive(0);
   }
 
@@ -123,19 +121,18 @@ final class JobAtTheLimitTest {
     startAndBorrow(Duration.ZERO).close();
     for (JdbcDataSource down : List.of(database, other)) {
       down.setURL("jdbc:h2:mem:absent;IFEXISTS=TRUE");
-      narayana.transact(
-          () -> {
-            assertThatThrownBy(() -> narayana.connection(down)).isInstanceOf(SQLException.class);
-            Transaction outer = narayana.transactionManager().suspend();
-            try {
-              narayana.transact(() -> assertActive(2));
-            } finally {
-              narayana.transactionManager().resume(outer);
-            }
-            down.setURL("jdbc:h2:mem:");
-            narayana.connection(down);
-            assertActive(1);
-          });
+      narayana.transact(() -> {
+        assertThatThrownBy(() -> narayana.connection(down)).isInstanceOf(SQLException.class);
+        Transaction outer = narayana.transactionManager().suspend();
+        try {
+          narayana.transact(() -> assertActive(2));
+        } finally {
+          narayana.transactionManager().resume(outer);
+        }
+        down.setURL("jdbc:h2:mem:");
+        narayana.connection(down);
+        assertActive(1);
+      });
       assertActive(0);
     }
   }
@@ -150,15 +147,14 @@ final class JobAtTheLimitTest {
   void aWaitThatHasUsedUpRunTimeCostsNoAttempt() throws Exception {
     Connection held = startAndBorrow(Duration.ofMinutes(1));
     FutureTask<Void> release =
-        new FutureTask<>(
-            () -> {
-              while (narayana.poolStatus(database).waiting() == 0) {
-                Thread.sleep(5);
-              }
-              Thread.sleep(1_000);
-              held.close();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          while (narayana.poolStatus(database).waiting() == 0) {
+            Thread.sleep(5);
+          }
+          Thread.sleep(1_000);
+          held.close();
+          return null;
+        });
     new Thread(release).start();
 
     assertJobSucceeds(

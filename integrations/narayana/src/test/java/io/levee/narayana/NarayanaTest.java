@@ -88,37 +88,32 @@ final class NarayanaTest {
 
   @Test
   void commitsBothResourcesAlthoughTheWorkClosesItsConnection() throws Exception {
-    narayana.transact(
-        () -> {
-          writeBoth();
-          writeBoth();
-        });
+    narayana.transact(() -> {
+      writeBoth();
+      writeBoth();
+    });
     assertBothHold(2);
   }
 
   @Test
   void anExceptionRollsBackBothAndReachesTheCaller() throws Exception {
     IOException failure = new IOException("out of apples");
-    assertThatThrownBy(
-            () ->
-                narayana.transact(
-                    () -> {
-                      writeBoth();
-                      throw failure;
-                    }))
+    assertThatThrownBy(() ->
+            narayana.transact(() -> {
+              writeBoth();
+              throw failure;
+            }))
         .isSameAs(failure);
     assertBothHold(0);
   }
 
   @Test
   void aRefusalOfTheStoreRollsBackTheDatabase() throws Exception {
-    assertThatThrownBy(
-            () ->
-                narayana.transact(
-                    () -> {
-                      writeBoth();
-                      store.remove(QUEUE);
-                    }))
+    assertThatThrownBy(() ->
+            narayana.transact(() -> {
+              writeBoth();
+              store.remove(QUEUE);
+            }))
         .isInstanceOf(RollbackException.class);
     assertThat(number("select count(*) from rows_")).isZero();
   }
@@ -129,11 +124,10 @@ final class NarayanaTest {
     CyclicBarrier borrowed = new CyclicBarrier(4);
     Callable<Void> one =
         () -> {
-          narayana.transact(
-              () -> {
-                writeBoth();
-                borrowed.await(60, TimeUnit.SECONDS);
-              });
+          narayana.transact(() -> {
+            writeBoth();
+            borrowed.await(60, TimeUnit.SECONDS);
+          });
           return null;
         };
     ExecutorService threads = Executors.newFixedThreadPool(4);
@@ -164,12 +158,11 @@ final class NarayanaTest {
           @Override
           public void afterCompletion(int status) {}
         };
-    narayana.transact(
-        () ->
-            jtaPropertyManager
-                .getJTAEnvironmentBean()
-                .getTransactionSynchronizationRegistry()
-                .registerInterposedSynchronization(flush));
+    narayana.transact(() ->
+        jtaPropertyManager
+            .getJTAEnvironmentBean()
+            .getTransactionSynchronizationRegistry()
+            .registerInterposedSynchronization(flush));
     assertBothHold(1);
   }
 

@@ -61,16 +61,15 @@ final class ClusterConnections
             delay.toNanos(),
             TimeUnit.NANOSECONDS,
             task -> ClusterConnection.startDaemon("levee-jms-stop", task))
-        .execute(
-            () -> {
-              if (stopping
-                  && connection
-                      .timeWithoutBroker()
-                      .filter(time -> time.compareTo(GRACE) >= 0)
-                      .isPresent()) {
-                connection.abort();
-              }
-            });
+        .execute(() -> {
+          if (stopping
+              && connection
+                  .timeWithoutBroker()
+                  .filter(time -> time.compareTo(GRACE) >= 0)
+                  .isPresent()) {
+            connection.abort();
+          }
+        });
   }
 
   /** Comes before the lifecycle's stop, and before the application's listeners, which may send. */

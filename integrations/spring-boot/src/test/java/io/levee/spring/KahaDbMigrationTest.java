@@ -46,30 +46,28 @@ final class KahaDbMigrationTest {
       String[] files = old.toFile().list();
       application
           .withPropertyValues("levee.directory=" + old)
-          .run(
-              context ->
-                  assertThat(context)
-                      .getFailure()
-                      .rootCause()
-                      .hasMessageContaining(old + " holds KahaDB's files"));
+          .run(context ->
+              assertThat(context)
+                  .getFailure()
+                  .rootCause()
+                  .hasMessageContaining(old + " holds KahaDB's files"));
       assertThat(old.toFile().list()).containsExactlyInAnyOrder(files);
     }
 
     application
         .withUserConfiguration(Example.class)
         .withPropertyValues("levee.directory=" + directory.resolve("levee"), "old.data=" + data)
-        .run(
-            context -> {
-              assertThat(context.getBean(JmsTemplate.class).receiveAndConvert("orders"))
-                  .isEqualTo("3 apples");
-              assertThat(
-                      context
-                          .getBean(BrokerService.class)
-                          .getJobSchedulerStore()
-                          .getJobScheduler("JMS")
-                          .getAllJobs())
-                  .hasSize(1);
-            });
+        .run(context -> {
+          assertThat(context.getBean(JmsTemplate.class).receiveAndConvert("orders"))
+              .isEqualTo("3 apples");
+          assertThat(
+                  context
+                      .getBean(BrokerService.class)
+                      .getJobSchedulerStore()
+                      .getJobScheduler("JMS")
+                      .getAllJobs())
+              .hasSize(1);
+        });
   }
 
   private Path fillKahaDb() throws Exception {

@@ -59,21 +59,19 @@ final class LeveeAutoConfigurationTest {
   @Tag("slow")
   void theDirectoryAloneGivesADurableBrokerWithHealthAndMeters() {
     application()
-        .run(
-            context -> {
-              context.getBean(JmsTemplate.class).convertAndSend("orders", "3 apples");
+        .run(context -> {
+          context.getBean(JmsTemplate.class).convertAndSend("orders", "3 apples");
 
-              assertThat(health(context).getStatus()).isEqualTo(Status.UP);
-              assertThat(context.getBean(MeterRegistry.class).getMeters())
-                  .anyMatch(meter -> meter.getId().getName().startsWith("levee."))
-                  .noneMatch(meter -> meter.getId().getName().startsWith("levee.archive."));
-              assertThat(context.getBean(BrokerService.class).getTransportConnectors()).isEmpty();
-            });
+          assertThat(health(context).getStatus()).isEqualTo(Status.UP);
+          assertThat(context.getBean(MeterRegistry.class).getMeters())
+              .anyMatch(meter -> meter.getId().getName().startsWith("levee."))
+              .noneMatch(meter -> meter.getId().getName().startsWith("levee.archive."));
+          assertThat(context.getBean(BrokerService.class).getTransportConnectors()).isEmpty();
+        });
     application()
-        .run(
-            context ->
-                assertThat(context.getBean(JmsTemplate.class).receiveAndConvert("orders"))
-                    .isEqualTo("3 apples"));
+        .run(context ->
+            assertThat(context.getBean(JmsTemplate.class).receiveAndConvert("orders"))
+                .isEqualTo("3 apples"));
   }
 
   @Test
@@ -84,22 +82,20 @@ final class LeveeAutoConfigurationTest {
             "levee.broker.connectors=tcp://127.0.0.1:0",
             "levee.broker.scheduler=false")
         .withBean(BrokerCustomizer.class, () -> broker -> broker.setAdvisorySupport(false))
-        .run(
-            context -> {
-              BrokerService broker = context.getBean(BrokerService.class);
-              int port =
-                  broker.getTransportConnectors().get(0).getServer().getSocketAddress().getPort();
-              new JmsTemplate(new ActiveMQConnectionFactory("tcp://127.0.0.1:" + port))
-                  .convertAndSend("orders", "over TCP");
+        .run(context -> {
+          BrokerService broker = context.getBean(BrokerService.class);
+          int port =
+              broker.getTransportConnectors().get(0).getServer().getSocketAddress().getPort();
+          new JmsTemplate(new ActiveMQConnectionFactory("tcp://127.0.0.1:" + port))
+              .convertAndSend("orders", "over TCP");
 
-              assertThat(context.getBean(JmsTemplate.class).receiveAndConvert("orders"))
-                  .isEqualTo("over TCP");
-              assertThat(broker.getBrokerName()).isEqualTo("shop");
-              assertThat(broker.isSchedulerSupport()).isFalse();
-              assertThat(broker.isAdvisorySupport()).isFalse();
-              assertThat(Files.createDirectories(broker.getTmpDataDirectory().toPath()))
-                  .isDirectory();
-            });
+          assertThat(context.getBean(JmsTemplate.class).receiveAndConvert("orders"))
+              .isEqualTo("over TCP");
+          assertThat(broker.getBrokerName()).isEqualTo("shop");
+          assertThat(broker.isSchedulerSupport()).isFalse();
+          assertThat(broker.isAdvisorySupport()).isFalse();
+          assertThat(Files.createDirectories(broker.getTmpDataDirectory().toPath())).isDirectory();
+        });
   }
 
   @Test
@@ -112,17 +108,15 @@ final class LeveeAutoConfigurationTest {
             "levee.archive.retention=2d",
             "levee.archive.limit=2gb",
             "levee.archive.backlog=8mb")
-        .run(
-            context -> {
-              assertThat(context.getBean(LeveePersistenceAdapter.class).archiveOptions())
-                  .contains(new ArchiveOptions(archive, 172_800_000, 2L << 30, 8 << 20));
-              Gauge failing =
-                  context.getBean(MeterRegistry.class).get("levee.archive.failing").gauge();
-              while (failing.value() != 1) {
-                Thread.sleep(10);
-              }
-              assertThat(health(context).getStatus()).isEqualTo(Status.UP);
-            });
+        .run(context -> {
+          assertThat(context.getBean(LeveePersistenceAdapter.class).archiveOptions())
+              .contains(new ArchiveOptions(archive, 172_800_000, 2L << 30, 8 << 20));
+          Gauge failing = context.getBean(MeterRegistry.class).get("levee.archive.failing").gauge();
+          while (failing.value() != 1) {
+            Thread.sleep(10);
+          }
+          assertThat(health(context).getStatus()).isEqualTo(Status.UP);
+        });
   }
 
   @Test
@@ -130,14 +124,13 @@ final class LeveeAutoConfigurationTest {
   void healthShowsAFullDiskAndAStoppedBroker() {
     long reserve = directory.toFile().getUsableSpace() / 2 * 3;
     application("levee.disk-reserve=" + reserve)
-        .run(
-            context -> {
-              assertThat(health(context).getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
-              context.getBean(BrokerService.class).stop();
-              assertThat(health(context).getStatus()).isEqualTo(Status.DOWN);
-              assertThat(context.getBean(MeterRegistry.class).get("levee.failed").gauge().value())
-                  .isNaN();
-            });
+        .run(context -> {
+          assertThat(health(context).getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
+          context.getBean(BrokerService.class).stop();
+          assertThat(health(context).getStatus()).isEqualTo(Status.DOWN);
+          assertThat(context.getBean(MeterRegistry.class).get("levee.failed").gauge().value())
+              .isNaN();
+        });
   }
 
   @Test
@@ -145,37 +138,34 @@ final class LeveeAutoConfigurationTest {
   @Tag("slow")
   void theSettingsOfTheManualKeepATemplateReceivingAtTheDiskReserve() {
     application()
-        .run(
-            context -> {
-              context.getBean(JmsTemplate.class).convertAndSend("orders", "first");
-              context.getBean(JmsTemplate.class).convertAndSend("orders", "second");
-            });
+        .run(context -> {
+          context.getBean(JmsTemplate.class).convertAndSend("orders", "first");
+          context.getBean(JmsTemplate.class).convertAndSend("orders", "second");
+        });
     ApplicationContextRunner full =
         application("levee.disk-reserve=" + directory.toFile().getUsableSpace() / 2 * 3);
 
     full.withBean(
             BrokerCustomizer.class,
             () -> broker -> broker.getSystemUsage().setSendFailIfNoSpace(true))
-        .run(
-            context -> {
-              JmsTemplate jms = context.getBean(JmsTemplate.class);
-              assertThatThrownBy(() -> jms.convertAndSend("orders", "refused"))
-                  .isInstanceOf(ResourceAllocationException.class);
-              assertThat(jms.receiveAndConvert("orders")).isEqualTo("first");
-            });
+        .run(context -> {
+          JmsTemplate jms = context.getBean(JmsTemplate.class);
+          assertThatThrownBy(() -> jms.convertAndSend("orders", "refused"))
+              .isInstanceOf(ResourceAllocationException.class);
+          assertThat(jms.receiveAndConvert("orders")).isEqualTo("first");
+        });
     full.withPropertyValues("spring.jms.cache.enabled=false")
-        .run(
-            context -> {
-              JmsTemplate jms = context.getBean(JmsTemplate.class);
-              FutureTask<Void> send =
-                  new FutureTask<>(() -> jms.convertAndSend("orders", "blocked"), null);
-              new Thread(send).start();
-              while (!isWaitingForSpace()) {
-                Thread.sleep(10);
-              }
-              assertThat(jms.receiveAndConvert("orders")).isEqualTo("second");
-              assertThat(send).isNotDone();
-            });
+        .run(context -> {
+          JmsTemplate jms = context.getBean(JmsTemplate.class);
+          FutureTask<Void> send =
+              new FutureTask<>(() -> jms.convertAndSend("orders", "blocked"), null);
+          new Thread(send).start();
+          while (!isWaitingForSpace()) {
+            Thread.sleep(10);
+          }
+          assertThat(jms.receiveAndConvert("orders")).isEqualTo("second");
+          assertThat(send).isNotDone();
+        });
   }
 
   private static boolean isWaitingForSpace() {
@@ -186,32 +176,26 @@ final class LeveeAutoConfigurationTest {
 
   @Test
   void withoutADirectoryTheStartFailsAndNamesTheProperty() {
-    bare.run(
-        context ->
-            assertThat(context)
-                .getFailure()
-                .rootCause()
-                .hasMessageContaining("Set levee.directory"));
+    bare.run(context ->
+        assertThat(context).getFailure().rootCause().hasMessageContaining("Set levee.directory"));
   }
 
   @Test
   void aMistypedDirectoryIsNamedInTheFailure() {
     bare.withPropertyValues("levee.directroy=" + directory)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContainingAll("'levee.directroy'", "mean 'levee.directory'?"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasMessageContainingAll("'levee.directroy'", "mean 'levee.directory'?"));
   }
 
   @Test
   void aMistypedPropertyFailsTheStartBeforeAStoreIsCreated() {
     application("levee.disk-reserv=1gb")
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContaining("Did you mean 'levee.disk-reserve'?"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasMessageContaining("Did you mean 'levee.disk-reserve'?"));
 
     assertThat(directory).isEmptyDirectory();
   }
@@ -222,13 +206,12 @@ final class LeveeAutoConfigurationTest {
     Path data = directory.resolve("levee");
     for (String order : new String[] {"first", "second"}) {
       bare.withPropertyValues("levee.directory=" + data)
-          .run(
-              context -> {
-                JmsTemplate jms = context.getBean(JmsTemplate.class);
-                jms.convertAndSend("orders", order);
-                jms.convertAndSend("orders", "left over");
-                assertThat(jms.receiveAndConvert("orders")).isEqualTo(order);
-              });
+          .run(context -> {
+            JmsTemplate jms = context.getBean(JmsTemplate.class);
+            jms.convertAndSend("orders", order);
+            jms.convertAndSend("orders", "left over");
+            assertThat(jms.receiveAndConvert("orders")).isEqualTo(order);
+          });
       if (!OS.WINDOWS.isCurrentOs()) {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(data)))
             .endsWith("---");
@@ -241,33 +224,31 @@ final class LeveeAutoConfigurationTest {
   @Tag("slow")
   void aDelayedMessageWaitsByDefault() {
     application()
-        .run(
-            context -> {
-              JmsTemplate jms = context.getBean(JmsTemplate.class);
-              jms.convertAndSend(
-                  "orders",
-                  "in an hour",
-                  message -> {
-                    message.setLongProperty("AMQ_SCHEDULED_DELAY", 3_600_000);
-                    return message;
-                  });
-              jms.convertAndSend("orders", "now");
+        .run(context -> {
+          JmsTemplate jms = context.getBean(JmsTemplate.class);
+          jms.convertAndSend(
+              "orders",
+              "in an hour",
+              message -> {
+                message.setLongProperty("AMQ_SCHEDULED_DELAY", 3_600_000);
+                return message;
+              });
+          jms.convertAndSend("orders", "now");
 
-              assertThat(jms.receiveAndConvert("orders")).isEqualTo("now");
-            });
+          assertThat(jms.receiveAndConvert("orders")).isEqualTo("now");
+        });
   }
 
   @Test
   @Tag("slow")
   void storeQuotasAreBoundAndHaveMeters() {
     application("levee.store-quotas[0].queue=orders.>", "levee.store-quotas[0].limit=1mb")
-        .run(
-            context -> {
-              context.getBean(JmsTemplate.class).convertAndSend("orders.eu", "3 apples");
-              MeterRegistry meters = context.getBean(MeterRegistry.class);
-              assertThat(meters.get("levee.quota.limit").gauge().value()).isEqualTo(1 << 20);
-              assertThat(meters.get("levee.quota.used").gauge().value()).isPositive();
-            });
+        .run(context -> {
+          context.getBean(JmsTemplate.class).convertAndSend("orders.eu", "3 apples");
+          MeterRegistry meters = context.getBean(MeterRegistry.class);
+          assertThat(meters.get("levee.quota.limit").gauge().value()).isEqualTo(1 << 20);
+          assertThat(meters.get("levee.quota.used").gauge().value()).isPositive();
+        });
   }
 
   @Test
@@ -277,29 +258,26 @@ final class LeveeAutoConfigurationTest {
         .run(context -> context.getBean(JmsTemplate.class).convertAndSend("orders", "3 apples"));
 
     application()
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .rootCause()
-                    .hasMessageContainingAll(
-                        "belongs to broker 'shop', not to 'levee'", "levee.other-broker=adopt"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .rootCause()
+                .hasMessageContainingAll(
+                    "belongs to broker 'shop', not to 'levee'", "levee.other-broker=adopt"));
     application("levee.other-broker=adopt").run(context -> assertThat(context).hasNotFailed());
     application()
-        .run(
-            context ->
-                assertThat(context.getBean(JmsTemplate.class).receiveAndConvert("orders"))
-                    .isEqualTo("3 apples"));
+        .run(context ->
+            assertThat(context.getBean(JmsTemplate.class).receiveAndConvert("orders"))
+                .isEqualTo("3 apples"));
   }
 
   @Test
   void itCanBeTurnedOff() {
     bare.withPropertyValues("levee.enabled=false")
-        .run(
-            context ->
-                assertThat(context)
-                    .doesNotHaveBean(BrokerService.class)
-                    .doesNotHaveBean(StoreMeters.class));
+        .run(context ->
+            assertThat(context)
+                .doesNotHaveBean(BrokerService.class)
+                .doesNotHaveBean(StoreMeters.class));
   }
 
   @Test
@@ -312,22 +290,18 @@ final class LeveeAutoConfigurationTest {
     own.setUseJmx(false);
     bare.withBean("own", BrokerService.class, () -> own)
         .withBean(LeveePersistenceAdapter.class, () -> store)
-        .run(
-            context -> {
-              assertThat(context).doesNotHaveBean("leveeBroker").hasSingleBean(StoreMeters.class);
-              assertThat(health(context).getStatus()).isEqualTo(Status.UP);
-            });
+        .run(context -> {
+          assertThat(context).doesNotHaveBean("leveeBroker").hasSingleBean(StoreMeters.class);
+          assertThat(health(context).getStatus()).isEqualTo(Status.UP);
+        });
   }
 
   @Test
   @Tag("slow")
   void createIfMissingFalseLeavesAnEmptyDirectoryEmpty() {
     application("levee.create-if-missing=false", "levee.broker.scheduler=true")
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("createIfMissing is false"));
+        .run(context ->
+            assertThat(context).getFailure().hasStackTraceContaining("createIfMissing is false"));
     assertThat(directory).isEmptyDirectory();
   }
 }

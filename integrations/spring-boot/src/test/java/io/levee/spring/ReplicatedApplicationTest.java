@@ -99,14 +99,13 @@ final class ReplicatedApplicationTest {
             .formatted(connectorA, connectorB);
     node("a", peers)
         .withPropertyValues(url, "levee.broker.connectors=" + connectorA)
-        .run(
-            a -> {
-              assertThat(a).doesNotHaveBean(BrokerService.class);
-              assertThat(health(a).getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
-              node("b", peers)
-                  .withPropertyValues(url, "levee.broker.connectors=" + connectorB)
-                  .run(b -> failOverAndBack(peers, a, b));
-            });
+        .run(a -> {
+          assertThat(a).doesNotHaveBean(BrokerService.class);
+          assertThat(health(a).getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
+          node("b", peers)
+              .withPropertyValues(url, "levee.broker.connectors=" + connectorB)
+              .run(b -> failOverAndBack(peers, a, b));
+        });
   }
 
   private static void failOverAndBack(String peers, ApplicationContext a, ApplicationContext b)
@@ -118,14 +117,13 @@ final class ReplicatedApplicationTest {
     // The standby may not have heard of the leader yet.
     await()
         .atMost(PATIENCE)
-        .untilAsserted(
-            () -> {
-              assertThat(health(leader).getDetails())
-                  .containsEntry("role", "LEADER")
-                  .containsKey("diskBytes");
-              assertThat(health(standby).getStatus()).isEqualTo(Status.UP);
-              assertThat(role(standby, "follower")).isOne();
-            });
+        .untilAsserted(() -> {
+          assertThat(health(leader).getDetails())
+              .containsEntry("role", "LEADER")
+              .containsKey("diskBytes");
+          assertThat(health(standby).getStatus()).isEqualTo(Status.UP);
+          assertThat(role(standby, "follower")).isOne();
+        });
 
     transfer(peers, standby);
     await().atMost(PATIENCE).untilAsserted(() -> assertThat(role(standby, "leader")).isOne());
@@ -164,13 +162,12 @@ final class ReplicatedApplicationTest {
   void withoutALeaderAnInstanceStartsReportsItsHealthAndStops() {
     listening("alone", "alone=" + freeAddress() + ",x=" + freeAddress(), "tcp://" + freeAddress())
         .withPropertyValues("spring.jms.cache.enabled=false", "spring.jms.client-id=orders")
-        .run(
-            alone -> {
-              assertReportsNoLeader(alone);
-              assertThat(alone.getBean(ActiveMQConnectionFactory.class).getAuditDepth())
-                  .isEqualTo(12345);
-              gainAndLoseALeader();
-            });
+        .run(alone -> {
+          assertReportsNoLeader(alone);
+          assertThat(alone.getBean(ActiveMQConnectionFactory.class).getAuditDepth())
+              .isEqualTo(12345);
+          gainAndLoseALeader();
+        });
   }
 
   private void gainAndLoseALeader() {
@@ -179,21 +176,19 @@ final class ReplicatedApplicationTest {
     String connectorB = "tcp://" + freeAddress();
     AtomicReference<Future<?>> lateSend = new AtomicReference<>();
     listening("a", peers, connectorA, connectorB)
-        .run(
-            a -> {
-              Future<?> earlySend = send(a, "3 apples");
-              assertReportsNoLeader(a);
-              listening("b", peers, connectorB, connectorA)
-                  .withPropertyValues("spring.jms.listener.auto-startup=false")
-                  .run(
-                      b -> {
-                        earlySend.get();
-                        assertThat(a.getBean(Orders.class).received.take()).isEqualTo("3 apples");
-                      });
-              await().atMost(PATIENCE).until(() -> !isActive(a));
-              lateSend.set(send(a, "2 pears"));
-              assertReportsNoLeader(a);
-            });
+        .run(a -> {
+          Future<?> earlySend = send(a, "3 apples");
+          assertReportsNoLeader(a);
+          listening("b", peers, connectorB, connectorA)
+              .withPropertyValues("spring.jms.listener.auto-startup=false")
+              .run(b -> {
+                earlySend.get();
+                assertThat(a.getBean(Orders.class).received.take()).isEqualTo("3 apples");
+              });
+          await().atMost(PATIENCE).until(() -> !isActive(a));
+          lateSend.set(send(a, "2 pears"));
+          assertReportsNoLeader(a);
+        });
     assertThatThrownBy(lateSend.get()::get).hasCauseInstanceOf(JmsException.class);
   }
 
@@ -206,12 +201,10 @@ final class ReplicatedApplicationTest {
     thread.start();
     await()
         .atMost(PATIENCE)
-        .until(
-            () ->
-                Stream.of(thread.getStackTrace())
-                    .anyMatch(
-                        frame ->
-                            frame.getClassName().startsWith("org.apache.activemq.transport.")));
+        .until(() ->
+            Stream.of(thread.getStackTrace())
+                .anyMatch(
+                    frame -> frame.getClassName().startsWith("org.apache.activemq.transport.")));
     return send;
   }
 
@@ -249,32 +242,29 @@ final class ReplicatedApplicationTest {
     node("a", "a=" + freeAddress())
         .withBean(Orders.class)
         .withPropertyValues("spring.activemq.broker-url=" + nowhere)
-        .run(
-            a -> {
-              await()
-                  .atMost(PATIENCE)
-                  .until(
-                      () -> health(a).getDetails().toString().contains("cannot reach the leader"));
+        .run(a -> {
+          await()
+              .atMost(PATIENCE)
+              .until(() -> health(a).getDetails().toString().contains("cannot reach the leader"));
 
-              ActiveMQConnectionFactory limited =
-                  ClusterConnectionFactory.copyOf(
-                      new ActiveMQConnectionFactory(nowhere + "?startupMaxReconnectAttempts=6"),
-                      a.getBean(ClusterConnections.class));
-              try (Connection connection = limited.createConnection()) {
-                assertThatThrownBy(connection::start).isInstanceOf(JMSException.class);
-              }
-            });
+          ActiveMQConnectionFactory limited =
+              ClusterConnectionFactory.copyOf(
+                  new ActiveMQConnectionFactory(nowhere + "?startupMaxReconnectAttempts=6"),
+                  a.getBean(ClusterConnections.class));
+          try (Connection connection = limited.createConnection()) {
+            assertThatThrownBy(connection::start).isInstanceOf(JMSException.class);
+          }
+        });
   }
 
   @Test
   void withoutABrokerUrlTheStartFailsAndNamesTheProperty() {
     node("a", "a=" + freeAddress() + ",b=" + freeAddress())
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .rootCause()
-                    .hasMessageContaining("Set spring.activemq.broker-url"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .rootCause()
+                .hasMessageContaining("Set spring.activemq.broker-url"));
   }
 
   /** The example's hosts are replaced by loopback, and its key store does not exist here. */

@@ -51,14 +51,13 @@ final class AmqpRedelivery extends Synchronization {
     if (transaction.isCommitted() || context.getStopping().get()) {
       return;
     }
-    consumed.forEach(
-        (subscription, ids) -> {
-          for (MessageReference message : PrivateMembers.dispatched(subscription)) {
-            if (ids.contains(message.getMessageId())) {
-              redeliver(subscription, message);
-            }
-          }
-        });
+    consumed.forEach((subscription, ids) -> {
+      for (MessageReference message : PrivateMembers.dispatched(subscription)) {
+        if (ids.contains(message.getMessageId())) {
+          redeliver(subscription, message);
+        }
+      }
+    });
   }
 
   private void redeliver(PrefetchSubscription subscription, MessageReference reference) {

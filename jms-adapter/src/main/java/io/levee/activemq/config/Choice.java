@@ -15,10 +15,9 @@ public final class Choice {
     return Arrays.stream(choices.getEnumConstants())
         .filter(value -> value.name().equals(wanted))
         .findFirst()
-        .orElseThrow(
-            () ->
-                BadProperty.of(
-                    "%s must be one of %s, not '%s'".formatted(property, words(choices), text)));
+        .orElseThrow(() ->
+            BadProperty.of(
+                "%s must be one of %s, not '%s'".formatted(property, words(choices), text)));
   }
 
   private static String words(Class<? extends Enum<?>> choices) {

@@ -76,11 +76,10 @@ public final class BrokerSequence {
 
   private synchronized void reserve(long number) throws IOException {
     if (number >= limit) {
-      attempt(
-          store -> {
-            writeLimit(store, number + RANGE);
-            limit = number + RANGE;
-          });
+      attempt(store -> {
+        writeLimit(store, number + RANGE);
+        limit = number + RANGE;
+      });
     }
   }
 
@@ -89,22 +88,21 @@ public final class BrokerSequence {
    * move dead letters, on a full disk or a damaged store.
    */
   private void attempt(Consumer<MessageStore> step) throws IOException {
-    gate.run(
-        store -> {
-          try {
-            step.accept(store);
-          } catch (StoreException e) {
-            if (e.category() == Category.FATAL) {
-              throw e;
-            }
-            if (!warned) {
-              warned = true;
-              LOG.warn(
-                  "Cannot keep the limit of the broker's sequence numbers. Until that works, do not set the clock back: {}",
-                  e.getMessage());
-            }
-          }
-        });
+    gate.run(store -> {
+      try {
+        step.accept(store);
+      } catch (StoreException e) {
+        if (e.category() == Category.FATAL) {
+          throw e;
+        }
+        if (!warned) {
+          warned = true;
+          LOG.warn(
+              "Cannot keep the limit of the broker's sequence numbers. Until that works, do not set the clock back: {}",
+              e.getMessage());
+        }
+      }
+    });
   }
 
   private static long readLimit(MessageStore store) {

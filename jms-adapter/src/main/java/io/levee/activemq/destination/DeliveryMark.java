@@ -307,15 +307,14 @@ final class DeliveryMark {
 
   /** Names by position the messages that were stored after their dispatch. */
   private void notePositions() {
-    unstored.removeIf(
-        dispatch -> {
-          CompletableFuture<Position> position = dispatch.send.position();
-          boolean ended = position.isDone();
-          if (ended && !position.isCompletedExceptionally() && !dispatch.isWithdrawn) {
-            note(dispatch, key(position.join()));
-          }
-          return ended || dispatch.isWithdrawn;
-        });
+    unstored.removeIf(dispatch -> {
+      CompletableFuture<Position> position = dispatch.send.position();
+      boolean ended = position.isDone();
+      if (ended && !position.isCompletedExceptionally() && !dispatch.isWithdrawn) {
+        note(dispatch, key(position.join()));
+      }
+      return ended || dispatch.isWithdrawn;
+    });
   }
 
   /** Forgets the messages of each lane up to the first one that is marked and still pending. */

@@ -164,14 +164,13 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
 
   /** Runs {@code write} before any removal of this destination, or not at all and returns false. */
   public final boolean writeUnlessRemoved(Write write) throws IOException {
-    return locked(
-        () -> {
-          if (skipsWrites()) {
-            return false;
-          }
-          write.run();
-          return true;
-        });
+    return locked(() -> {
+      if (skipsWrites()) {
+        return false;
+      }
+      write.run();
+      return true;
+    });
   }
 
   private <T> T locked(RemovalLocks.Step<T, IOException> step) throws IOException {
@@ -411,15 +410,13 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   protected final long setAsideFor(Bytes subscription) throws IOException {
     List<Position> aside = gate().setAsideIn(id());
     return gate()
-        .call(
-            store ->
-                aside.stream()
-                    .filter(
-                        at ->
-                            store
-                                .subscriptions()
-                                .isPending(storeDestination(), subscription, at.sequence()))
-                    .count());
+        .call(store ->
+            aside.stream()
+                .filter(at ->
+                    store
+                        .subscriptions()
+                        .isPending(storeDestination(), subscription, at.sequence()))
+                .count());
   }
 
   /**

@@ -178,11 +178,10 @@ public final class PendingSend implements ListenableFuture<Object> {
   /** {@code whenComplete} would wrap each cancellation in an exception with a stack trace. */
   private static void whenDone(CompletableFuture<?> future, Consumer<Throwable> action) {
     var _ =
-        future.handle(
-            (result, failure) -> {
-              action.accept(failure);
-              return null;
-            });
+        future.handle((result, failure) -> {
+          action.accept(failure);
+          return null;
+        });
   }
 
   /** Ends the delay of this send and of the queue's earlier ones. */

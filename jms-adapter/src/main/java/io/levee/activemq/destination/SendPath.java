@@ -85,12 +85,11 @@ public final class SendPath {
 
   /** A cursor update takes the queue's locks, for which the committing thread must not wait. */
   static final Executor UPDATERS =
-      Executors.newCachedThreadPool(
-          task -> {
-            Thread thread = new Thread(task, "levee-cursor-update");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "levee-cursor-update");
+        thread.setDaemon(true);
+        return thread;
+      });
 
   private final DestinationStore store;
   private final StoreSession session;
@@ -473,11 +472,10 @@ public final class SendPath {
     transaction.beforeVisible(receipt -> announce(context, message, receipt.outcomes().get(0)));
     PendingSend send = pending(message, stored, transaction);
     boolean started =
-        store.writeUnlessRemoved(
-            () -> {
-              store.beforeStoring();
-              send.start();
-            });
+        store.writeUnlessRemoved(() -> {
+          store.beforeStoring();
+          send.start();
+        });
     return started ? Optional.of(send) : Optional.empty();
   }
 
@@ -504,16 +502,15 @@ public final class SendPath {
   private void pipeline(Queue queue, ConnectionContext context, Message message, PendingSend send) {
     int bytes = message.getSize();
     pipelinedBytes.addAndGet(bytes);
-    send.whenDone(
-        failure -> {
-          pipelinedBytes.addAndGet(-bytes);
-          if (failure != null) {
-            PrivateMembers.abandonSend(queue, message);
-            UPDATERS.execute(() -> reportFailure(context, message, failure));
-          } else {
-            scheduleCursorUpdate(queue);
-          }
-        });
+    send.whenDone(failure -> {
+      pipelinedBytes.addAndGet(-bytes);
+      if (failure != null) {
+        PrivateMembers.abandonSend(queue, message);
+        UPDATERS.execute(() -> reportFailure(context, message, failure));
+      } else {
+        scheduleCursorUpdate(queue);
+      }
+    });
     session.sends().add(message.getMessageId().getProducerId(), send);
   }
 
@@ -553,12 +550,11 @@ public final class SendPath {
   private StoreTransaction enqueuing(io.levee.store.Message stored) throws IOException {
     return store
         .gate()
-        .call(
-            open -> {
-              StoreTransaction transaction = open.begin();
-              transaction.enqueue(store.storeDestination(), stored, OnDuplicate.KEEP_STORED);
-              return transaction;
-            });
+        .call(open -> {
+          StoreTransaction transaction = open.begin();
+          transaction.enqueue(store.storeDestination(), stored, OnDuplicate.KEEP_STORED);
+          return transaction;
+        });
   }
 
   private PendingSend pending(

@@ -60,12 +60,11 @@ final class StoredOriginal implements DeadLetterSends.Original {
     return pending != null
         && !source
             .gate()
-            .call(
-                store ->
-                    store
-                        .subscriptions()
-                        .isPending(
-                            source.storeDestination(), pending.subscription(), pending.sequence()));
+            .call(store ->
+                store
+                    .subscriptions()
+                    .isPending(
+                        source.storeDestination(), pending.subscription(), pending.sequence()));
   }
 
   @Override

@@ -65,12 +65,11 @@ public final class BrokerEditor implements Editor {
     BrokerEditor editor = new BrokerEditor(service, handle, idleSchedulers);
     handle
         .gate()
-        .forEachOpening(
-            store -> {
-              if (store instanceof LevelDbMessageStore own) {
-                own.acceptEdits(editor);
-              }
-            });
+        .forEachOpening(store -> {
+          if (store instanceof LevelDbMessageStore own) {
+            own.acceptEdits(editor);
+          }
+        });
   }
 
   @Override

@@ -150,15 +150,14 @@ public final class Disconnects extends BrokerFilter {
     closing.add(connection);
     connection.serviceException(new IOException(cause));
     FutureTask<Void> stopped =
-        new FutureTask<>(
-            () -> {
-              try {
-                connection.stop();
-                return null;
-              } finally {
-                closing.remove(connection);
-              }
-            });
+        new FutureTask<>(() -> {
+          try {
+            connection.stop();
+            return null;
+          } finally {
+            closing.remove(connection);
+          }
+        });
     getBrokerService().getTaskRunnerFactory().execute(stopped);
     return stopped;
   }

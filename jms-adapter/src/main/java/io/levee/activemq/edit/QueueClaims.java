@@ -59,20 +59,19 @@ final class QueueClaims {
       return;
     }
     PrivateMembers.updateCursor(queue);
-    locked(
-        () -> {
-          recount(); // after a reset, this is what makes the store's cursor current
-          locked(CursorMembers.pagedInLock(queue), () -> takePagedIn(wanted));
-          if (part.isEmpty() || part.get() instanceof AbstractStoreCursor) {
-            takeFrom(part.orElse(cursor), wanted);
-          } else {
-            takeFound(part.get(), wanted);
-          }
-          takeUnpaged(wanted);
-          // The message can come back as soon as the edit commits, and is no duplicate then.
-          claims.keySet().forEach(queue.getMessages()::rollback);
-          recount();
-        });
+    locked(() -> {
+      recount(); // after a reset, this is what makes the store's cursor current
+      locked(CursorMembers.pagedInLock(queue), () -> takePagedIn(wanted));
+      if (part.isEmpty() || part.get() instanceof AbstractStoreCursor) {
+        takeFrom(part.orElse(cursor), wanted);
+      } else {
+        takeFound(part.get(), wanted);
+      }
+      takeUnpaged(wanted);
+      // The message can come back as soon as the edit commits, and is no duplicate then.
+      claims.keySet().forEach(queue.getMessages()::rollback);
+      recount();
+    });
   }
 
   boolean has(Message message) {
@@ -200,14 +199,12 @@ final class QueueClaims {
       return false;
     }
     countRemoval();
-    locked(
-        () -> {
-          CursorMembers.undispatched(queue).remove(reference); // its consumer may have closed
-          locked(
-              CursorMembers.pagedInLock(queue),
-              () -> CursorMembers.pagedIn(queue).remove(reference));
-          cursor.rollback(message.getMessageId());
-        });
+    locked(() -> {
+      CursorMembers.undispatched(queue).remove(reference); // its consumer may have closed
+      locked(
+          CursorMembers.pagedInLock(queue), () -> CursorMembers.pagedIn(queue).remove(reference));
+      cursor.rollback(message.getMessageId());
+    });
     queue.wakeup();
     return true;
   }

@@ -129,19 +129,15 @@ final class SkipEditor {
       own.forEach(message -> inMemory.add(message.getMessageId().getEntryLocator()));
     }
     long unread =
-        store.read(
-            open ->
-                positions.stream()
-                    .filter(at -> !inMemory.contains(at))
-                    .filter(
-                        at ->
-                            open.subscriptions()
-                                .isPending(store.storeDestination(), name, at.sequence()))
-                    .count());
-    return Optional.of(
-        () -> {
-          CursorMembers.shrink(cursor, (int) unread);
-          subscription.getSubscriptionStatistics().getDequeues().add(unread);
-        });
+        store.read(open ->
+            positions.stream()
+                .filter(at -> !inMemory.contains(at))
+                .filter(at ->
+                    open.subscriptions().isPending(store.storeDestination(), name, at.sequence()))
+                .count());
+    return Optional.of(() -> {
+      CursorMembers.shrink(cursor, (int) unread);
+      subscription.getSubscriptionStatistics().getDequeues().add(unread);
+    });
   }
 }

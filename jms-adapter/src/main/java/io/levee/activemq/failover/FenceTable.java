@@ -45,17 +45,16 @@ public final class FenceTable {
   }
 
   OptionalLong read(ConnectionId connection) throws IOException {
-    return handle.call(
-        store -> {
-          Optional<Bytes> stored =
-              store
-                  .collections()
-                  .find(FENCES)
-                  .flatMap(found -> store.collections().get(FENCES, key(connection)));
-          return stored.isPresent()
-              ? OptionalLong.of(number(stored.get()))
-              : store.lastProducerSequence(Bytes.utf8("xa-fence:" + connection)); // older form
-        });
+    return handle.call(store -> {
+      Optional<Bytes> stored =
+          store
+              .collections()
+              .find(FENCES)
+              .flatMap(found -> store.collections().get(FENCES, key(connection)));
+      return stored.isPresent()
+          ? OptionalLong.of(number(stored.get()))
+          : store.lastProducerSequence(Bytes.utf8("xa-fence:" + connection)); // older form
+    });
   }
 
   /** Whether the previous leader may have been of a release that writes no fences. */
@@ -86,26 +85,24 @@ public final class FenceTable {
   }
 
   CompletableFuture<Receipt> deleteAsync(ConnectionId connection) throws IOException {
-    return handle.call(
-        store -> {
-          StoreTransaction transaction = store.begin();
-          if (store.collections().find(FENCES).isPresent()) { // not with only the older form
-            transaction.delete(FENCES, key(connection));
-          }
-          return transaction.commitAsync(CommitDurability.BUFFERED);
-        });
+    return handle.call(store -> {
+      StoreTransaction transaction = store.begin();
+      if (store.collections().find(FENCES).isPresent()) { // not with only the older form
+        transaction.delete(FENCES, key(connection));
+      }
+      return transaction.commitAsync(CommitDurability.BUFFERED);
+    });
   }
 
   /** If the table is full, deletes its oldest tenth, except the fences of connected clients. */
   synchronized void makeRoom() throws IOException {
     handle
         .gate()
-        .run(
-            store -> {
-              if (store.collections().find(FENCES).filter(c -> c.count() >= capacity).isPresent()) {
-                evictOldest(store);
-              }
-            });
+        .run(store -> {
+          if (store.collections().find(FENCES).filter(c -> c.count() >= capacity).isPresent()) {
+            evictOldest(store);
+          }
+        });
   }
 
   private void evictOldest(MessageStore store) {

@@ -57,11 +57,10 @@ final class ReplayFence {
   synchronized void create(int begin) {
     if (current.isEmpty()) {
       long number = advance(begin - 1);
-      submit(
-          () -> {
-            table.makeRoom();
-            return table.writeAsync(connection, number);
-          });
+      submit(() -> {
+        table.makeRoom();
+        return table.writeAsync(connection, number);
+      });
     }
   }
 

@@ -242,12 +242,11 @@ public final class ReplayedTransactions {
     // Not proof by itself: another thread's close can overtake the commit.
     boolean explained = part.client.failover.lacksOnlyProducerCloses(part);
     return context.getConnectionState().getSessionStates().stream()
-        .filter(
-            state -> {
-              SessionId id = state.getInfo().getSessionId();
-              // Connection consumers are in session -1, and acknowledge through any session.
-              return id.getValue() < 0 || part.mayBelongTo(id);
-            })
+        .filter(state -> {
+          SessionId id = state.getInfo().getSessionId();
+          // Connection consumers are in session -1, and acknowledge through any session.
+          return id.getValue() < 0 || part.mayBelongTo(id);
+        })
         .flatMap(state -> state.getConsumerStates().stream())
         .map(ConsumerState::getInfo)
         .filter(Clients::getsRedeliveries)
@@ -262,11 +261,10 @@ public final class ReplayedTransactions {
         && broker.getBrokerService().getNetworkConnectors().isEmpty()
         && broker.getDestinations(source).stream()
             .map(Destination::getDestinationStatistics)
-            .allMatch(
-                queue ->
-                    queue.isEnabled()
-                        && queue.getMessages().getCount() == 0
-                        && queue.getDequeues().getCount() == 0);
+            .allMatch(queue ->
+                queue.isEnabled()
+                    && queue.getMessages().getCount() == 0
+                    && queue.getDequeues().getCount() == 0);
   }
 
   /** Stops tracking a transaction, and returns what each connection did in it. */

@@ -131,11 +131,8 @@ final class SilentConsumers {
       return Stream.empty();
     }
     return consumer.client.parts().stream()
-        .filter(
-            part ->
-                part.id.isXATransaction()
-                    && part.end != null
-                    && !part.endedBefore(consumer.created))
+        .filter(part ->
+            part.id.isXATransaction() && part.end != null && !part.endedBefore(consumer.created))
         .filter(part -> part.mayBelongTo(consumer.id.getParentId()));
   }
 

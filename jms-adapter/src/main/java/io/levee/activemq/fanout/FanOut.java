@@ -73,11 +73,10 @@ final class FanOut {
     ProducerBrokerExchange exchange = producer.copy();
     exchange.setConnectionContext(new FanOutContext(producer.getConnectionContext(), this));
     try {
-      ReportedSize.withoutGrowth(
-          () -> {
-            next.send(exchange, message);
-            return null;
-          });
+      ReportedSize.withoutGrowth(() -> {
+        next.send(exchange, message);
+        return null;
+      });
       if (!full) {
         transaction.commit(true);
       }

@@ -113,13 +113,12 @@ public final class RedeliveryJobs extends BrokerFilter {
       return;
     }
     try { // the original is not stored
-      store.call(
-          open -> {
-            StoreTransaction alone = open.begin();
-            alone.useReserve();
-            write.accept(alone);
-            return alone.commit(CommitDurability.SYNC);
-          });
+      store.call(open -> {
+        StoreTransaction alone = open.begin();
+        alone.useReserve();
+        write.accept(alone);
+        return alone.commit(CommitDurability.SYNC);
+      });
     } finally {
       job.announce();
     }

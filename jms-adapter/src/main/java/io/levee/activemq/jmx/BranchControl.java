@@ -121,11 +121,10 @@ public final class BranchControl {
 
   private Transaction transaction(XATransactionId xid) throws Exception {
     return BrokerTransactions.findBranch(broker.getBroker(), xid)
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "The broker has not recovered XA branch %s yet. Retry when it has started."
-                        .formatted(xid)));
+        .orElseThrow(() ->
+            new IllegalStateException(
+                "The broker has not recovered XA branch %s yet. Retry when it has started."
+                    .formatted(xid)));
   }
 
   public void forget(String text) throws IOException {
@@ -151,9 +150,8 @@ public final class BranchControl {
     return handle
         .gate()
         .call(store -> store.dtx().find(id))
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "Unknown XA branch %s. Use listBranches to see the branches.".formatted(id)));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "Unknown XA branch %s. Use listBranches to see the branches.".formatted(id)));
   }
 }

@@ -79,11 +79,10 @@ final class CursorReconciler {
   /** Whether a queue knows of a sequence that {@code store} has yet to assign. */
   boolean areAheadOf(MessageStore store) {
     return queues.entrySet().stream()
-        .anyMatch(
-            each ->
-                find(store, each.getValue())
-                    .filter(found -> found.lastSequence() < lastKnown.get(each.getKey()))
-                    .isPresent());
+        .anyMatch(each ->
+            find(store, each.getValue())
+                .filter(found -> found.lastSequence() < lastKnown.get(each.getKey()))
+                .isPresent());
   }
 
   private static Optional<DestinationInfo> find(MessageStore store, QueueStoreAdapter queue) {

@@ -74,12 +74,11 @@ public final class ExpectedStore {
    */
   public StoreOptions nodeOptions() throws IOException {
     Optional<String> reason = whyExpected();
-    reason.ifPresent(
-        why ->
-            LOG.warn(
-                "There is no store in {}, but {}. This node will not found an empty cluster.",
-                settings.storeDirectory(),
-                why));
+    reason.ifPresent(why ->
+        LOG.warn(
+            "There is no store in {}, but {}. This node will not found an empty cluster.",
+            settings.storeDirectory(),
+            why));
     return settings.options().withCreateIfMissing(reason.isEmpty());
   }
 

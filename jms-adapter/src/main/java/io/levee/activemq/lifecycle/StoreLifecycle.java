@@ -276,18 +276,16 @@ public final class StoreLifecycle {
   private Optional<Long> size(BrokerStores open) {
     return open.gate()
         .status()
-        .map(
-            status -> {
-              long jobBytes = ReportedSize.jobBytes(open.gate());
-              LongSupplier liveBytes = () -> reportedSize.liveBytes(open.gate());
-              long size =
-                  reportedSize.of(
-                      status, open.transactions().unwrittenBytes(), jobBytes, liveBytes);
-              if (reportedSize.needsReclaiming(size, liveBytes)) {
-                ReportedSize.reclaim(open.gate());
-              }
-              return size;
-            });
+        .map(status -> {
+          long jobBytes = ReportedSize.jobBytes(open.gate());
+          LongSupplier liveBytes = () -> reportedSize.liveBytes(open.gate());
+          long size =
+              reportedSize.of(status, open.transactions().unwrittenBytes(), jobBytes, liveBytes);
+          if (reportedSize.needsReclaiming(size, liveBytes)) {
+            ReportedSize.reclaim(open.gate());
+          }
+          return size;
+        });
   }
 
   /** Describes the open store in {@code storeDirectory} for the log. */

@@ -50,12 +50,11 @@ final class ConfiguredLimit implements UsageCapacity {
   private static String caller() {
     List<String> setters = List.of(ConfiguredLimit.class.getName(), Usage.class.getName());
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames
-                    .map(StackWalker.StackFrame::getClassName)
-                    .dropWhile(setters::contains)
-                    .findFirst())
+        .walk(frames ->
+            frames
+                .map(StackWalker.StackFrame::getClassName)
+                .dropWhile(setters::contains)
+                .findFirst())
         .orElse("");
   }
 

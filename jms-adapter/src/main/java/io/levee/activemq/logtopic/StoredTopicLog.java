@@ -88,15 +88,14 @@ public final class StoredTopicLog implements MessageLog {
     TopicOptions options = policies.options(topic);
     handle
         .gate()
-        .run(
-            store -> {
-              Optional<TopicInfo> there = store.topics().find(name(topic));
-              if (there.isEmpty()) {
-                store.topics().create(name(topic), options);
-              } else if (!there.get().options().equals(options)) {
-                store.topics().alter(name(topic), options);
-              }
-            });
+        .run(store -> {
+          Optional<TopicInfo> there = store.topics().find(name(topic));
+          if (there.isEmpty()) {
+            store.topics().create(name(topic), options);
+          } else if (!there.get().options().equals(options)) {
+            store.topics().alter(name(topic), options);
+          }
+        });
   }
 
   static String name(ActiveMQDestination topic) {
@@ -209,20 +208,18 @@ public final class StoredTopicLog implements MessageLog {
     StoreGate gate = handle.gate();
     Optional<DeadLetterSends> sends = DeadLetterSends.current().filter(DeadLetterSends::isOpen);
     if (sends.isPresent() && message.isPersistent()) { // an advisory is no dead letter
-      gate.run(
-          store -> {
-            StoreTransaction replacement = store.begin();
-            replacement.append(name(message.getDestination()), logged);
-            sends.get().write(replacement);
-            replacement.commit(CommitDurability.BUFFERED);
-          });
+      gate.run(store -> {
+        StoreTransaction replacement = store.begin();
+        replacement.append(name(message.getDestination()), logged);
+        sends.get().write(replacement);
+        replacement.commit(CommitDurability.BUFFERED);
+      });
       sends.get().ended(null);
       return CompletableFuture.completedFuture(null);
     }
     CompletableFuture<Appended> append =
-        gate.call(
-            store ->
-                store.topics().get(name(message.getDestination())).appendAsync(logged, durability));
+        gate.call(store ->
+            store.topics().get(name(message.getDestination())).appendAsync(logged, durability));
     return OomSafeFuture.compose(
         append,
         (appended, failure) ->
@@ -288,12 +285,11 @@ public final class StoredTopicLog implements MessageLog {
       throws IOException {
     handle
         .gate()
-        .run(
-            store -> {
-              StoreTransaction move = store.begin();
-              move.seek(name(topic), consumer, Seek.after(position));
-              move.commit(CommitDurability.BUFFERED);
-            });
+        .run(store -> {
+          StoreTransaction move = store.begin();
+          move.seek(name(topic), consumer, Seek.after(position));
+          move.commit(CommitDurability.BUFFERED);
+        });
   }
 
   @Override

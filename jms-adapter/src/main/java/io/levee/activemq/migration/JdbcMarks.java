@@ -65,10 +65,9 @@ record JdbcMarks(JdbcTables tables) {
                 + " PRIORITY) VALUES (?, ?, 'levee', ?, ?, 0, ?)")
             .formatted(tables.acks());
     JdbcDatabase database = tables.database().brief();
-    database.transact(
-        connection -> {
-          database.update(connection, delete, container);
-          database.update(connection, insert, container, container, checksum, text, priority);
-        });
+    database.transact(connection -> {
+      database.update(connection, delete, container);
+      database.update(connection, insert, container, container, checksum, text, priority);
+    });
   }
 }

@@ -64,18 +64,17 @@ final class JdbcMessages {
     ByteArrayOutputStream listedPriorities = new ByteArrayOutputStream();
     IntStream.Builder listedSizes = IntStream.builder();
     JdbcDatabase database = tables.database();
-    database.transact(
-        connection ->
-            database.query(
-                connection,
-                "SELECT ID, PRIORITY, %s FROM %s WHERE CONTAINER=? ORDER BY ID"
-                    .formatted(sizeExpression(connection), tables.messages()),
-                row -> {
-                  listedIds.add(row.getLong(1));
-                  listedPriorities.write(row.getInt(2));
-                  listedSizes.add(row.getInt(3));
-                },
-                destination.getQualifiedName()));
+    database.transact(connection ->
+        database.query(
+            connection,
+            "SELECT ID, PRIORITY, %s FROM %s WHERE CONTAINER=? ORDER BY ID"
+                .formatted(sizeExpression(connection), tables.messages()),
+            row -> {
+              listedIds.add(row.getLong(1));
+              listedPriorities.write(row.getInt(2));
+              listedSizes.add(row.getInt(3));
+            },
+            destination.getQualifiedName()));
     this.ids = listedIds.build().toArray();
     this.priorities = listedPriorities.toByteArray();
     this.sizes = listedSizes.build().toArray();

@@ -178,9 +178,8 @@ public final class UnreadJournals {
   private List<Path> children(Path directory) {
     return Stream.ofNullable(directory.toFile().listFiles())
         .flatMap(Stream::of)
-        .filter(
-            child ->
-                !child.getName().startsWith(".") && !WITHOUT_MESSAGES.contains(child.getName()))
+        .filter(child ->
+            !child.getName().startsWith(".") && !WITHOUT_MESSAGES.contains(child.getName()))
         .map(File::toPath)
         .filter(child -> !mayHang(child.toAbsolutePath().normalize()))
         .filter(Files::isDirectory)

@@ -65,11 +65,10 @@ public final class MonitorEndpoint {
     MonitorServer.Factory factory =
         ServiceLoader.load(MonitorServer.Factory.class, MonitorServer.class.getClassLoader())
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "monitorAddress needs levee-monitor on the class path. Unpack the whole zip"
-                            + " into the installation, or add io.levee:levee-monitor."));
+            .orElseThrow(() ->
+                new IOException(
+                    "monitorAddress needs levee-monitor on the class path. Unpack the whole zip"
+                        + " into the installation, or add io.levee:levee-monitor."));
     try {
       return factory.listen(address.resolve());
     } catch (IOException e) {

@@ -166,16 +166,15 @@ public final class OfflineJobs {
     forEachPage(
         FAIL,
         page ->
-            store.call(
-                open -> {
-                  StoreTransaction removal = open.begin();
-                  for (DueJob due : page) {
-                    if (due.key().number() > mark) {
-                      removal.delete(table.collection(), due.key().job());
-                      removal.delete(table.collection(), due.key().byId(due.job().id()));
-                    }
-                  }
-                  return removal.commit(CommitDurability.BUFFERED);
-                }));
+            store.call(open -> {
+              StoreTransaction removal = open.begin();
+              for (DueJob due : page) {
+                if (due.key().number() > mark) {
+                  removal.delete(table.collection(), due.key().job());
+                  removal.delete(table.collection(), due.key().byId(due.job().id()));
+                }
+              }
+              return removal.commit(CommitDurability.BUFFERED);
+            }));
   }
 }

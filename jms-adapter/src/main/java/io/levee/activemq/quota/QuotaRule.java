@@ -103,11 +103,10 @@ public record QuotaRule(
    */
   static Optional<QuotaRule> choose(List<QuotaRule> rules, ActiveMQDestination name) {
     return rules.stream()
-        .flatMap(
-            rule ->
-                rule.patterns.stream()
-                    .filter(pattern -> DestinationFilter.parseFilter(pattern).matches(name))
-                    .map(pattern -> Map.entry(rank(pattern), rule)))
+        .flatMap(rule ->
+            rule.patterns.stream()
+                .filter(pattern -> DestinationFilter.parseFilter(pattern).matches(name))
+                .map(pattern -> Map.entry(rank(pattern), rule)))
         .min(Comparator.comparing(Map.Entry::getKey))
         .map(Map.Entry::getValue);
   }
@@ -115,13 +114,12 @@ public record QuotaRule(
   /** One digit for each part of the name, so that the more specific pattern sorts first. */
   private static String rank(ActiveMQDestination pattern) {
     return Stream.of(pattern.getDestinationPaths())
-        .map(
-            part ->
-                switch (part) {
-                  case DestinationFilter.ANY_DESCENDENT -> "2";
-                  case DestinationFilter.ANY_CHILD -> "1";
-                  default -> "0";
-                })
+        .map(part ->
+            switch (part) {
+              case DestinationFilter.ANY_DESCENDENT -> "2";
+              case DestinationFilter.ANY_CHILD -> "1";
+              default -> "0";
+            })
         .collect(Collectors.joining());
   }
 

@@ -95,13 +95,9 @@ public final class StoreQuotas {
   /** Returns the current use of each shared limit, and of each destination with its own. */
   public List<Use> uses() {
     return accounts().stream()
-        .map(
-            each ->
-                new Use(
-                    each.rule().name(),
-                    each.destinations(),
-                    each.recount(),
-                    each.rule().limitBytes()))
+        .map(each ->
+            new Use(
+                each.rule().name(), each.destinations(), each.recount(), each.rule().limitBytes()))
         .toList();
   }
 

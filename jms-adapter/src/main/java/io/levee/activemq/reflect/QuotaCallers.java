@@ -57,10 +57,9 @@ public final class QuotaCallers {
 
   private static boolean isCalledBy(Set<String> methods) {
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames
-                    .map(frame -> frame.getClassName() + "." + frame.getMethodName())
-                    .anyMatch(methods::contains));
+        .walk(frames ->
+            frames
+                .map(frame -> frame.getClassName() + "." + frame.getMethodName())
+                .anyMatch(methods::contains));
   }
 }

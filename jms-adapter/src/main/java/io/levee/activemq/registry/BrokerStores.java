@@ -121,11 +121,10 @@ public final class BrokerStores implements AutoCloseable {
     if (there.isEmpty()) {
       return session
           .gate()
-          .call(
-              store ->
-                  DeadLetterSends.isUnderWay() && store instanceof LevelDbMessageStore own
-                      ? own.declareInReserve(storeDestination, options)
-                      : store.declare(storeDestination, options, CommitDurability.BUFFERED));
+          .call(store ->
+              DeadLetterSends.isUnderWay() && store instanceof LevelDbMessageStore own
+                  ? own.declareInReserve(storeDestination, options)
+                  : store.declare(storeDestination, options, CommitDurability.BUFFERED));
     }
     if (!there.get().options().equals(options)) {
       throw Refusals.of(Code.OPTIONS_DIFFER, storeDestination + FOREIGN);

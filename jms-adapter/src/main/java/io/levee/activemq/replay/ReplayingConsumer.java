@@ -52,17 +52,16 @@ final class ReplayingConsumer {
 
   /** It does not come back, and topics that were removed before it do not see it go. */
   void forgetPositions() {
-    replays.forEach(
-        (topic, replay) -> {
-          try {
-            replay.cursor().forget();
-          } catch (IOException e) {
-            LOG.warn(
-                "Cannot delete a consumer's replay position in {}; it remains until the next start",
-                topic,
-                e);
-          }
-        });
+    replays.forEach((topic, replay) -> {
+      try {
+        replay.cursor().forget();
+      } catch (IOException e) {
+        LOG.warn(
+            "Cannot delete a consumer's replay position in {}; it remains until the next start",
+            topic,
+            e);
+      }
+    });
   }
 
   void add(ActiveMQDestination topic, Replay replay) {
@@ -112,14 +111,13 @@ final class ReplayingConsumer {
 
   /** What was acknowledged is done, whether its position can be stored or not. */
   private void storePlaces() {
-    replays.forEach(
-        (topic, replay) -> {
-          try {
-            replay.cursor().store();
-          } catch (IOException e) {
-            LOG.warn("Cannot save a consumer's replay position in {}", topic, e);
-          }
-        });
+    replays.forEach((topic, replay) -> {
+      try {
+        replay.cursor().store();
+      } catch (IOException e) {
+        LOG.warn("Cannot save a consumer's replay position in {}", topic, e);
+      }
+    });
   }
 
   void rollback(TransactionId transaction) {

@@ -95,13 +95,12 @@ final class ReplayingConsumers {
     Lost lost = new Lost(topic, consumer);
     Object thisTime = new Object();
     awaited.put(lost, thisTime);
-    afterReconnect.execute(
-        () -> {
-          boolean back = all.keySet().stream().anyMatch(id -> id.toString().equals(consumer));
-          if (awaited.remove(lost, thisTime) && !back) {
-            forget(log, topic, consumer);
-          }
-        });
+    afterReconnect.execute(() -> {
+      boolean back = all.keySet().stream().anyMatch(id -> id.toString().equals(consumer));
+      if (awaited.remove(lost, thisTime) && !back) {
+        forget(log, topic, consumer);
+      }
+    });
   }
 
   private static void forget(MessageLog log, ActiveMQDestination topic, String consumer) {

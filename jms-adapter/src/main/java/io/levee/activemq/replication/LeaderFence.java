@@ -68,11 +68,10 @@ public final class LeaderFence extends BrokerFilter {
   }
 
   private void reply(Request request) throws Exception {
-    whileLeader(
-        () -> {
-          request.run();
-          return null;
-        });
+    whileLeader(() -> {
+      request.run();
+      return null;
+    });
   }
 
   /**
@@ -115,40 +114,36 @@ public final class LeaderFence extends BrokerFilter {
   @Override
   public void commitTransaction(ConnectionContext context, TransactionId id, boolean onePhase)
       throws Exception {
-    reply(
-        () -> {
-          if (!onePhase) {
-            confirmUnlessPrepared(context, id);
-          }
-          super.commitTransaction(context, id, onePhase);
-        });
+    reply(() -> {
+      if (!onePhase) {
+        confirmUnlessPrepared(context, id);
+      }
+      super.commitTransaction(context, id, onePhase);
+    });
   }
 
   @Override
   public void rollbackTransaction(ConnectionContext context, TransactionId id) throws Exception {
-    reply(
-        () -> {
-          confirmUnlessPrepared(context, id);
-          super.rollbackTransaction(context, id);
-        });
+    reply(() -> {
+      confirmUnlessPrepared(context, id);
+      super.rollbackTransaction(context, id);
+    });
   }
 
   @Override
   public void forgetTransaction(ConnectionContext context, TransactionId id) throws Exception {
-    reply(
-        () -> {
-          leader.confirm();
-          super.forgetTransaction(context, id);
-        });
+    reply(() -> {
+      leader.confirm();
+      super.forgetTransaction(context, id);
+    });
   }
 
   @Override
   public TransactionId[] getPreparedTransactions(ConnectionContext context) throws Exception {
-    return whileLeader(
-        () -> {
-          leader.confirm();
-          return super.getPreparedTransactions(context);
-        });
+    return whileLeader(() -> {
+      leader.confirm();
+      return super.getPreparedTransactions(context);
+    });
   }
 
   @Override

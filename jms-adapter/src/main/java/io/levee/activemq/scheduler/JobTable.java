@@ -174,13 +174,12 @@ public final class JobTable {
   }
 
   private Page<Item> browseUntilDamage(ItemRequest request) throws IOException {
-    return store.call(
-        open -> {
-          Collections collections = open.collections();
-          return collections.find(collection).isEmpty()
-              ? new Page<>(List.of(), false)
-              : collections.browse(collection, request);
-        });
+    return store.call(open -> {
+      Collections collections = open.collections();
+      return collections.find(collection).isEmpty()
+          ? new Page<>(List.of(), false)
+          : collections.browse(collection, request);
+    });
   }
 
   /** The job of that id as it is now. */
@@ -308,11 +307,10 @@ public final class JobTable {
   }
 
   private void commit(Work work, CommitDurability durability) throws IOException {
-    store.call(
-        (MessageStore open) -> {
-          StoreTransaction transaction = open.begin();
-          work.in(transaction);
-          return transaction.commit(durability);
-        });
+    store.call((MessageStore open) -> {
+      StoreTransaction transaction = open.begin();
+      work.in(transaction);
+      return transaction.commit(durability);
+    });
   }
 }

@@ -349,11 +349,10 @@ public final class MessageCopies {
     }
     MessageIdentity identity = JmsMessages.identity(id);
     Optional<StoredMessage> stored =
-        store.call(
-            open ->
-                open.find(stored(target))
-                    .flatMap(info -> open.locate(info.destination(), identity))
-                    .flatMap(open::read));
+        store.call(open ->
+            open.find(stored(target))
+                .flatMap(info -> open.locate(info.destination(), identity))
+                .flatMap(open::read));
     Optional<Message> held =
         stored.isPresent() ? new JmsMessages(store).toJms(stored.get()) : Optional.empty();
     return held.isPresent()
@@ -462,11 +461,10 @@ public final class MessageCopies {
         message,
         EARLIER_ORIGIN,
         origin
-            .map(
-                it ->
-                    it.subscription().map(Bytes::toUtf8).orElse("")
-                        + ","
-                        + it.destination().getQualifiedName())
+            .map(it ->
+                it.subscription().map(Bytes::toUtf8).orElse("")
+                    + ","
+                    + it.destination().getQualifiedName())
             .orElse(null));
   }
 

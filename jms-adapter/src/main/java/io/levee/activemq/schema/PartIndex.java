@@ -106,13 +106,12 @@ public final class PartIndex {
   /** Why {@link #requireComplete} throws, or empty. */
   public Optional<StoreException> commitRefusal(BranchId owner) {
     return loss(owner)
-        .map(
-            loss ->
-                new StoreException(
-                    Code.BRANCH_IN_DOUBT,
-                    "Cannot commit branch %s, because %s. Roll it back with 'levee xa rollback'"
-                            .formatted(owner, loss)
-                        + " or the MBean's rollbackBranch, then repeat its work."));
+        .map(loss ->
+            new StoreException(
+                Code.BRANCH_IN_DOUBT,
+                "Cannot commit branch %s, because %s. Roll it back with 'levee xa rollback'"
+                        .formatted(owner, loss)
+                    + " or the MBean's rollbackBranch, then repeat its work."));
   }
 
   /** The number of parts is not stored, so a loss of only the last ones goes unnoticed. */

@@ -62,9 +62,8 @@ final class SubscriptionStatistics extends MessageStoreSubscriptionStatistics {
 
   private SizeStatisticImpl size(SizeStatisticImpl shown, Predicate<SubscriptionInfo> wanted) {
     figures()
-        .ifPresent(
-            all ->
-                LiveStatistics.show(shown, pendingCount(all, wanted), pendingBytes(all, wanted)));
+        .ifPresent(all ->
+            LiveStatistics.show(shown, pendingCount(all, wanted), pendingBytes(all, wanted)));
     return shown;
   }
 

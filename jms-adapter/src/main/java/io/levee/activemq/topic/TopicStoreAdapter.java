@@ -219,12 +219,10 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
       return;
     }
     Start start = retroactive ? Start.AT_FIRST : Start.AFTER_LAST;
-    writeUnlessRemoved(
-        () ->
-            gate()
-                .call(
-                    store ->
-                        store.subscriptions().resubscribe(storeDestination(), name, data, start)));
+    writeUnlessRemoved(() ->
+        gate()
+            .call(
+                store -> store.subscriptions().resubscribe(storeDestination(), name, data, start)));
     subscribed = Optional.of(true);
     cursors.remove(name);
     session().marks().remove(id(), name);
@@ -345,10 +343,9 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
       // Pages start at the first unacknowledged message, also after the cache has delivered it. The
       // cursor's audit remembers only a few producers. What leaves this list is acknowledged.
       PrivateMembers.dispatched(subscription).stream()
-          .filter(
-              each ->
-                  each.getRegionDestination() instanceof Topic topic
-                      && getDestination().equals(topic.getActiveMQDestination()))
+          .filter(each ->
+              each.getRegionDestination() instanceof Topic topic
+                  && getDestination().equals(topic.getActiveMQDestination()))
           .forEach(each -> dispatched.add(each.getMessageId()));
     }
     // After a reset on an empty store, the broker's page size stays 0. KahaDB returns one message.

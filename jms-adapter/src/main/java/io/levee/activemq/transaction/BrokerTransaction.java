@@ -100,17 +100,16 @@ public final class BrokerTransaction implements BranchWork {
     int index = messages.size();
     messages.add(messageId, message);
     names.add(destination.storeDestination());
-    steps.add(
-        tx -> {
-          appliedMessages++;
-          // A subscription can still be created between a prepare and its commit.
-          if (destination.skipsWrites() || !(preparing || destination.hasReaders(store))) {
-            messages.discard(index);
-            return;
-          }
-          additions.add(new Addition(destination, tx.size(), announcement));
-          tx.enqueue(destination.storeDestination(), messages.get(index), OnDuplicate.KEEP_STORED);
-        });
+    steps.add(tx -> {
+      appliedMessages++;
+      // A subscription can still be created between a prepare and its commit.
+      if (destination.skipsWrites() || !(preparing || destination.hasReaders(store))) {
+        messages.discard(index);
+        return;
+      }
+      additions.add(new Addition(destination, tx.size(), announcement));
+      tx.enqueue(destination.storeDestination(), messages.get(index), OnDuplicate.KEEP_STORED);
+    });
   }
 
   /**
@@ -138,12 +137,11 @@ public final class BrokerTransaction implements BranchWork {
 
   private void unlessRemoved(SendTarget destination, Consumer<StoreTransaction> step) {
     names.add(destination.storeDestination());
-    steps.add(
-        tx -> {
-          if (!destination.skipsWrites()) {
-            step.accept(tx);
-          }
-        });
+    steps.add(tx -> {
+      if (!destination.skipsWrites()) {
+        step.accept(tx);
+      }
+    });
   }
 
   /** Does not wait for a running commit. */

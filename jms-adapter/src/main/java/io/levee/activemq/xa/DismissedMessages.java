@@ -46,15 +46,13 @@ public final class DismissedMessages {
   public void addLater(Position position) {
     positions.add(position);
     var _ =
-        CompletableFuture.runAsync(
-            () -> {
-              try {
-                gate.run(store -> write(store, position));
-              } catch (IOException e) {
-                LOG.warn(
-                    "Cannot store that {} was purged. A restart may bring it back.", position, e);
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          try {
+            gate.run(store -> write(store, position));
+          } catch (IOException e) {
+            LOG.warn("Cannot store that {} was purged. A restart may bring it back.", position, e);
+          }
+        });
   }
 
   private static void write(MessageStore store, Position position) {

@@ -72,19 +72,18 @@ public final class PreparedBranches {
 
   /** Prepares {@code work}. The branch is not tracked if it has nothing to commit. */
   public void prepare(BranchId id, Optional<String> owner, BranchWork work) throws IOException {
-    gate.run(
-        store -> {
-          try {
-            if (work.prepare(id, owner)) {
-              track(id, work);
-            }
-          } catch (StoreException e) {
-            if (e.category() == StoreException.Category.FATAL) {
-              track(id, work); // the reopened store may have it
-            }
-            throw e;
-          }
-        });
+    gate.run(store -> {
+      try {
+        if (work.prepare(id, owner)) {
+          track(id, work);
+        }
+      } catch (StoreException e) {
+        if (e.category() == StoreException.Category.FATAL) {
+          track(id, work); // the reopened store may have it
+        }
+        throw e;
+      }
+    });
   }
 
   private void track(BranchId id, BranchWork work) {

@@ -69,12 +69,10 @@ final class StoreGateTest {
     assertThatThrownBy(() -> gate.call(store -> store.declare(ORDERS)))
         .isInstanceOf(IOException.class);
     for (int attempt = 0; attempt < 2; attempt++) {
-      assertThatThrownBy(
-              () ->
-                  gate.resume(
-                      () -> {
-                        throw new IOException("the disk is away");
-                      }))
+      assertThatThrownBy(() ->
+              gate.resume(() -> {
+                throw new IOException("the disk is away");
+              }))
           .hasMessage("the disk is away");
       assertThat(gate.metrics().orElseThrow().status().failure()).isNotEmpty();
     }

@@ -114,12 +114,11 @@ final class OneWayAcksTest {
   @Test
   void whatABranchHoldsKeepsNoOtherMessageThatTheBrokerDrops() throws IOException {
     BranchId branch = new BranchId(1, Bytes.utf8("g"), Bytes.utf8("b"));
-    gate.run(
-        store -> {
-          StoreTransaction work = store.begin();
-          work.acknowledge(stored.get(1));
-          store.dtx().prepare(branch, work);
-        });
+    gate.run(store -> {
+      StoreTransaction work = store.begin();
+      work.acknowledge(stored.get(1));
+      store.dtx().prepare(branch, work);
+    });
     List<Position> held = new ArrayList<>();
     DroppedMessages dropped = new DroppedMessages(acknowledgements, held::add);
     for (Position position : stored) {

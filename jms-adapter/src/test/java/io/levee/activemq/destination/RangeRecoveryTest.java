@@ -76,12 +76,8 @@ final class RangeRecoveryTest {
     assertThat(range(wanted -> wanted.startMessageId("nonsense").endMessageId(name(2))))
         .containsExactly(1L, 2L);
     assertThat(
-            range(
-                wanted ->
-                    wanted
-                        .startMessageId(name(4))
-                        .endMessageId(name(99))
-                        .maxMessageCountReturned(2)))
+            range(wanted ->
+                wanted.startMessageId(name(4)).endMessageId(name(99)).maxMessageCountReturned(2)))
         .containsExactly(4L, 5L);
   }
 

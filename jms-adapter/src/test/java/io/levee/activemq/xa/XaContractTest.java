@@ -121,18 +121,17 @@ final class XaContractTest {
   /** What a broker that starts is told, a line for each branch. */
   private List<String> recovered() throws Exception {
     List<String> told = new ArrayList<>();
-    transactions.recover(
-        (xid, added, acks) ->
-            told.add(
-                xid.getGlobalTransactionId()[0]
-                    + " adds "
-                    + Arrays.stream(added).map(Message::getDestination).toList()
-                    + " takes "
-                    + Arrays.stream(acks).map(MessageAck::getLastMessageId).toList()
-                    + " for "
-                    + Arrays.stream(acks)
-                        .map(ack -> ack.getDestination() + "/" + ack.getConsumerId())
-                        .toList()));
+    transactions.recover((xid, added, acks) ->
+        told.add(
+            xid.getGlobalTransactionId()[0]
+                + " adds "
+                + Arrays.stream(added).map(Message::getDestination).toList()
+                + " takes "
+                + Arrays.stream(acks).map(MessageAck::getLastMessageId).toList()
+                + " for "
+                + Arrays.stream(acks)
+                    .map(ack -> ack.getDestination() + "/" + ack.getConsumerId())
+                    .toList()));
     return told;
   }
 
@@ -261,12 +260,11 @@ final class XaContractTest {
     Position taken = ((DestinationStore) queue).locate(id(1)).orElseThrow();
     handle(started.adapter())
         .gate()
-        .run(
-            store -> {
-              StoreTransaction work = store.begin();
-              work.acknowledge(taken);
-              store.dtx().prepare(branch(xid(1)), work);
-            });
+        .run(store -> {
+          StoreTransaction work = store.begin();
+          work.acknowledge(taken);
+          store.dtx().prepare(branch(xid(1)), work);
+        });
     assertThat(queue.getMessageCount()).isZero();
 
     rollback(xid(1));

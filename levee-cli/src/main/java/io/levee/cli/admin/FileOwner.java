@@ -73,9 +73,8 @@ record FileOwner(
     }
     return Optional.of(directory)
         .filter(found -> !isRoot(found.owner()))
-        .map(
-            found ->
-                new FileOwner(found.owner(), found.group(), Optional.empty(), Optional.empty()));
+        .map(found ->
+            new FileOwner(found.owner(), found.group(), Optional.empty(), Optional.empty()));
   }
 
   /** The lock file, which no opening replaces, or another file that only a store has. */

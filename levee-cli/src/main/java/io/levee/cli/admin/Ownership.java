@@ -184,11 +184,10 @@ public final class Ownership implements Closeable {
 
   private void handOverRemote(Path path, OwnedTree tree) throws IOException {
     FutureTask<Path> giving =
-        new FutureTask<>(
-            () -> {
-              tree.giveTo(owner.orElseThrow());
-              return path;
-            });
+        new FutureTask<>(() -> {
+          tree.giveTo(owner.orElseThrow());
+          return path;
+        });
     Thread thread = new Thread(giving, "levee-owner");
     thread.setDaemon(true);
     thread.start();

@@ -31,13 +31,12 @@ record VerifiedArchive(
   private static Timeline timeline(ArchiveReport.Timeline timeline) {
     List<Range> ranges =
         timeline.restorable().stream()
-            .map(
-                range ->
-                    new Range(
-                        range.firstCommit(),
-                        range.firstTime().toString(),
-                        range.lastCommit(),
-                        range.lastTime().toString()))
+            .map(range ->
+                new Range(
+                    range.firstCommit(),
+                    range.firstTime().toString(),
+                    range.lastCommit(),
+                    range.lastTime().toString()))
             .toList();
     return new Timeline(timeline.id(), timeline.storeId().toString(), ranges, timeline.gaps());
   }

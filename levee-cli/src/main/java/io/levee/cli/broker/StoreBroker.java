@@ -172,9 +172,8 @@ final class StoreBroker implements RunnableBroker {
   static long bytesIn(File directory) {
     return Stream.ofNullable(directory.listFiles())
         .flatMap(Stream::of)
-        .mapToLong(
-            file ->
-                Files.isDirectory(file.toPath(), NOFOLLOW_LINKS) ? bytesIn(file) : file.length())
+        .mapToLong(file ->
+            Files.isDirectory(file.toPath(), NOFOLLOW_LINKS) ? bytesIn(file) : file.length())
         .sum();
   }
 

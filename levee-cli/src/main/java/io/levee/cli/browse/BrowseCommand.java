@@ -172,14 +172,12 @@ public final class BrowseCommand implements Callable<Integer> {
     }
     String example = source.hasGroups() ? "1/42" : "42";
     return Bookmark.parse(after)
-        .filter(
-            position ->
-                selection.partsOf(source).stream()
-                    .anyMatch(part -> position.isGrouped() == part.hasGroups()))
-        .orElseThrow(
-            () ->
-                new ParameterException(
-                    spec.commandLine(), "--after needs a position such as " + example));
+        .filter(position ->
+            selection.partsOf(source).stream()
+                .anyMatch(part -> position.isGrouped() == part.hasGroups()))
+        .orElseThrow(() ->
+            new ParameterException(
+                spec.commandLine(), "--after needs a position such as " + example));
   }
 
   private Search list(MessageSource source, Bookmark start, Inspection inspection, boolean held)
@@ -217,10 +215,8 @@ public final class BrowseCommand implements Callable<Integer> {
     }
     next =
         Optional.of(message.position())
-            .filter(
-                last ->
-                    selection.partsOf(source).stream()
-                        .anyMatch(part -> !part.after(last).isEmpty()));
+            .filter(last ->
+                selection.partsOf(source).stream().anyMatch(part -> !part.after(last).isEmpty()));
     return false;
   }
 

@@ -153,9 +153,8 @@ public final class SendCommand implements Callable<Integer> {
 
   private List<BodySource> generatedShares() {
     return IntStream.range(0, producers)
-        .mapToObj(
-            producer ->
-                BodySource.generated(firstMessage(producer), firstMessage(producer + 1), size))
+        .mapToObj(producer ->
+            BodySource.generated(firstMessage(producer), firstMessage(producer + 1), size))
         .toList();
   }
 

@@ -70,10 +70,9 @@ public final class Target {
 
   /** Connections whose sends and acknowledgements return when the broker has confirmed them. */
   ActiveMQConnectionFactory connections() {
-    TLS_PROPERTIES.forEach(
-        (variable, property) ->
-            Optional.ofNullable(System.getenv(variable))
-                .ifPresent(value -> System.setProperty(property, value)));
+    TLS_PROPERTIES.forEach((variable, property) ->
+        Optional.ofNullable(System.getenv(variable))
+            .ifPresent(value -> System.setProperty(property, value)));
     ActiveMQConnectionFactory factory;
     try {
       factory = confirmed(url.matches("[\\w.-]+:\\d+") ? "tcp://" + url : url);

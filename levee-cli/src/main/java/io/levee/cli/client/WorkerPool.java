@@ -24,22 +24,20 @@ public final class WorkerPool implements AutoCloseable {
 
   public WorkerPool() {
     threads =
-        Executors.newCachedThreadPool(
-            work -> {
-              Thread thread = new Thread(work, "levee-worker");
-              thread.setDaemon(true);
-              return thread;
-            });
+        Executors.newCachedThreadPool(work -> {
+          Thread thread = new Thread(work, "levee-worker");
+          thread.setDaemon(true);
+          return thread;
+        });
     ended = new ExecutorCompletionService<>(threads);
   }
 
   public void start(Work work) {
     running++;
-    ended.submit(
-        () -> {
-          work.run();
-          return null;
-        });
+    ended.submit(() -> {
+      work.run();
+      return null;
+    });
   }
 
   /** Waits for all workers, or throws the first failure as soon as it happens. */

@@ -67,10 +67,8 @@ record VerifyReport(boolean equal, long index, List<String> differing, List<Node
     out.println();
     nodes.stream()
         .filter(node -> node.sha256() == null)
-        .forEach(
-            node ->
-                out.println(
-                    PlainText.of("Node " + node.id() + " delivered no hash: " + node.error())));
+        .forEach(node ->
+            out.println(PlainText.of("Node " + node.id() + " delivered no hash: " + node.error())));
     out.println(verdict(hashed.size()));
   }
 

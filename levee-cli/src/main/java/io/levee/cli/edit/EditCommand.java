@@ -298,10 +298,8 @@ abstract class EditCommand implements Callable<Integer> {
   private long beginAfter(MessageStore state) {
     undo.ifPresent(it -> it.beginAfter(state.status().commitNumber()));
     // Now, because a killed command prints nothing more.
-    undo.ifPresent(
-        it ->
-            output.warn(
-                "If this is interrupted, export what it deleted with: " + it.export(it.label)));
+    undo.ifPresent(it ->
+        output.warn("If this is interrupted, export what it deleted with: " + it.export(it.label)));
     return undo.map(it -> it.label).orElse(EditMark.NO_LABEL);
   }
 

@@ -110,34 +110,30 @@ record EditReport(
               + Plural.of(retries, "waiting retry", "waiting retries")
               + ", due at once in the target");
     }
-    targets.forEach(
-        (target, count) -> {
-          String note = created.contains(target) ? " (new)" : "";
-          long forAll = count;
-          for (Map.Entry<String, Long> each :
-              subscriptions.getOrDefault(target, Map.of()).entrySet()) {
-            line(
-                out,
-                "  %s to subscription %s of %s"
-                    .formatted(Plural.of(each.getValue(), "message"), each.getKey(), target));
-            forAll -= each.getValue();
-          }
-          if (forAll > 0) {
-            line(out, "  " + Plural.of(forAll, "message") + " to " + target + note);
-          }
-        });
+    targets.forEach((target, count) -> {
+      String note = created.contains(target) ? " (new)" : "";
+      long forAll = count;
+      for (Map.Entry<String, Long> each : subscriptions.getOrDefault(target, Map.of()).entrySet()) {
+        line(
+            out,
+            "  %s to subscription %s of %s"
+                .formatted(Plural.of(each.getValue(), "message"), each.getKey(), target));
+        forAll -= each.getValue();
+      }
+      if (forAll > 0) {
+        line(out, "  " + Plural.of(forAll, "message") + " to " + target + note);
+      }
+    });
     String disconnect = dryRun ? "Would disconnect " : "Disconnected ";
     disconnected.stream().limit(MAX_CONSUMERS).forEach(each -> line(out, disconnect + each + "."));
     if (disconnected.size() > MAX_CONSUMERS) {
       line(out, disconnect + Plural.of(disconnected.size() - MAX_CONSUMERS, "more consumer") + ".");
     }
-    left.forEach(
-        (reason, count) ->
-            line(
-                out,
-                "%s %s: %s."
-                    .formatted(
-                        dryRun ? "Would leave" : "Left", Plural.of(count, "message"), reason)));
+    left.forEach((reason, count) ->
+        line(
+            out,
+            "%s %s: %s."
+                .formatted(dryRun ? "Would leave" : "Left", Plural.of(count, "message"), reason)));
     if (delayedKept > 0) {
       line(
           out,

@@ -167,14 +167,13 @@ final class EditRun {
     try {
       writer.orElseThrow().write(pending);
     } finally { // a running store can fail after a part of the batch
-      pending.forEach(
-          (edit, change) -> {
-            disconnected.addAll(edit.disconnected());
-            edit.reasonLeft().ifPresent(this::leave);
-            if (edit.changed() > 0) {
-              count(change, waits.get(edit));
-            }
-          });
+      pending.forEach((edit, change) -> {
+        disconnected.addAll(edit.disconnected());
+        edit.reasonLeft().ifPresent(this::leave);
+        if (edit.changed() > 0) {
+          count(change, waits.get(edit));
+        }
+      });
       pending.clear();
       waits.clear();
       batchBytes = 0;

@@ -133,14 +133,13 @@ final class JmsMover {
     return new Change(
         Operation.move(found.subject().orElseThrow(), queue),
         bytes(stored),
-        Optional.of(
-            tx -> {
-              if (store.find(queue).isEmpty()) {
-                store.declare(queue, BrokerDestinations.QUEUE_OPTIONS);
-              }
-              take((Subject.Stored) found.subject().orElseThrow(), tx);
-              tx.enqueue(queue, copy(found, target, lane, tx));
-            }));
+        Optional.of(tx -> {
+          if (store.find(queue).isEmpty()) {
+            store.declare(queue, BrokerDestinations.QUEUE_OPTIONS);
+          }
+          take((Subject.Stored) found.subject().orElseThrow(), tx);
+          tx.enqueue(queue, copy(found, target, lane, tx));
+        }));
   }
 
   private static void take(Subject.Stored original, StoreTransaction tx) {
@@ -168,11 +167,10 @@ final class JmsMover {
     return new Change(
         Operation.move(found.subject().orElseThrow(), topic),
         bytes(stored),
-        Optional.of(
-            tx -> {
-              tx.consume(stored.position());
-              subscribers.publish(copy(found, target, 0, tx), unmatched, tx);
-            }),
+        Optional.of(tx -> {
+          tx.consume(stored.position());
+          subscribers.publish(copy(found, target, 0, tx), unmatched, tx);
+        }),
         MessageCopies.recipient(preview).map(JmsSubscriptions::readable));
   }
 

@@ -107,10 +107,9 @@ public final class SkipCommand implements Callable<Integer> {
     }
     return DamagedRecords.namedBy(failure)
         .filter(damaged -> damaged.operation().isEmpty())
-        .map(
-            damaged ->
-                "To set it aside and go on, run: levee skip %s %s --online"
-                    .formatted(PlainText.quote(directory.toString()), damaged.key().toHex()));
+        .map(damaged ->
+            "To set it aside and go on, run: levee skip %s %s --online"
+                .formatted(PlainText.quote(directory.toString()), damaged.key().toHex()));
   }
 
   /** Notes the names while the messages are still in their places. */

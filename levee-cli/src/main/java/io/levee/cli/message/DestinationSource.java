@@ -95,12 +95,11 @@ public final class DestinationSource implements MessageSource {
     }
     return Optional.of(firstPage(position, request -> stored(request).items()))
         .filter(page -> !page.isEmpty())
-        .map(
-            page ->
-                new Slice(
-                    page.stream().filter(candidate).map(this::found).toList(),
-                    page.size(),
-                    bookmark(page.getLast().position())));
+        .map(page ->
+            new Slice(
+                page.stream().filter(candidate).map(this::found).toList(),
+                page.size(),
+                bookmark(page.getLast().position())));
   }
 
   /** Reads from the first lane that has messages after {@code position}. */
@@ -163,10 +162,8 @@ public final class DestinationSource implements MessageSource {
   public Optional<FoundMessage> lookUp(String id) {
     return identity(id)
         .flatMap(identity -> store.locate(info.destination(), identity))
-        .flatMap(
-            at ->
-                page(PageRequest.after(at.sequence() - 1, 1).inLane(at.lane())).stream()
-                    .findFirst())
+        .flatMap(at ->
+            page(PageRequest.after(at.sequence() - 1, 1).inLane(at.lane())).stream().findFirst())
         .filter(message -> message.id().equals(Optional.of(id)));
   }
 

@@ -15,10 +15,8 @@ public record JmsMessage(ActiveMQMessage headers, Optional<RawBody> content) {
   public static JmsMessage split(ActiveMQMessage message) {
     Optional<RawBody> content =
         Optional.ofNullable(message.getContent())
-            .map(
-                bytes ->
-                    RawBody.of(
-                        Bytes.copyOf(bytes.getData(), bytes.getOffset(), bytes.getLength())));
+            .map(bytes ->
+                RawBody.of(Bytes.copyOf(bytes.getData(), bytes.getOffset(), bytes.getLength())));
     message.setContent(null);
     return new JmsMessage(message, content);
   }

@@ -58,10 +58,9 @@ public interface RawBody {
       public InputStream open() throws IOException {
         return store
             .openBody(message.position())
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "The body of the message at " + message.position() + " is missing."));
+            .orElseThrow(() ->
+                new IOException(
+                    "The body of the message at " + message.position() + " is missing."));
       }
     };
   }

@@ -159,11 +159,10 @@ public final class Search {
   private static Optional<FoundMessage> atPosition(MessageSource source, String id) {
     return Bookmark.parse(id)
         .filter(at -> at.number() > 0)
-        .flatMap(
-            at ->
-                source.after(new Bookmark(at.group(), at.number() - 1)).stream()
-                    .findFirst()
-                    .filter(message -> message.position().equals(at)));
+        .flatMap(at ->
+            source.after(new Bookmark(at.group(), at.number() - 1)).stream()
+                .findFirst()
+                .filter(message -> message.position().equals(at)));
   }
 
   /** Returns whether to continue. */

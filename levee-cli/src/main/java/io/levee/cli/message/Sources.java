@@ -99,9 +99,8 @@ public final class Sources {
         store.destinations().stream()
             .filter(each -> each.destination().toString().equals(wanted))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    problem("--subscription needs a JMS topic, and the store has no %s.", wanted));
+            .orElseThrow(() ->
+                problem("--subscription needs a JMS topic, and the store has no %s.", wanted));
     List<SubscriptionInfo> all = store.subscriptions().list(info.destination());
     List<SubscriptionInfo> found =
         all.stream().filter(each -> each.name().toUtf8().equals(name)).toList();

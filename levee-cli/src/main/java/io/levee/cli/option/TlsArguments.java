@@ -109,11 +109,10 @@ public final class TlsArguments {
 
   private static Optional<Path> path(Path option, String variable) {
     return Optional.ofNullable(option)
-        .or(
-            () ->
-                Optional.ofNullable(System.getenv(variable))
-                    .filter(text -> !text.isBlank())
-                    .map(Path::of));
+        .or(() ->
+            Optional.ofNullable(System.getenv(variable))
+                .filter(text -> !text.isBlank())
+                .map(Path::of));
   }
 
   private ParameterException usage(String message) {

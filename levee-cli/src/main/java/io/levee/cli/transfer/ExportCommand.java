@@ -244,13 +244,12 @@ public final class ExportCommand implements Callable<Integer> {
       }
     }
     return Inspection.unlessRunning(place, output::progressBar)
-        .orElseThrow(
-            () ->
-                new EngineException(
-                    EngineException.Code.LOCKED,
-                    ("The store in %s is running, so a KahaDB copy would lack later messages. Stop"
-                            + " the broker and export again, or add --snapshot to accept that.")
-                        .formatted(place.path())));
+        .orElseThrow(() ->
+            new EngineException(
+                EngineException.Code.LOCKED,
+                ("The store in %s is running, so a KahaDB copy would lack later messages. Stop"
+                        + " the broker and export again, or add --snapshot to accept that.")
+                    .formatted(place.path())));
   }
 
   /** Whether {@link #file} is a pipe or a device. */

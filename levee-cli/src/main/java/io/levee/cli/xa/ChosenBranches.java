@@ -102,12 +102,11 @@ final class ChosenBranches {
   static BranchInfo require(DtxStore branches, BranchId id, Path path) {
     return branches
         .find(id)
-        .orElseThrow(
-            () ->
-                new StoreException(
-                    Code.UNKNOWN_BRANCH,
-                    "No branch %s in %s: it was never prepared there or is already complete."
-                            .formatted(id, path)
-                        + " Run 'levee xa list' to see the branches."));
+        .orElseThrow(() ->
+            new StoreException(
+                Code.UNKNOWN_BRANCH,
+                "No branch %s in %s: it was never prepared there or is already complete."
+                        .formatted(id, path)
+                    + " Run 'levee xa list' to see the branches."));
   }
 }

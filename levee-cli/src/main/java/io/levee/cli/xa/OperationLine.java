@@ -35,9 +35,8 @@ final class OperationLine {
   private static String message(Bytes header, long bytes) {
     return StoredHeader.messageId(header)
         .map(id -> ", JMS message " + id)
-        .orElseGet(
-            () ->
-                String.format(
-                    Locale.ROOT, " (header %,d, body %,d)", header.size(), bytes - header.size()));
+        .orElseGet(() ->
+            String.format(
+                Locale.ROOT, " (header %,d, body %,d)", header.size(), bytes - header.size()));
   }
 }

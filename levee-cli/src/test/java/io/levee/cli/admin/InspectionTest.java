@@ -103,15 +103,14 @@ final class InspectionTest extends InspectionCase {
     try (MessageStore open = LevelDbMessageStore.open(store, OPTIONS)) {
       Position first = BranchStore.put(open, ORDERS, message("replaced"));
       CompletableFuture<Void> writer =
-          CompletableFuture.runAsync(
-              () -> {
-                for (Position last = first; !done.get(); ) {
-                  StoreTransaction replace = open.begin();
-                  replace.enqueue(ORDERS, message("replaced"));
-                  replace.acknowledge(last);
-                  last = replace.commit().outcomes().get(0).position().orElseThrow();
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            for (Position last = first; !done.get(); ) {
+              StoreTransaction replace = open.begin();
+              replace.enqueue(ORDERS, message("replaced"));
+              replace.acknowledge(last);
+              last = replace.commit().outcomes().get(0).position().orElseThrow();
+            }
+          });
       try {
         Instant began = Instant.now().minusMillis(1);
         JsonNode exported = json("export DIR FILE", store);

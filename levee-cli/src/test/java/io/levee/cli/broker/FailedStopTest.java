@@ -47,14 +47,13 @@ final class FailedStopTest {
       }
       BrokerService broker = BrokerRegistry.getInstance().lookup("levee");
       StoreException failure = new StoreException(Code.STORE_FAILED, "the disk is gone");
-      broker.addShutdownHook(
-          () -> {
-            if (args[1].equals("close")) {
-              throw failure;
-            }
-            // A failed write is only reported to the handler, which ignores it by now.
-            broker.handleIOException(new IOException("The store has failed", failure));
-          });
+      broker.addShutdownHook(() -> {
+        if (args[1].equals("close")) {
+          throw failure;
+        }
+        // A failed write is only reported to the handler, which ignores it by now.
+        broker.handleIOException(new IOException("The store has failed", failure));
+      });
       System.out.println("armed");
     }
   }

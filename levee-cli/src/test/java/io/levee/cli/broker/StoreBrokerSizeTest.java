@@ -15,13 +15,12 @@ final class StoreBrokerSizeTest {
   void filesThatVanishAreSkipped(@TempDir Path store) throws Exception {
     Files.write(Files.createDirectory(store.resolve("owner")).resolve("kept"), new byte[100]);
     FutureTask<Void> active =
-        new FutureTask<>(
-            () -> {
-              for (int number = 0; number < 5_000; number++) {
-                Files.delete(Files.createFile(store.resolve("brief-" + number)));
-              }
-              return null;
-            });
+        new FutureTask<>(() -> {
+          for (int number = 0; number < 5_000; number++) {
+            Files.delete(Files.createFile(store.resolve("brief-" + number)));
+          }
+          return null;
+        });
     new Thread(active, "active").start();
 
     do {

@@ -149,13 +149,12 @@ final class OnlineEditTest {
   void aMessageThatArrivesAfterThePlanIsNotSelected() {
     try (LevelDbMessageStore store = LevelDbMessageStore.open(directory, OPTIONS)) {
       fill(store, "planned");
-      store.acceptEdits(
-          (edits, client) -> {
-            if (edits.isEmpty()) { // the command's first request follows its plan's snapshot
-              fill(store, "later");
-            }
-            new StoreEditor(store).apply(edits, client);
-          });
+      store.acceptEdits((edits, client) -> {
+        if (edits.isEmpty()) { // the command's first request follows its plan's snapshot
+          fill(store, "later");
+        }
+        new StoreEditor(store).apply(edits, client);
+      });
 
       succeed("move DIR orders --to parked --all --yes");
 

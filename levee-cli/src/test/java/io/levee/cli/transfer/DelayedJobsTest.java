@@ -87,13 +87,12 @@ final class DelayedJobsTest {
 
   /** One waiting retry, one overdue job and one future job. */
   private void fillWithEachKind() {
-    fill(
-        store -> {
-          BranchStore.put(store, WORK, message("retried"));
-          failOnce(store, WORK, 2 * DAY);
-          commit(store, tx -> tx.enqueueAfter(WORK, message("overdue"), 1_000));
-          commit(store, tx -> tx.enqueueAfter(WORK, message("future").withIdentity(ID), 3 * DAY));
-        });
+    fill(store -> {
+      BranchStore.put(store, WORK, message("retried"));
+      failOnce(store, WORK, 2 * DAY);
+      commit(store, tx -> tx.enqueueAfter(WORK, message("overdue"), 1_000));
+      commit(store, tx -> tx.enqueueAfter(WORK, message("future").withIdentity(ID), 3 * DAY));
+    });
   }
 
   private Path copy() throws IOException {
@@ -154,21 +153,20 @@ final class DelayedJobsTest {
     Bytes streamed = random(3_000_000);
     long due = start + 3 * DAY;
     Message urgent = message("urgent").inLane(1).withIdentity(ID).expiringAt(due + DAY);
-    fill(
-        store -> {
-          BranchStore.put(store, WORK, message("retried"));
-          failOnce(store, WORK, 2 * DAY);
-          commit(
-              store,
-              tx -> {
-                tx.enqueueAt(WORK, message("never"), Long.MAX_VALUE);
-                tx.enqueueAt(WORK, Message.of(Bytes.EMPTY, streamed), due);
-                tx.enqueueAt(WORK, Message.of(Bytes.EMPTY, chunked), due);
-                tx.enqueueAt(WORK, urgent, due + 1);
-                tx.enqueueAt(WORK, message("expired").expiringAt(start + 9), Long.MAX_VALUE - 1);
-                tx.enqueueAt(WORK, message("overdue"), start + 1_000);
-              });
-        });
+    fill(store -> {
+      BranchStore.put(store, WORK, message("retried"));
+      failOnce(store, WORK, 2 * DAY);
+      commit(
+          store,
+          tx -> {
+            tx.enqueueAt(WORK, message("never"), Long.MAX_VALUE);
+            tx.enqueueAt(WORK, Message.of(Bytes.EMPTY, streamed), due);
+            tx.enqueueAt(WORK, Message.of(Bytes.EMPTY, chunked), due);
+            tx.enqueueAt(WORK, urgent, due + 1);
+            tx.enqueueAt(WORK, message("expired").expiringAt(start + 9), Long.MAX_VALUE - 1);
+            tx.enqueueAt(WORK, message("overdue"), start + 1_000);
+          });
+    });
 
     try (LevelDbMessageStore store = open(copy())) {
       assertThat(receiveAt(store, start + 2 * DAY - 1)).containsExactly(Bytes.utf8("overdue"));
@@ -192,20 +190,19 @@ final class DelayedJobsTest {
   void whatWasStoredAfterItsExpiryIsImportedAndExpires() throws IOException {
     Destination expiring = Destination.queue("expiring");
     Message late = message("late").expiringAt(start + 500);
-    fill(
-        store -> {
-          store.declare(expiring, DestinationOptions.DEFAULT.deadLetteringExpiredTo("dead"));
-          commit(store, tx -> tx.enqueueAt(expiring, late, start + 100));
-          BranchStore.prepare(
-              store,
-              BranchStore.branch(1),
-              tx -> {
-                tx.enqueue(expiring, late);
-                tx.enqueueAt(expiring, late, start + 2 * DAY);
-              });
-          clock.advance(Duration.ofMillis(500));
-          store.dtx().commit(BranchStore.branch(1));
-        });
+    fill(store -> {
+      store.declare(expiring, DestinationOptions.DEFAULT.deadLetteringExpiredTo("dead"));
+      commit(store, tx -> tx.enqueueAt(expiring, late, start + 100));
+      BranchStore.prepare(
+          store,
+          BranchStore.branch(1),
+          tx -> {
+            tx.enqueue(expiring, late);
+            tx.enqueueAt(expiring, late, start + 2 * DAY);
+          });
+      clock.advance(Duration.ofMillis(500));
+      store.dtx().commit(BranchStore.branch(1));
+    });
     Path file = root.resolve("all.jsonl");
     Path copy = root.resolve("copy");
 
@@ -243,13 +240,11 @@ final class DelayedJobsTest {
   @Tag("slow")
   void severalPagesOfJobsKeepTheirOrderAndPurgedOnesStayOut() throws IOException {
     List<String> bodies = IntStream.range(0, 2_500).mapToObj(i -> "job " + i).toList();
-    fill(
-        store -> {
-          commit(store, tx -> tx.enqueueAfter(WORK, message("purged"), 2 * DAY));
-          store.purge(WORK);
-          commit(
-              store, tx -> bodies.forEach(body -> tx.enqueueAfter(WORK, message(body), 2 * DAY)));
-        });
+    fill(store -> {
+      commit(store, tx -> tx.enqueueAfter(WORK, message("purged"), 2 * DAY));
+      store.purge(WORK);
+      commit(store, tx -> bodies.forEach(body -> tx.enqueueAfter(WORK, message(body), 2 * DAY)));
+    });
 
     try (LevelDbMessageStore store = open(copy())) {
       clock.advance(Duration.ofDays(2));
@@ -263,14 +258,13 @@ final class DelayedJobsTest {
   @Test
   void onlyAnExportWithDelaysHasTheNewVersion() throws IOException {
     Destination retries = Destination.queue("retries");
-    fill(
-        store -> {
-          commit(store, tx -> tx.enqueueAfter(WORK, message("job"), 2 * DAY));
-          store.declare(Destination.queue("plain"));
-          store.declare(retries);
-          BranchStore.put(store, retries, message("retried"));
-          failOnce(store, retries, 2 * DAY);
-        });
+    fill(store -> {
+      commit(store, tx -> tx.enqueueAfter(WORK, message("job"), 2 * DAY));
+      store.declare(Destination.queue("plain"));
+      store.declare(retries);
+      BranchStore.put(store, retries, message("retried"));
+      failOnce(store, retries, 2 * DAY);
+    });
 
     assertThat(exportOf("work"))
         .contains("\"version\":2", "delayed-entry")
@@ -291,12 +285,11 @@ final class DelayedJobsTest {
 
   @Test
   void aPreparedJobFollowsTheChosenOutcome() throws IOException {
-    fill(
-        store ->
-            BranchStore.prepare(
-                store,
-                BranchStore.branch(1),
-                tx -> tx.enqueueAfter(WORK, message("promised"), 2 * DAY)));
+    fill(store ->
+        BranchStore.prepare(
+            store,
+            BranchStore.branch(1),
+            tx -> tx.enqueueAfter(WORK, message("promised"), 2 * DAY)));
 
     assertThat(records(source(), "--in-doubt=rollback")).hasSize(1);
     assertThat(records(source(), "--in-doubt=commit"))
@@ -515,10 +508,9 @@ final class DelayedJobsTest {
   @Test
   void purgeDeletesTheJobsBesideAnInDoubtBranch() throws IOException {
     fillWithEachKind();
-    fill(
-        store ->
-            BranchStore.prepare(
-                store, BranchStore.branch(1), tx -> tx.enqueue(WORK, message("promised"))));
+    fill(store ->
+        BranchStore.prepare(
+            store, BranchStore.branch(1), tx -> tx.enqueue(WORK, message("promised"))));
 
     assertThat(succeed("purge", source(), "work", "--yes").out())
         .containsExactly("Deleted 3 messages from queue://work.", "  including 2 delayed jobs");

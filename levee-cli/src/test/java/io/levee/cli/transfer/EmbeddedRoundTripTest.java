@@ -173,13 +173,12 @@ final class EmbeddedRoundTripTest {
                   clock.millis(),
                   1));
       assertThat(store.deadLetters().list("dead", 0, 9).items())
-          .map(
-              letter ->
-                  List.of(
-                      letter.origin().name(),
-                      letter.reason(),
-                      letter.redeliveries(),
-                      letter.deadLetteredAtMillis()))
+          .map(letter ->
+              List.of(
+                  letter.origin().name(),
+                  letter.reason(),
+                  letter.redeliveries(),
+                  letter.deadLetteredAtMillis()))
           .containsExactly(
               List.of("work", "poison", 1, clock.millis()),
               List.of("gone", "poison", 1, clock.millis()));
@@ -198,9 +197,8 @@ final class EmbeddedRoundTripTest {
                     root.resolve("kahadb"),
                     "--allow-incomplete")
                 .err())
-        .anyMatch(
-            line ->
-                line.contains("queue://work, which a broker did not create: left out 2 messages"))
+        .anyMatch(line ->
+            line.contains("queue://work, which a broker did not create: left out 2 messages"))
         .anyMatch(line -> line.contains("collection state: left out 1 item"));
   }
 
@@ -306,13 +304,12 @@ final class EmbeddedRoundTripTest {
         info.groups(),
         page.lapsed(),
         page.messages().stream()
-            .map(
-                stored ->
-                    List.of(
-                        stored.position(),
-                        stored.appendedAtMillis(),
-                        stored.message().anonymous(),
-                        stored.message().identity()))
+            .map(stored ->
+                List.of(
+                    stored.position(),
+                    stored.appendedAtMillis(),
+                    stored.message().anonymous(),
+                    stored.message().identity()))
             .toList());
   }
 

@@ -273,12 +273,11 @@ final class XaEndTest {
         ForkedJvm.start(
             Main.class, "xa", "commit", directory.toString(), branch(1).toString(), "--yes")) {
       assertThat(levee.readAll())
-          .anyMatch(
-              line ->
-                  line.endsWith(
-                      "WARN XaCommand - Branch 7:747831:62 committed by an operator:"
-                          + " 1 operation, 772 bytes, in "
-                          + directory));
+          .anyMatch(line ->
+              line.endsWith(
+                  "WARN XaCommand - Branch 7:747831:62 committed by an operator:"
+                      + " 1 operation, 772 bytes, in "
+                      + directory));
       assertThat(levee.exitCode()).isEqualTo(Exit.DONE);
     }
     assertThat(branches.bodies()).containsExactly("a");

@@ -70,11 +70,10 @@ final class XaListTest {
   @Test
   void eachBranchIsALineWithItsNameItsAgeAndItsSize() throws IOException {
     branches.prepare("a", "b");
-    branches.open(
-        store -> {
-          store.dtx().forceRollback(branch(2));
-          return null;
-        });
+    branches.open(store -> {
+      store.dtx().forceRollback(branch(2));
+      return null;
+    });
 
     Levee.Result list = done("xa", "list", directory);
 
@@ -150,11 +149,10 @@ final class XaListTest {
   @Test
   void aMessageOfABrokerIsShownWithItsJmsId(@TempDir Path broker) throws Exception {
     Bytes header = headerOfAdapter(broker);
-    branches.open(
-        store -> {
-          prepare(store, branch(1), tx -> tx.enqueue(ORDERS, Message.of(header, Bytes.EMPTY)));
-          return null;
-        });
+    branches.open(store -> {
+      prepare(store, branch(1), tx -> tx.enqueue(ORDERS, Message.of(header, Bytes.EMPTY)));
+      return null;
+    });
 
     assertThat(done("xa", "show", directory, branch(1)).lastLine())
         .isEqualTo(
@@ -174,13 +172,12 @@ final class XaListTest {
         .addMessage(new ConnectionContext(), message);
     adapter.stop();
     return new BranchStore(broker.resolve("store"))
-        .open(
-            store ->
-                store
-                    .browse(Destination.queue("bills"), PageRequest.first(1).inLane(LANE))
-                    .items()
-                    .get(0)
-                    .header());
+        .open(store ->
+            store
+                .browse(Destination.queue("bills"), PageRequest.first(1).inLane(LANE))
+                .items()
+                .get(0)
+                .header());
   }
 
   private static Void prepareOneOfEachKind(MessageStore store) {
@@ -240,11 +237,10 @@ final class XaListTest {
   @Test
   void aNameThatBeginsWithAMinusIsAName() throws IOException {
     BranchId negative = new BranchId(-5, Bytes.utf8("tx"), Bytes.EMPTY);
-    branches.open(
-        store -> {
-          prepare(store, negative, tx -> tx.enqueue(ORDERS, message("a")));
-          return null;
-        });
+    branches.open(store -> {
+      prepare(store, negative, tx -> tx.enqueue(ORDERS, message("a")));
+      return null;
+    });
 
     assertThat(done("xa", "show", directory, "-5:7478:").text()).contains("branch      -5:7478:");
   }

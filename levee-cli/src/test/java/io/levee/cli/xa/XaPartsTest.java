@@ -35,19 +35,18 @@ final class XaPartsTest {
   private List<BranchId> prepareParts(BiConsumer<MessageStore, StoreTransaction> then)
       throws IOException {
     return new BranchStore(directory)
-        .open(
-            store -> {
-              BranchParts parts = BranchParts.of(store, OWNER);
-              StoreTransaction decision = parts.begin();
-              for (String body : ALL) {
-                StoreTransaction part = store.begin();
-                part.enqueue(ORDERS, BranchStore.message(body));
-                parts.add(part);
-              }
-              List<BranchId> ids = ids(store);
-              then.accept(store, decision);
-              return ids;
-            });
+        .open(store -> {
+          BranchParts parts = BranchParts.of(store, OWNER);
+          StoreTransaction decision = parts.begin();
+          for (String body : ALL) {
+            StoreTransaction part = store.begin();
+            part.enqueue(ORDERS, BranchStore.message(body));
+            parts.add(part);
+          }
+          List<BranchId> ids = ids(store);
+          then.accept(store, decision);
+          return ids;
+        });
   }
 
   private List<BranchId> prepareOwner() throws IOException {
@@ -70,11 +69,10 @@ final class XaPartsTest {
 
   @Test
   void rollbackOfAllCompletesACommittedTransaction() throws IOException {
-    prepareParts(
-        (store, decision) -> {
-          decision.commit();
-          store.dtx().commit(ids(store).get(0));
-        });
+    prepareParts((store, decision) -> {
+      decision.commit();
+      store.dtx().commit(ids(store).get(0));
+    });
 
     Levee.Result result = Levee.run("xa", "rollback", directory, "--all", "--yes");
 
@@ -107,11 +105,10 @@ final class XaPartsTest {
   @CsvSource({"0, 1, its part 1 is lost", "1, 2, its part 2 is lost", "0, 3, all its parts"})
   void anOwnerThatHasLostPartsCanOnlyRollBack(int from, int until, String said, @TempDir Path other)
       throws IOException {
-    prepareParts(
-        (store, decision) -> {
-          store.dtx().prepare(OWNER, decision);
-          ids(store).subList(from, until).forEach(store.dtx()::rollback);
-        });
+    prepareParts((store, decision) -> {
+      store.dtx().prepare(OWNER, decision);
+      ids(store).subList(from, until).forEach(store.dtx()::rollback);
+    });
 
     assertRefused(Levee.run("xa", "commit", directory, "--all", "--yes"), said);
     assertRefused(
@@ -123,11 +120,10 @@ final class XaPartsTest {
 
   @Test
   void aRolledBackPartIsRememberedWhileItsOwnerIsInDoubt() throws IOException {
-    prepareParts(
-        (store, decision) -> {
-          store.dtx().prepare(OWNER, decision);
-          store.dtx().forceRollback(ids(store).get(2));
-        });
+    prepareParts((store, decision) -> {
+      store.dtx().prepare(OWNER, decision);
+      store.dtx().forceRollback(ids(store).get(2));
+    });
 
     Levee.run("xa", "forget", directory, "--all");
 

@@ -160,11 +160,10 @@ public final class BacklogRun {
   private void await(String name, Step step, LongSupplier done)
       throws IOException, InterruptedException {
     FutureTask<Void> task =
-        new FutureTask<>(
-            () -> {
-              step.run();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          step.run();
+          return null;
+        });
     Thread thread = new Thread(task, "perf-" + name);
     thread.setDaemon(true);
     thread.start();

@@ -95,11 +95,10 @@ final class ColdStarts {
   private void warmUp(Step step, RemoteClients clients) throws IOException, InterruptedException {
     clients
         .warmUpClients(workload.clientWarmUpSeconds(step.trial()), workload.caps().warmUpSeconds())
-        .ifPresent(
-            warmUp -> {
-              observer.note("%s, clients: %s".formatted(step.trial().name(), warmUp.describe()));
-              clientsWarmedUp.merge(step, warmUp.quiet() ? 1.0 : 0.0, Math::min);
-            });
+        .ifPresent(warmUp -> {
+          observer.note("%s, clients: %s".formatted(step.trial().name(), warmUp.describe()));
+          clientsWarmedUp.merge(step, warmUp.quiet() ? 1.0 : 0.0, Math::min);
+        });
   }
 
   private void measure(String peer, WorkerPool pool) throws IOException, InterruptedException {

@@ -122,10 +122,9 @@ public final class PeerJvms {
     if (!peer.equals(Trial.BASELINE)) {
       return current;
     }
-    return baseline.orElseThrow(
-        () ->
-            new IllegalArgumentException(
-                "the peer '%s' needs another build; name its checkout with --baseline"
-                    .formatted(peer)));
+    return baseline.orElseThrow(() ->
+        new IllegalArgumentException(
+            "the peer '%s' needs another build; name its checkout with --baseline"
+                .formatted(peer)));
   }
 }

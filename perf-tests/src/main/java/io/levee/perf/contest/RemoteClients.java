@@ -32,11 +32,10 @@ final class RemoteClients implements AutoCloseable {
   }
 
   void connect() throws IOException, InterruptedException {
-    call(
-        () -> {
-          work.prepare();
-          return null;
-        });
+    call(() -> {
+      work.prepare();
+      return null;
+    });
   }
 
   /** As {@link RoundRunner#warmUp(double, Double)}. */

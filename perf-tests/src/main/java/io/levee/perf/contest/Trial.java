@@ -202,20 +202,19 @@ public record Trial(
             .collect(Collectors.joining());
     return Stream.concat(Stream.of(Turn.PER_SECOND), goals.stream().map(Goal::figure))
         .distinct()
-        .map(
-            figure -> {
-              String metric = figure.equals(Turn.PER_SECOND) ? "" : "-" + figure;
-              return new Goal(
-                  name + varied + metric + "-" + other,
-                  figure,
-                  LEVEE,
-                  other,
-                  null,
-                  null,
-                  metric.isEmpty() && other.equals(BASELINE) ? baselineAtLeast : null,
-                  null,
-                  null);
-            });
+        .map(figure -> {
+          String metric = figure.equals(Turn.PER_SECOND) ? "" : "-" + figure;
+          return new Goal(
+              name + varied + metric + "-" + other,
+              figure,
+              LEVEE,
+              other,
+              null,
+              null,
+              metric.isEmpty() && other.equals(BASELINE) ? baselineAtLeast : null,
+              null,
+              null);
+        });
   }
 
   /**

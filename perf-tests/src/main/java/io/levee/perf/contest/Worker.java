@@ -75,10 +75,9 @@ final class Worker {
   private static void endWithParent() {
     ProcessHandle.current()
         .parent()
-        .ifPresent(
-            parent -> {
-              var _ = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
-            });
+        .ifPresent(parent -> {
+          var _ = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
+        });
   }
 
   private Answer handle(String line) throws IOException {
@@ -129,11 +128,10 @@ final class Worker {
 
   private void workOn(double seconds) throws ExecutionException, InterruptedException {
     FutureTask<Void> endless =
-        new FutureTask<>(
-            () -> {
-              work.workOn();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          work.workOn();
+          return null;
+        });
     new Thread(endless, "perf-work").start();
     try {
       endless.get((long) (seconds * 1_000), TimeUnit.MILLISECONDS);

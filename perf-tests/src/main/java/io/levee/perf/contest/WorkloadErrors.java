@@ -15,11 +15,10 @@ final class WorkloadErrors {
   static String describe(String file, JsonMappingException e) {
     String path =
         e.getPath().stream()
-            .map(
-                step ->
-                    step.getFieldName() == null
-                        ? "[" + step.getIndex() + "]"
-                        : "." + step.getFieldName())
+            .map(step ->
+                step.getFieldName() == null
+                    ? "[" + step.getIndex() + "]"
+                    : "." + step.getFieldName())
             .collect(Collectors.joining());
     return "%s%s: %s".formatted(file, path.isEmpty() ? "" : ", at " + path, problem(e));
   }

@@ -17,10 +17,9 @@ final class Named {
     return all.stream()
         .filter(each -> of(each).equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "unknown %s '%s'; available: %s"
-                        .formatted(kind, name, all.stream().map(Named::of).toList())));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "unknown %s '%s'; available: %s"
+                    .formatted(kind, name, all.stream().map(Named::of).toList())));
   }
 }

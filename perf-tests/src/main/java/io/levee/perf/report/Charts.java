@@ -67,12 +67,11 @@ final class Charts {
             .mapToObj(row -> new Mark(row, setting(results.get(row), name)))
             .toList();
     List<Line> lines =
-        lines(
-            who ->
-                IntStream.range(0, results.size())
-                    .boxed()
-                    .flatMap(row -> point(row, results.get(row), who, Turn.PER_SECOND))
-                    .toList());
+        lines(who ->
+            IntStream.range(0, results.size())
+                .boxed()
+                .flatMap(row -> point(row, results.get(row), who, Turn.PER_SECOND))
+                .toList());
     Axis speed = new Axis(Words.figure(Turn.PER_SECOND), Scale.LINEAR);
     return new View(List.of(others), speed, new Axis("", Scale.LINEAR), marks, lines);
   }
@@ -100,12 +99,10 @@ final class Charts {
 
   private View growth(String name, String figure, String others, List<Result> results) {
     List<Line> lines =
-        lines(
-            who ->
-                results.stream()
-                    .flatMap(
-                        result -> point(result.setting().values().get(name), result, who, figure))
-                    .toList());
+        lines(who ->
+            results.stream()
+                .flatMap(result -> point(result.setting().values().get(name), result, who, figure))
+                .toList());
     List<Mark> marks =
         results.stream()
             .map(result -> result.setting().values().get(name))

@@ -111,10 +111,8 @@ public final class Comparison {
         Stream.concat(then.keySet().stream(), now.keySet().stream())
             .distinct()
             .filter(name -> !Objects.equals(then.get(name), now.get(name)))
-            .map(
-                name ->
-                    List.of(
-                        Words.fact(name), then.getOrDefault(name, ""), now.getOrDefault(name, "")))
+            .map(name ->
+                List.of(Words.fact(name), then.getOrDefault(name, ""), now.getOrDefault(name, "")))
             .toList());
   }
 
@@ -127,13 +125,12 @@ public final class Comparison {
       after.verdicts().stream()
           .filter(now -> now.about().equals(then.about()))
           .findFirst()
-          .ifPresent(
-              now ->
-                  rows.add(
-                      List.of(
-                          then.about(),
-                          Tables.spread(then.value(), ""),
-                          Tables.spread(now.value(), ""))));
+          .ifPresent(now ->
+              rows.add(
+                  List.of(
+                      then.about(),
+                      Tables.spread(then.value(), ""),
+                      Tables.spread(now.value(), ""))));
     }
     return sideBySide("goal", rows);
   }

@@ -140,9 +140,8 @@ final class Contents {
     String day = run.startedAt().substring(0, "2026-01-01".length());
     boolean uniform =
         run.results().stream()
-            .allMatch(
-                result ->
-                    result.turns().values().stream().anyMatch(all -> all.size() == run.rounds()));
+            .allMatch(result ->
+                result.turns().values().stream().anyMatch(all -> all.size() == run.rounds()));
     String rounds = (uniform ? "" : "up to ") + Words.setting("rounds", run.rounds());
     blocks.add(
         new Text(
@@ -218,13 +217,12 @@ final class Contents {
       double[] values = Charts.last(turns, name).stream().mapToDouble(Chart.Point::y).toArray();
       row.add(
           Spread.of(values)
-              .map(
-                  all ->
-                      "start %s, end %s, peak %s"
-                          .formatted(
-                              Tables.number(values[0]),
-                              Tables.number(values[values.length - 1]),
-                              Tables.number(all.max())))
+              .map(all ->
+                  "start %s, end %s, peak %s"
+                      .formatted(
+                          Tables.number(values[0]),
+                          Tables.number(values[values.length - 1]),
+                          Tables.number(all.max())))
               .orElse(""));
     }
     return row;

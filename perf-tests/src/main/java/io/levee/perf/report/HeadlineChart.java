@@ -184,13 +184,13 @@ public final class HeadlineChart {
       text(16, bottom + 42 + 16 * i, "font-size='12'", notes.get(i));
     }
     return """
-        <svg xmlns='http://www.w3.org/2000/svg' width='%1$s' height='%2$s' viewBox='0 0 %1$s %2$s' \
-        role='img' aria-labelledby='title desc' font-family='sans-serif' font-size='12.5' fill='#1f2328'>
-        <title id='title'>%3$s</title>
-        <desc id='desc'>%4$s</desc>
-        <rect width='%1$s' height='%2$s' rx='6' fill='#fff'/>
-        %5$s</svg>
-        """
+    <svg xmlns='http://www.w3.org/2000/svg' width='%1$s' height='%2$s' viewBox='0 0 %1$s %2$s' \
+    role='img' aria-labelledby='title desc' font-family='sans-serif' font-size='12.5' fill='#1f2328'>
+    <title id='title'>%3$s</title>
+    <desc id='desc'>%4$s</desc>
+    <rect width='%1$s' height='%2$s' rx='6' fill='#fff'/>
+    %5$s</svg>
+    """
         .formatted(
             width,
             bottom + 42 + 16 * notes.size(),

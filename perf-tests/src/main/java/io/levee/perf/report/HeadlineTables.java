@@ -89,10 +89,8 @@ public final class HeadlineTables {
   /** A limit is not meant to be beaten, so a ratio to one is not {@code boldIfBehind}. */
   private static String ratio(Optional<Ratio> ratio, boolean boldIfBehind) {
     return ratio
-        .map(
-            each ->
-                ratio(
-                    each.median(), each.verdict(), boldIfBehind && each.median() < 1, each.mark()))
+        .map(each ->
+            ratio(each.median(), each.verdict(), boldIfBehind && each.median() < 1, each.mark()))
         .orElse("");
   }
 

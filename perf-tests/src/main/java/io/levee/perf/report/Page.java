@@ -94,10 +94,8 @@ public final class Page {
     return contestants.stream()
         .filter(each -> each.title().equals(text))
         .findFirst()
-        .map(
-            each ->
-                "<span class=who style=--colour:var(--c%d)>%s</span>"
-                    .formatted(each.colour(), escaped))
+        .map(each ->
+            "<span class=who style=--colour:var(--c%d)>%s</span>".formatted(each.colour(), escaped))
         .orElse(escaped);
   }
 

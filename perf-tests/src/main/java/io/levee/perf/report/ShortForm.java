@@ -52,9 +52,8 @@ public final class ShortForm {
   /** Rounds to six digits, which exceeds the precision of any measurement. */
   private static Map<String, Double> rounded(Map<String, Double> figures) {
     Map<String, Double> rounded = new LinkedHashMap<>();
-    figures.forEach(
-        (name, value) ->
-            rounded.put(name, Double.valueOf(String.format(Locale.ROOT, "%.5e", value))));
+    figures.forEach((name, value) ->
+        rounded.put(name, Double.valueOf(String.format(Locale.ROOT, "%.5e", value))));
     return rounded;
   }
 

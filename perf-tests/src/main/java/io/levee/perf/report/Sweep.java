@@ -44,12 +44,11 @@ record Sweep(List<Result> results) {
   Map<String, Long> fixed() {
     Map<String, Long> fixed = new LinkedHashMap<>();
     values()
-        .forEach(
-            (name, values) -> {
-              if (values.size() == 1) {
-                fixed.put(name, values.iterator().next());
-              }
-            });
+        .forEach((name, values) -> {
+          if (values.size() == 1) {
+            fixed.put(name, values.iterator().next());
+          }
+        });
     return fixed;
   }
 

@@ -102,11 +102,10 @@ public final class Tables {
             .mapToObj(column -> column(rows.stream().map(row -> row.get(column)).toList()))
             .toList();
     return IntStream.range(0, columns.get(0).size())
-        .mapToObj(
-            line ->
-                columns.stream()
-                    .map(column -> column.get(line))
-                    .collect(Collectors.joining("|", "|", "|\n")))
+        .mapToObj(line ->
+            columns.stream()
+                .map(column -> column.get(line))
+                .collect(Collectors.joining("|", "|", "|\n")))
         .collect(Collectors.joining());
   }
 

@@ -70,9 +70,8 @@ public record Result(String trial, Setting setting, Map<String, List<Turn>> turn
     return IntStream.range(0, Math.min(ours.size(), theirs.size()))
         .filter(round -> ours.get(round).figures().containsKey(figure))
         .filter(round -> theirs.get(round).figures().containsKey(figure))
-        .mapToDouble(
-            round ->
-                ours.get(round).figures().get(figure) / theirs.get(round).figures().get(figure))
+        .mapToDouble(round ->
+            ours.get(round).figures().get(figure) / theirs.get(round).figures().get(figure))
         .toArray();
   }
 }

@@ -50,12 +50,11 @@ class EmbeddedBacklogs extends EmbeddedWork {
       List<Clients.Client> clients = new ArrayList<>();
       for (int thread = 0; thread < threads; thread++) {
         Supplier<Message> producer = store.producer(thread);
-        clients.add(
-            () -> {
-              Destination queue = queues.get((int) (next.getAndIncrement() % queues.size()));
-              store.send(queue, producer, 1).commit();
-              return 1;
-            });
+        clients.add(() -> {
+          Destination queue = queues.get((int) (next.getAndIncrement() % queues.size()));
+          store.send(queue, producer, 1).commit();
+          return 1;
+        });
       }
       long begin = System.nanoTime();
       Done done =

@@ -53,12 +53,11 @@ final class EmbeddedTransactions extends EmbeddedWork {
       List<Clients.Client> clients = new ArrayList<>();
       for (int thread = 0; thread < setting.get("threads"); thread++) {
         Supplier<Message> producer = store.producer(thread);
-        clients.add(
-            () -> {
-              store.send(QUEUE, producer, batch).commit();
-              store.consume(QUEUE, claimed.getAndAdd(batch), batch, sequence -> false);
-              return batch;
-            });
+        clients.add(() -> {
+          store.send(QUEUE, producer, batch).commit();
+          store.consume(QUEUE, claimed.getAndAdd(batch), batch, sequence -> false);
+          return batch;
+        });
       }
       Done done = Clients.run(clients, timed(seconds), bodyBytes);
       store.expectWaiting(info.messageCount());

@@ -29,14 +29,13 @@ final class EmbeddedXa extends EmbeddedWork {
       List<Clients.Client> clients = new ArrayList<>();
       for (int thread = 0; thread < setting.get("threads"); thread++) {
         Supplier<Message> producer = store.producer(thread);
-        clients.add(
-            () -> {
-              String global = "0:ffff7f000001:a7c5:674bf09e:" + branches.incrementAndGet();
-              BranchId id = new BranchId(131_077, Bytes.utf8(global), Bytes.utf8(global + ":1"));
-              dtx.prepare(id, store.send(QUEUE, producer, 1));
-              dtx.commit(id);
-              return 1;
-            });
+        clients.add(() -> {
+          String global = "0:ffff7f000001:a7c5:674bf09e:" + branches.incrementAndGet();
+          BranchId id = new BranchId(131_077, Bytes.utf8(global), Bytes.utf8(global + ":1"));
+          dtx.prepare(id, store.send(QUEUE, producer, 1));
+          dtx.commit(id);
+          return 1;
+        });
       }
       Done done = Clients.run(clients, timed(seconds), bodyBytes);
       store.expectWaiting(branches.get());

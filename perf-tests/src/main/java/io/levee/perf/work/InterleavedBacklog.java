@@ -171,14 +171,13 @@ public final class InterleavedBacklog {
       for (int thread = 0; thread < threads; thread++) {
         int number = thread;
         var _ =
-            clients.submit(
-                () -> {
-                  try (Connection connection = broker.createConnection()) {
-                    connection.start();
-                    client.run(connection.createSession(Session.SESSION_TRANSACTED), number);
-                  }
-                  return null;
-                });
+            clients.submit(() -> {
+              try (Connection connection = broker.createConnection()) {
+                connection.start();
+                client.run(connection.createSession(Session.SESSION_TRANSACTED), number);
+              }
+              return null;
+            });
       }
       for (int thread = 0; thread < threads; thread++) {
         clients.take().get();

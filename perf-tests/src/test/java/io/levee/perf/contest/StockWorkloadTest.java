@@ -254,14 +254,13 @@ final class StockWorkloadTest {
 
   private Result result(String trial, Map<String, List<Double>> rates) {
     Map<String, List<Turn>> turns = new HashMap<>();
-    rates.forEach(
-        (peer, rounds) ->
-            turns.put(
-                peer,
-                rounds.stream()
-                    .map(rate -> Map.of(Turn.PER_SECOND, rate, "processor_us", 1.0))
-                    .map(metrics -> new Turn(metrics, "", List.of(), Map.of()))
-                    .toList()));
+    rates.forEach((peer, rounds) ->
+        turns.put(
+            peer,
+            rounds.stream()
+                .map(rate -> Map.of(Turn.PER_SECOND, rate, "processor_us", 1.0))
+                .map(metrics -> new Turn(metrics, "", List.of(), Map.of()))
+                .toList()));
     return new Result(trial, trial(trial).settings().get(0), turns);
   }
 }

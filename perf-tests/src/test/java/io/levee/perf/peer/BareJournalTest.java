@@ -94,11 +94,10 @@ final class BareJournalTest {
         };
     try (JournalRing ring = ring(firstWaits, 2)) {
       FutureTask<Void> first =
-          new FutureTask<>(
-              () -> {
-                ring.append(new ByteSequence(new byte[1]));
-                return null;
-              });
+          new FutureTask<>(() -> {
+            ring.append(new ByteSequence(new byte[1]));
+            return null;
+          });
       new Thread(first).start();
       begun.get();
 

@@ -37,10 +37,9 @@ class ComparisonTest {
 
   @Test
   void runsWithoutAnythingInCommonAreRefusedWithWhatTheyHave() {
-    assertThatThrownBy(
-            () ->
-                new Comparison(
-                    Runs.of("store", "levee", "kahadb"), Runs.of("broker", "levee", "kahadb")))
+    assertThatThrownBy(() ->
+            new Comparison(
+                Runs.of("store", "levee", "kahadb"), Runs.of("broker", "levee", "kahadb")))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContainingAll("store threads=1 bytes=1024 of levee, kahadb", "broker threads=1");
   }

@@ -73,10 +73,9 @@ final class InterleavedBacklogTest {
   @Test
   void aMissingMessageIsFoundByTheCounts() {
     assertThatIllegalStateException()
-        .isThrownBy(
-            () ->
-                new InterleavedBacklog(SETTING)
-                    .requireSizes(Map.of("backlog.0", 8L, "backlog.1", 7L, "backlog.2", 7L)))
+        .isThrownBy(() ->
+            new InterleavedBacklog(SETTING)
+                .requireSizes(Map.of("backlog.0", 8L, "backlog.1", 7L, "backlog.2", 7L)))
         .withMessage("the broker counts 7 messages in backlog.1, expected 8");
   }
 

@@ -88,11 +88,10 @@ class StallWatchTest {
   /** Waits until the innermost frame of {@code thread} is a method with that prefix. */
   private static void awaitCall(Thread thread, String prefix) {
     Awaitility.await()
-        .until(
-            () ->
-                Stream.of(thread.getStackTrace())
-                    .limit(1)
-                    .anyMatch(call -> call.getMethodName().startsWith(prefix)));
+        .until(() ->
+            Stream.of(thread.getStackTrace())
+                .limit(1)
+                .anyMatch(call -> call.getMethodName().startsWith(prefix)));
   }
 
   @Test

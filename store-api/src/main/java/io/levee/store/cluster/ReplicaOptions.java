@@ -48,11 +48,10 @@ public final class ReplicaOptions {
         cluster.peers().stream()
             .filter(peer -> peer.id().equals(nodeId))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "The node id %s is not in the peer list %s. List every node, this one too."
-                            .formatted(Peer.quoted(nodeId), cluster.peers())));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "The node id %s is not in the peer list %s. List every node, this one too."
+                        .formatted(Peer.quoted(nodeId), cluster.peers())));
     return new ReplicaOptions(
         self, cluster, Optional.empty(), Duration.ofSeconds(1), 256L << 20, Healing.DEFAULT);
   }

@@ -81,11 +81,10 @@ final class GroupWorkers extends WorkerPool<Delivery> {
 
   @Override
   protected void transact(Consumer<StoreTransaction> work) {
-    store.transact(
-        transaction -> {
-          work.accept(transaction);
-          return null;
-        });
+    store.transact(transaction -> {
+      work.accept(transaction);
+      return null;
+    });
   }
 
   @Override

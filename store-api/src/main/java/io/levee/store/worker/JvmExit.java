@@ -10,9 +10,8 @@ public final class JvmExit {
   /** Returns whether {@code thread} has called {@code System.exit}, which never returns. */
   public static boolean isCalledBy(Thread thread) {
     return Arrays.stream(thread.getStackTrace())
-        .anyMatch(
-            frame ->
-                frame.getClassName().equals("java.lang.Runtime")
-                    && frame.getMethodName().equals("exit"));
+        .anyMatch(frame ->
+            frame.getClassName().equals("java.lang.Runtime")
+                && frame.getMethodName().equals("exit"));
   }
 }

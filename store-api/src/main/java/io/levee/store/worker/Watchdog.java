@@ -81,14 +81,13 @@ final class Watchdog<D> {
   /** Returns the time until the next check. */
   private long check() {
     long maxRunNanos = TimeUnit.MILLISECONDS.toNanos(maxRunMillis);
-    jobs.forEach(
-        (position, job) -> {
-          if (job.interruptAfter(maxRunNanos, Interruption.TIMEOUT)) {
-            ConsumerLog.warn(
-                "Interrupting the handler of message %s of %s after %d ms. The attempt fails when it returns."
-                    .formatted(position, name, maxRunMillis));
-          }
-        });
+    jobs.forEach((position, job) -> {
+      if (job.interruptAfter(maxRunNanos, Interruption.TIMEOUT)) {
+        ConsumerLog.warn(
+            "Interrupting the handler of message %s of %s after %d ms. The attempt fails when it returns."
+                .formatted(position, name, maxRunMillis));
+      }
+    });
     long interval = TimeUnit.MILLISECONDS.toNanos(leaseMillis.getAsLong()) / 4;
     renew(interval);
     return Math.min(LONGEST_TICK_NANOS, Math.min(maxRunNanos / 4, interval));

@@ -28,23 +28,20 @@ public sealed interface BranchChange extends Change {
     public void writeTo(WriteSet out) {
       byte[] branchKey = Keys.branch(branch.number());
       out.put(branchKey, branch.record().toBytes(branchKey));
-      messages.forEach(
-          (ordinal, message) -> {
-            byte[] key = Keys.prepared(branch.number(), ordinal);
-            out.put(key, message.toBytes(key));
-          });
-      promises.forEach(
-          (ordinal, promise) -> {
-            byte[] key = Keys.promise(branch.number(), ordinal);
-            out.put(key, promise.toBytes(key));
-          });
+      messages.forEach((ordinal, message) -> {
+        byte[] key = Keys.prepared(branch.number(), ordinal);
+        out.put(key, message.toBytes(key));
+      });
+      promises.forEach((ordinal, promise) -> {
+        byte[] key = Keys.promise(branch.number(), ordinal);
+        out.put(key, promise.toBytes(key));
+      });
       branch
           .holds()
-          .forEach(
-              (ordinal, held) -> {
-                byte[] key = Keys.hold(branch.number(), ordinal);
-                out.put(key, held.record().toBytes(key));
-              });
+          .forEach((ordinal, held) -> {
+            byte[] key = Keys.hold(branch.number(), ordinal);
+            out.put(key, held.record().toBytes(key));
+          });
     }
 
     /** A delayed message in a prepared branch already has its id. */

@@ -54,12 +54,11 @@ public final class BranchTable {
   /** Returns the branch that will write a store key, or the first that has read it. */
   public Optional<BranchImage> holderOf(byte[] key) {
     return writerOf(key)
-        .or(
-            () ->
-                readers.isEmpty()
-                    ? Optional.empty()
-                    : Optional.ofNullable(readers.get(Bytes.wrap(key)))
-                        .map(all -> all.firstEntry().getValue()));
+        .or(() ->
+            readers.isEmpty()
+                ? Optional.empty()
+                : Optional.ofNullable(readers.get(Bytes.wrap(key)))
+                    .map(all -> all.firstEntry().getValue()));
   }
 
   /** The branch that will write a key of the store. */

@@ -28,12 +28,11 @@ public sealed interface EntryChange extends Change {
       out.put(key, entry.toBytes(key));
       entry
           .identity()
-          .ifPresent(
-              identity -> {
-                byte[] identityKey = Keys.identity(identity, position.destinationId());
-                IdentityRecord place = new IdentityRecord(position.lane(), position.sequence());
-                out.put(identityKey, place.toBytes(identityKey));
-              });
+          .ifPresent(identity -> {
+            byte[] identityKey = Keys.identity(identity, position.destinationId());
+            IdentityRecord place = new IdentityRecord(position.lane(), position.sequence());
+            out.put(identityKey, place.toBytes(identityKey));
+          });
       if (expiryIndexed && entry.expiresAtMillis() != 0) {
         byte[] expiryKey = Keys.expiry(entry.expiresAtMillis(), position);
         out.put(expiryKey, Marker.toBytes(expiryKey));

@@ -75,13 +75,12 @@ public final class SubscriptionImage {
   /** Gives the ranges up to {@code last} that it has not settled to {@code visitor}. */
   public synchronized void forEachUnsettled(long last, BiConsumer<Long, Long> visitor) {
     long[] next = {settledThrough + 1};
-    settledAhead.forEachRange(
-        (first, through) -> {
-          if (first > next[0]) {
-            visitor.accept(next[0], first - 1);
-          }
-          next[0] = Math.max(next[0], through + 1);
-        });
+    settledAhead.forEachRange((first, through) -> {
+      if (first > next[0]) {
+        visitor.accept(next[0], first - 1);
+      }
+      next[0] = Math.max(next[0], through + 1);
+    });
     if (next[0] <= last) {
       visitor.accept(next[0], last);
     }

@@ -26,11 +26,10 @@ public sealed interface TopicDelayChange extends Change {
       out.put(key, DelayedRecord.toBytes(key, message));
       message
           .identities()
-          .forEach(
-              identified -> {
-                byte[] identity = Keys.topicIdentity(topicId, identified.name());
-                out.put(identity, new DelayedIdentityRecord(due).toBytes(identity));
-              });
+          .forEach(identified -> {
+            byte[] identity = Keys.topicIdentity(topicId, identified.name());
+            out.put(identity, new DelayedIdentityRecord(due).toBytes(identity));
+          });
     }
 
     @Override

@@ -238,18 +238,14 @@ public final class TopicTable {
   /** Returns all topics by id, in the form that {@link #writeTouched} uses. */
   Map<Integer, Touched> all() {
     Map<Integer, Touched> all = new LinkedHashMap<>();
-    byId.forEach(
-        (id, record) -> {
-          Map<String, OptionalLong> places = new LinkedHashMap<>();
-          readersOf(id).forEach((name, position) -> places.put(name, OptionalLong.of(position)));
-          all.put(
-              id,
-              new Touched(
-                  Optional.of(record),
-                  places,
-                  states(id, groupsOf(id).keySet()),
-                  schedules.of(id)));
-        });
+    byId.forEach((id, record) -> {
+      Map<String, OptionalLong> places = new LinkedHashMap<>();
+      readersOf(id).forEach((name, position) -> places.put(name, OptionalLong.of(position)));
+      all.put(
+          id,
+          new Touched(
+              Optional.of(record), places, states(id, groupsOf(id).keySet()), schedules.of(id)));
+    });
     return all;
   }
 
@@ -263,14 +259,12 @@ public final class TopicTable {
   Map<Integer, Touched> writeTouched(WriteSet out) {
     producers.writeTouched(out);
     Map<Integer, Touched> touched = new LinkedHashMap<>();
-    changed.forEach(
-        (id, now) -> {
-          byte[] key = Keys.topic(id);
-          Optional<TopicRecord> record = find(id);
-          record.ifPresentOrElse(there -> out.put(key, there.toBytes(key)), () -> out.delete(key));
-          touched.put(
-              id, new Touched(record, now.readers, states(id, now.groups), schedules.of(id)));
-        });
+    changed.forEach((id, now) -> {
+      byte[] key = Keys.topic(id);
+      Optional<TopicRecord> record = find(id);
+      record.ifPresentOrElse(there -> out.put(key, there.toBytes(key)), () -> out.delete(key));
+      touched.put(id, new Touched(record, now.readers, states(id, now.groups), schedules.of(id)));
+    });
     changed.clear();
     return touched;
   }

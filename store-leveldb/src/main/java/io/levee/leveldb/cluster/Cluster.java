@@ -40,11 +40,10 @@ public final class Cluster {
   static ReplicationProvider provider() {
     return ServiceLoader.load(ReplicationProvider.class, Cluster.class.getClassLoader())
         .findFirst()
-        .orElseThrow(
-            () ->
-                new StoreException(
-                    Code.CLUSTER_CONFIGURATION,
-                    "Replication is not installed. Install Levee's zip with replication, or add"
-                        + " the dependency io.levee:levee-store-ratis."));
+        .orElseThrow(() ->
+            new StoreException(
+                Code.CLUSTER_CONFIGURATION,
+                "Replication is not installed. Install Levee's zip with replication, or add"
+                    + " the dependency io.levee:levee-store-ratis."));
   }
 }

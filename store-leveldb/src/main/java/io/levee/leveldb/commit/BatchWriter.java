@@ -127,11 +127,10 @@ final class BatchWriter {
       if (e.code() != EngineException.Code.DISK_FULL) {
         throw e;
       }
-      planned.replaceAll(
-          each ->
-              each.refusal() == null && each.commit().isSync()
-                  ? new PlannedCommit(each.commit(), List.of(), EngineErrors.of(e))
-                  : each);
+      planned.replaceAll(each ->
+          each.refusal() == null && each.commit().isSync()
+              ? new PlannedCommit(each.commit(), List.of(), EngineErrors.of(e))
+              : each);
     }
     return written(planned, Image.Touched.NOTHING, new WrittenKeys(), write, OptionalLong.empty());
   }

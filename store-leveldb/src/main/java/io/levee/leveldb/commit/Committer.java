@@ -101,11 +101,10 @@ public final class Committer implements Runnable {
   private static SyncPolicy syncPolicy(Engine engine) {
     return engine
         .service(SyncPolicy.class)
-        .or(
-            () ->
-                engine
-                    .service(RoundTrips.class)
-                    .map(trips -> SyncPolicy.forRoundTrips(trips.maxInFlight())))
+        .or(() ->
+            engine
+                .service(RoundTrips.class)
+                .map(trips -> SyncPolicy.forRoundTrips(trips.maxInFlight())))
         .orElseGet(SyncPolicy::new);
   }
 

@@ -184,10 +184,9 @@ public final class StoreGateway {
     }
     committer
         .failure()
-        .ifPresent(
-            failure -> {
-              throw failure.thrownHere();
-            });
+        .ifPresent(failure -> {
+          throw failure.thrownHere();
+        });
   }
 
   private static StoreException closed() {

@@ -72,11 +72,10 @@ public final class DamagedMessages {
     List<byte[]> keys = new ArrayList<>();
     collections
         .find(SET_ASIDE)
-        .ifPresent(
-            view ->
-                engine.scan(
-                    Keys.items(view.id(), Bytes.wrap(range.first()), Bytes.wrap(range.end())),
-                    (key, value) -> keys.add(Keys.userKeyOf(key).toArray())));
+        .ifPresent(view ->
+            engine.scan(
+                Keys.items(view.id(), Bytes.wrap(range.first()), Bytes.wrap(range.end())),
+                (key, value) -> keys.add(Keys.userKeyOf(key).toArray())));
     return keys;
   }
 

@@ -320,13 +320,10 @@ public final class RecordNames {
     String operation =
         "operation " + Keys.ordinalOfOperation(key) + " of " + branch(Keys.branchOf(key));
     return prepared
-        .map(
-            send ->
-                "the message to %s%s in %s"
-                    .formatted(
-                        destination(send.destinationId()),
-                        id(lookups.ids.of(send.entry())),
-                        operation))
+        .map(send ->
+            "the message to %s%s in %s"
+                .formatted(
+                    destination(send.destinationId()), id(lookups.ids.of(send.entry())), operation))
         .orElse(operation);
   }
 

@@ -83,11 +83,10 @@ final class ReverseLookups {
       return ids.of(entry.get());
     }
     if (!searched.test(entryKey)) {
-      searchIdentities(
-          key ->
-              key[0] == entryKey[0]
-                  && Keys.idOf(key) == Keys.idOf(entryKey)
-                  && Arrays.compareUnsigned(key, entryKey) >= 0);
+      searchIdentities(key ->
+          key[0] == entryKey[0]
+              && Keys.idOf(key) == Keys.idOf(entryKey)
+              && Arrays.compareUnsigned(key, entryKey) >= 0);
     }
     return Optional.ofNullable(identities.get(Bytes.wrap(entryKey)))
         .flatMap(ids::ofIdentity)
@@ -172,11 +171,10 @@ final class ReverseLookups {
         KeyShapes.ownedBy(KeyFamily.TOPIC_IDENTITY, Keys.idOf(delayedKey)),
         (key, value) ->
             Optional.of(Keys.nameOf(key))
-                .filter(
-                    any ->
-                        DelayedIdentityRecord.fromBytes(key, value)
-                            .due()
-                            .equals(Keys.dueOf(delayedKey))));
+                .filter(any ->
+                    DelayedIdentityRecord.fromBytes(key, value)
+                        .due()
+                        .equals(Keys.dueOf(delayedKey))));
   }
 
   private Optional<String> first(KeyRange range, BiFunction<byte[], byte[], Optional<String>> id) {

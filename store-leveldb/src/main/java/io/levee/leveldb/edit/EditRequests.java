@@ -113,13 +113,12 @@ public final class EditRequests {
       count[0] += edit.changed();
       count[1] += edit.reasonLeft().isPresent() ? 1 : 0;
     }
-    counts.forEach(
-        (what, count) ->
-            log.info(
-                "Edit by an operator, {}: {} changed, {} left.",
-                PlainText.of(what),
-                count[0],
-                count[1]));
+    counts.forEach((what, count) ->
+        log.info(
+            "Edit by an operator, {}: {} changed, {} left.",
+            PlainText.of(what),
+            count[0],
+            count[1]));
   }
 
   private static String describe(Operation operation) {

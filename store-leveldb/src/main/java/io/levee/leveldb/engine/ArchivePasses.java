@@ -114,13 +114,12 @@ final class ArchivePasses implements ArchiveScrub.Host {
   }
 
   private void run() {
-    owner.repeat(
-        () -> {
-          if (!runPassIfDue()) {
-            throttle.park(BackgroundScrubber.PRUNE_NANOS);
-            updateFindings();
-          }
-        });
+    owner.repeat(() -> {
+      if (!runPassIfDue()) {
+        throttle.park(BackgroundScrubber.PRUNE_NANOS);
+        updateFindings();
+      }
+    });
   }
 
   /** Returns whether a pass was due. A request gets one from the beginning. */

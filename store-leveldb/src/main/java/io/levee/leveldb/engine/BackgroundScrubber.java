@@ -167,15 +167,14 @@ final class BackgroundScrubber implements Scrubber {
   }
 
   private void run() {
-    repeat(
-        () -> {
-          if (!runPassIfDue()) {
-            long wait = nanosUntilDue();
-            throttle.park(state.findings().isEmpty() ? wait : Math.min(wait, PRUNE_NANOS));
-            prune();
-            save();
-          }
-        });
+    repeat(() -> {
+      if (!runPassIfDue()) {
+        long wait = nanosUntilDue();
+        throttle.park(state.findings().isEmpty() ? wait : Math.min(wait, PRUNE_NANOS));
+        prune();
+        save();
+      }
+    });
   }
 
   /** Runs {@code step} until the engine closes. */
@@ -270,10 +269,9 @@ final class BackgroundScrubber implements Scrubber {
     save();
     List<ScrubFinding> metadata = files.verifyMetadata();
     metadata.forEach(this::report);
-    removeFindings(
-        name ->
-            ScrubbedFiles.isMetadata(name)
-                && metadata.stream().noneMatch(finding -> name.equals(name(finding))));
+    removeFindings(name ->
+        ScrubbedFiles.isMetadata(name)
+            && metadata.stream().noneMatch(finding -> name.equals(name(finding))));
 
     double total = bytesLeft(new Pass(0, pass.lastTable(), 0, pass.lastSegment())) + 1;
     long left = bytesLeft(pass);
@@ -343,13 +341,12 @@ final class BackgroundScrubber implements Scrubber {
             found.unreadable(),
             found.advice(),
             known.orElse(found).foundAt());
-    update(
-        now -> {
-          List<ScrubFinding> findings = new ArrayList<>(now.findings());
-          known.ifPresent(findings::remove);
-          findings.add(finding);
-          return now.withFindings(findings);
-        });
+    update(now -> {
+      List<ScrubFinding> findings = new ArrayList<>(now.findings());
+      known.ifPresent(findings::remove);
+      findings.add(finding);
+      return now.withFindings(findings);
+    });
     save();
     logFinding(finding);
     if (known.isEmpty() || known.get().live() != finding.live()) {
@@ -378,15 +375,14 @@ final class BackgroundScrubber implements Scrubber {
   /** Drops the findings whose files have left the store. */
   private void prune() {
     prunedAtNanos = scheduler.nanoTime();
-    removeFindings(
-        name -> {
-          try {
-            return files.isGone(name);
-          } catch (IOException | UncheckedIOException | EngineException e) {
-            log.debug("Cannot tell whether {} still belongs to the store.", name, e);
-            return false;
-          }
-        });
+    removeFindings(name -> {
+      try {
+        return files.isGone(name);
+      } catch (IOException | UncheckedIOException | EngineException e) {
+        log.debug("Cannot tell whether {} still belongs to the store.", name, e);
+        return false;
+      }
+    });
   }
 
   /** Asks outside the lock, because {@code byName} may use the disk. */
@@ -411,11 +407,10 @@ final class BackgroundScrubber implements Scrubber {
   }
 
   void save() {
-    throttle.guarded(
-        () -> {
-          write();
-          return null;
-        });
+    throttle.guarded(() -> {
+      write();
+      return null;
+    });
   }
 
   /** Writes only a changed state, so that an idle store writes nothing. */

@@ -63,13 +63,12 @@ final class Checkpointer {
   void admitWrite() {
     if (failure == null && exceeds(2)) {
       try {
-        exclusively(
-            () -> {
-              if (exceeds(2)) {
-                applyPending();
-                pending = appender.freeze();
-              }
-            });
+        exclusively(() -> {
+          if (exceeds(2)) {
+            applyPending();
+            pending = appender.freeze();
+          }
+        });
       } catch (EngineException e) {
         if (failure == null) {
           throw e;
@@ -112,14 +111,13 @@ final class Checkpointer {
 
   /** Brings everything that was written before the call into the index. */
   void checkpoint() {
-    exclusively(
-        () -> {
-          applyPending();
-          if (!isUpToDate()) {
-            pending = appender.freeze();
-            applyPending();
-          }
-        });
+    exclusively(() -> {
+      applyPending();
+      if (!isUpToDate()) {
+        pending = appender.freeze();
+        applyPending();
+      }
+    });
   }
 
   /** Completes a checkpoint that a writer began. */

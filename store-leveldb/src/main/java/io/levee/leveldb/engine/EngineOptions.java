@@ -207,20 +207,18 @@ public record EngineOptions(
 
   /** Returns a copy with the given {@link #floorBytes} and {@link #ballastBytes}. */
   public EngineOptions withDiskReserve(long newFloorBytes, long newBallastBytes) {
-    return with(
-        changed -> {
-          changed.floorBytes = newFloorBytes;
-          changed.ballastBytes = newBallastBytes;
-        });
+    return with(changed -> {
+      changed.floorBytes = newFloorBytes;
+      changed.ballastBytes = newBallastBytes;
+    });
   }
 
   /** Returns a copy with the given {@link #filedKeys} and {@link #filedBytes}. */
   public EngineOptions withFiledValues(KeyRange keys, int leastBytes) {
-    return with(
-        changed -> {
-          changed.filedKeys = keys;
-          changed.filedBytes = leastBytes;
-        });
+    return with(changed -> {
+      changed.filedKeys = keys;
+      changed.filedBytes = leastBytes;
+    });
   }
 
   /** Returns a copy with the given {@link #snappy}. */

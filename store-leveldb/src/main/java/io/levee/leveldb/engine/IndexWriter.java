@@ -108,8 +108,7 @@ final class IndexWriter {
   /** Returns how many keys it added; fewer than all if it met a damaged block. */
   private int addByCursor(List<byte[]> keys, List<byte[]> values, Batch batch) {
     int done = 0;
-    try (IndexReader.Cursor old =
-        reader.cursor(KeyRange.closed(keys.get(0), keys.getLast()))) {
+    try (IndexReader.Cursor old = reader.cursor(KeyRange.closed(keys.get(0), keys.getLast()))) {
       old.seek(keys.get(0));
       for (; done < keys.size(); done++) {
         byte[] key = keys.get(done);

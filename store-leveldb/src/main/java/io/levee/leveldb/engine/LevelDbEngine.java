@@ -102,10 +102,9 @@ public final class LevelDbEngine implements RawEngine {
     retained =
         options
             .logRetention()
-            .map(
-                rule ->
-                    new RetainedSegments(
-                        rule, options, commitLog.pool(), reads, appender, scheduler::nanoTime));
+            .map(rule ->
+                new RetainedSegments(
+                    rule, options, commitLog.pool(), reads, appender, scheduler::nanoTime));
     usage =
         new DiskUsage(
             location.files(),
@@ -340,12 +339,11 @@ public final class LevelDbEngine implements RawEngine {
         directory,
         options.withIndex(type),
         copy ->
-            snapshot.forEachEntry(
-                (key, value) -> {
-                  if (!Arrays.equals(key, archiveKey)) {
-                    copy.accept(key, value);
-                  }
-                }));
+            snapshot.forEachEntry((key, value) -> {
+              if (!Arrays.equals(key, archiveKey)) {
+                copy.accept(key, value);
+              }
+            }));
   }
 
   @Override

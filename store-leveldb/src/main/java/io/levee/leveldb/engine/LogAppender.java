@@ -52,31 +52,29 @@ final class LogAppender {
   }
 
   void append(Batch batch, boolean sync) {
-    locked(
-        () -> {
-          if (batch.isEmpty()) {
-            log.sync();
-          } else {
-            log.append(batch, sync, active);
-          }
-          log.requireOwned();
-          if (sync) {
-            location.confirm();
-          }
-          active.publish();
-          return null;
-        });
+    locked(() -> {
+      if (batch.isEmpty()) {
+        log.sync();
+      } else {
+        log.append(batch, sync, active);
+      }
+      log.requireOwned();
+      if (sync) {
+        location.confirm();
+      }
+      active.publish();
+      return null;
+    });
   }
 
   /** As {@link WritePipeline#begin}. */
   PendingWrite begin(Batch batch, boolean sync) {
-    return locked(
-        () -> {
-          Overlay overlay = active;
-          PendingRecord record = log.begin(batch, sync, overlay);
-          int number = overlay.endBatch();
-          return () -> confirm(record, sync, overlay, number);
-        });
+    return locked(() -> {
+      Overlay overlay = active;
+      PendingRecord record = log.begin(batch, sync, overlay);
+      int number = overlay.endBatch();
+      return () -> confirm(record, sync, overlay, number);
+    });
   }
 
   private void confirm(PendingRecord record, boolean sync, Overlay overlay, int batch) {
@@ -86,53 +84,48 @@ final class LogAppender {
         location.confirm();
       }
     } catch (IOException e) {
-      locked(
-          () -> {
-            throw e;
-          });
+      locked(() -> {
+        throw e;
+      });
     }
-    locked(
-        () -> {
-          log.confirm(record);
-          log.requireOwned();
-          overlay.publishThrough(batch);
-          return null;
-        });
+    locked(() -> {
+      log.confirm(record);
+      log.requireOwned();
+      overlay.publishThrough(batch);
+      return null;
+    });
   }
 
   /** Syncs the log, so that the index never gets ahead of it, and starts a new overlay. */
   Frozen freeze() {
-    return locked(
-        () -> {
-          log.sync();
-          if (active.hasUnpublished()) {
-            log.requireOwned();
-            active.publish();
-          }
-          Frozen frozen = new Frozen(active, log.position(), log.takeSealedLengths());
-          active = new Overlay();
-          views.freeze(active);
-          appendedAtFreeze = log.appendedBytes();
-          return frozen;
-        });
+    return locked(() -> {
+      log.sync();
+      if (active.hasUnpublished()) {
+        log.requireOwned();
+        active.publish();
+      }
+      Frozen frozen = new Frozen(active, log.position(), log.takeSealedLengths());
+      active = new Overlay();
+      views.freeze(active);
+      appendedAtFreeze = log.appendedBytes();
+      return frozen;
+    });
   }
 
   /** Seals the newest segment, so that it can be freed. */
   void roll() {
-    locked(
-        () -> {
-          log.roll();
-          return null;
-        });
+    locked(() -> {
+      log.roll();
+      return null;
+    });
   }
 
   /** Makes everything durable before a close. */
   void finish() {
-    locked(
-        () -> {
-          log.finish();
-          return null;
-        });
+    locked(() -> {
+      log.finish();
+      return null;
+    });
   }
 
   private <T> T locked(LogCall<T> call) {

@@ -83,13 +83,12 @@ final class Maintenance {
 
   /** Checkpoints, and frees what is dead by then, without waiting for the thread. */
   void reclaimNow() {
-    checkpointer.exclusively(
-        () -> {
-          checkpointer.checkpoint();
-          reclaimer.freeDeadSegments(); // so that the next segment can reuse one
-          sealNewestSegmentIfDead(false);
-          reclaimer.freeDeadSegments();
-        });
+    checkpointer.exclusively(() -> {
+      checkpointer.checkpoint();
+      reclaimer.freeDeadSegments(); // so that the next segment can reuse one
+      sealNewestSegmentIfDead(false);
+      reclaimer.freeDeadSegments();
+    });
   }
 
   private void run() {

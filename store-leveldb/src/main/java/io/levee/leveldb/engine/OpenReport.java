@@ -67,13 +67,12 @@ public record OpenReport(
                   + " confirmed commits may be missing; compare with a backup.",
               directory, droppedTailBytes, missingOperations));
     }
-    ignoredMarker.ifPresent(
-        reason ->
-            warnings.add(
-                "The end of the log cannot be checked: "
-                    + reason
-                    + ". A truncated log would go unnoticed; if files were copied, compare with a"
-                    + " backup."));
+    ignoredMarker.ifPresent(reason ->
+        warnings.add(
+            "The end of the log cannot be checked: "
+                + reason
+                + ". A truncated log would go unnoticed; if files were copied, compare with a"
+                + " backup."));
     if (mirrorMissing) {
       warnings.add(
           String.format(

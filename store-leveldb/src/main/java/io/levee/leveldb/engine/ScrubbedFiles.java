@@ -173,12 +173,11 @@ final class ScrubbedFiles {
   void listSegments() {
     LogPosition end = sources.appender().position();
     NavigableMap<Long, Long> lengths = new TreeMap<>();
-    betweenIndexWrites(
-        () -> {
-          Checkpoint checkpoint = sources.checkpoint();
-          checkpoint.segments().forEach((segment, usage) -> lengths.put(segment, usage.length()));
-          checkpointed = checkpoint.position();
-        });
+    betweenIndexWrites(() -> {
+      Checkpoint checkpoint = sources.checkpoint();
+      checkpoint.segments().forEach((segment, usage) -> lengths.put(segment, usage.length()));
+      checkpointed = checkpoint.position();
+    });
     for (long segment = checkpointed.segment(); segment <= end.segment(); segment++) {
       long length = segment == end.segment() ? end.offset() : verifier(segment + 1).previousEnd();
       lengths.merge(segment, length, Math::max);

@@ -100,24 +100,23 @@ public final class StoreCopier {
     try (Engine engine =
         LevelDbEngine.open(staging, options.withLogRetention(Optional.empty())).engine()) {
       Batch batch = new Batch();
-      entries.accept(
-          (key, value) -> {
-            if (Checkpoint.isReserved(key)) {
-              throw new EngineException(
-                  Code.CORRUPT,
-                  "The source is damaged: it has a key that is reserved for the engine. Nothing was"
-                      + " copied. Use another backup, or an earlier commit of an archive.");
-            }
-            if (value == null) {
-              batch.delete(key);
-            } else {
-              batch.put(key, value);
-            }
-            if (batch.sizeBytes() >= BATCH_BYTES) {
-              engine.write(batch, Durability.BUFFERED);
-              batch.clear();
-            }
-          });
+      entries.accept((key, value) -> {
+        if (Checkpoint.isReserved(key)) {
+          throw new EngineException(
+              Code.CORRUPT,
+              "The source is damaged: it has a key that is reserved for the engine. Nothing was"
+                  + " copied. Use another backup, or an earlier commit of an archive.");
+        }
+        if (value == null) {
+          batch.delete(key);
+        } else {
+          batch.put(key, value);
+        }
+        if (batch.sizeBytes() >= BATCH_BYTES) {
+          engine.write(batch, Durability.BUFFERED);
+          batch.clear();
+        }
+      });
       engine.write(batch, Durability.SYNC);
     }
   }

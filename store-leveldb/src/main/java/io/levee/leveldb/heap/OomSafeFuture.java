@@ -25,15 +25,14 @@ public class OomSafeFuture<T> extends CompletableFuture<T> {
       CompletableFuture<S> source, BiFunction<S, Throwable, CompletableFuture<T>> step) {
     OomSafeFuture<T> result = new OomSafeFuture<>();
     var _ =
-        source.handle(
-            (value, failure) -> {
-              try {
-                result.follow(step.apply(value, failure));
-              } catch (RuntimeException | Error e) {
-                result.completeExceptionally(e);
-              }
-              return null;
-            });
+        source.handle((value, failure) -> {
+          try {
+            result.follow(step.apply(value, failure));
+          } catch (RuntimeException | Error e) {
+            result.completeExceptionally(e);
+          }
+          return null;
+        });
     return result;
   }
 
@@ -55,14 +54,13 @@ public class OomSafeFuture<T> extends CompletableFuture<T> {
   public static <T> CompletableFuture<T> composeAsync(
       Executor executor, Callable<CompletableFuture<T>> step) {
     OomSafeFuture<T> result = new OomSafeFuture<>();
-    executor.execute(
-        () -> {
-          try {
-            result.follow(step.call());
-          } catch (Exception | Error e) {
-            result.completeExceptionally(e);
-          }
-        });
+    executor.execute(() -> {
+      try {
+        result.follow(step.call());
+      } catch (Exception | Error e) {
+        result.completeExceptionally(e);
+      }
+    });
     return result;
   }
 

@@ -69,11 +69,10 @@ final class DispatchIndex {
       ranks[lanes[rank]] = rank;
     }
     this.ready =
-        new TreeSet<>(
-            (a, b) ->
-                a.position.lane() == b.position.lane()
-                    ? Long.compare(a.position.sequence(), b.position.sequence())
-                    : ranks[a.position.lane()] - ranks[b.position.lane()]);
+        new TreeSet<>((a, b) ->
+            a.position.lane() == b.position.lane()
+                ? Long.compare(a.position.sequence(), b.position.sequence())
+                : ranks[a.position.lane()] - ranks[b.position.lane()]);
   }
 
   /**

@@ -46,13 +46,12 @@ public final class Monitor {
   }
 
   public StoreMetrics metrics() {
-    return alsoWhenFailed(
-        () ->
-            measures.metrics(
-                statusNow(),
-                visible.traffic().in(),
-                visible.traffic().out(),
-                visible.branchesInDoubt()));
+    return alsoWhenFailed(() ->
+        measures.metrics(
+            statusNow(),
+            visible.traffic().in(),
+            visible.traffic().out(),
+            visible.branchesInDoubt()));
   }
 
   public DiskUse diskUse(int limit) {

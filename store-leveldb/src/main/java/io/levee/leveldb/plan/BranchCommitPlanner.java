@@ -149,10 +149,9 @@ final class BranchCommitPlanner {
     return draft
         .image()
         .destination(id)
-        .orElseThrow(
-            () ->
-                Seal.corrupt(
-                    Keys.counters(id), "it is missing, but a prepared XA branch refers to it"));
+        .orElseThrow(() ->
+            Seal.corrupt(
+                Keys.counters(id), "it is missing, but a prepared XA branch refers to it"));
   }
 
   /**
@@ -211,12 +210,11 @@ final class BranchCommitPlanner {
         .image()
         .branches()
         .find(id)
-        .orElseThrow(
-            () ->
-                new StoreException(
-                    Code.UNKNOWN_BRANCH,
-                    ("Unknown XA branch %s: it was never prepared in this store, or is already"
-                            + " completed.")
-                        .formatted(id)));
+        .orElseThrow(() ->
+            new StoreException(
+                Code.UNKNOWN_BRANCH,
+                ("Unknown XA branch %s: it was never prepared in this store, or is already"
+                        + " completed.")
+                    .formatted(id)));
   }
 }

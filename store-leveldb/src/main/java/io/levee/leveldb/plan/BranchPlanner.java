@@ -66,13 +66,12 @@ final class BranchPlanner {
         .image()
         .branches()
         .find(intent.branch())
-        .ifPresent(
-            branch -> {
-              throw new StoreException(
-                  Code.BRANCH_EXISTS,
-                  "Cannot prepare XA branch %s: it already exists in state %s. Use a new branch id."
-                      .formatted(intent.branch(), branch.record().state()));
-            });
+        .ifPresent(branch -> {
+          throw new StoreException(
+              Code.BRANCH_EXISTS,
+              "Cannot prepare XA branch %s: it already exists in state %s. Use a new branch id."
+                  .formatted(intent.branch(), branch.record().state()));
+        });
     BranchPlanner planner = new BranchPlanner(draft);
     intent.work().forEach(planner::promise);
     planner.finish(intent);

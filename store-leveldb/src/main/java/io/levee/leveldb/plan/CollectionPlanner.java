@@ -36,11 +36,10 @@ final class CollectionPlanner {
 
   static void remove(Intent.RemoveCollection intent, Draft draft) {
     Optional<Integer> found = draft.image().collections().find(intent.name());
-    found.ifPresent(
-        id -> {
-          draft.requireUnneeded(true, id, "collection " + intent.name());
-          draft.add(new CollectionRemoved(id));
-        });
+    found.ifPresent(id -> {
+      draft.requireUnneeded(true, id, "collection " + intent.name());
+      draft.add(new CollectionRemoved(id));
+    });
     draft.outcome(found.isPresent() ? Status.APPLIED : Status.ABSENT, null);
   }
 
@@ -131,11 +130,10 @@ final class CollectionPlanner {
         .image()
         .collections()
         .find(collection)
-        .orElseThrow(
-            () ->
-                new StoreException(
-                    Code.UNKNOWN_COLLECTION,
-                    "Collection " + collection + " does not exist. Create it first."));
+        .orElseThrow(() ->
+            new StoreException(
+                Code.UNKNOWN_COLLECTION,
+                "Collection " + collection + " does not exist. Create it first."));
   }
 
   /** Replacing an item needs its old size, so the item must be readable. */

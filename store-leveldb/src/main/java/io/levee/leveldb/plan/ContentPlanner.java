@@ -166,12 +166,11 @@ final class ContentPlanner {
         .image()
         .unfinished(contentId)
         .filter(content -> !content.finished())
-        .orElseThrow(
-            () ->
-                new StoreException(
-                    Code.CONTENT_NOT_READY,
-                    "The streamed body "
-                        + contentId
-                        + " is not open for writing. Stream the body again."));
+        .orElseThrow(() ->
+            new StoreException(
+                Code.CONTENT_NOT_READY,
+                "The streamed body "
+                    + contentId
+                    + " is not open for writing. Stream the body again."));
   }
 }

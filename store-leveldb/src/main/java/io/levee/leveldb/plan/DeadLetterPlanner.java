@@ -79,13 +79,8 @@ final class DeadLetterPlanner {
     Destination from =
         before
             .map(DeadLetterRecord::origin)
-            .orElseGet(
-                () ->
-                    draft
-                        .image()
-                        .destination(position.destinationId())
-                        .orElseThrow()
-                        .destination());
+            .orElseGet(() ->
+                draft.image().destination(position.destinationId()).orElseThrow().destination());
     long sequence = before.map(DeadLetterRecord::originSequence).orElse(position.sequence());
     int id = before.isPresent() ? entry.originId() : position.destinationId();
     return new Origin(
@@ -122,23 +117,21 @@ final class DeadLetterPlanner {
     }
     DeadLetterRecord record =
         record(intent.position(), entry, draft)
-            .orElseThrow(
-                () ->
-                    new StoreException(
-                        Code.NO_ORIGIN,
-                        ("Cannot restore the message at %s to its origin: it was not dead-lettered."
-                                + " Specify a target.")
-                            .formatted(intent.position())));
+            .orElseThrow(() ->
+                new StoreException(
+                    Code.NO_ORIGIN,
+                    ("Cannot restore the message at %s to its origin: it was not dead-lettered."
+                            + " Specify a target.")
+                        .formatted(intent.position())));
     return draft
         .image()
         .destination(record.origin())
-        .orElseThrow(
-            () ->
-                new StoreException(
-                    Code.NO_ORIGIN,
-                    ("Cannot restore the message at %s: its origin %s no longer exists. Specify a"
-                            + " target.")
-                        .formatted(intent.position(), record.origin())));
+        .orElseThrow(() ->
+            new StoreException(
+                Code.NO_ORIGIN,
+                ("Cannot restore the message at %s: its origin %s no longer exists. Specify a"
+                        + " target.")
+                    .formatted(intent.position(), record.origin())));
   }
 
   private static Optional<DeadLetterRecord> record(

@@ -121,17 +121,16 @@ final class DestinationPlanner {
     BranchTable branches = draft.image().branches();
     branches
         .firstNeeding(destination.id())
-        .ifPresent(
-            branch -> {
-              throw new StoreException(
-                  Code.BRANCH_IN_DOUBT,
-                  ("Cannot remove or purge %s while prepared XA branches use it (%d in total,"
-                          + " the first is %s). Commit them or roll them back first.")
-                      .formatted(
-                          destination.destination(),
-                          branches.countNeeding(destination.id()),
-                          branch.record().id()));
-            });
+        .ifPresent(branch -> {
+          throw new StoreException(
+              Code.BRANCH_IN_DOUBT,
+              ("Cannot remove or purge %s while prepared XA branches use it (%d in total,"
+                      + " the first is %s). Commit them or roll them back first.")
+                  .formatted(
+                      destination.destination(),
+                      branches.countNeeding(destination.id()),
+                      branch.record().id()));
+        });
   }
 
   static void purge(Intent.Purge intent, Draft draft) {

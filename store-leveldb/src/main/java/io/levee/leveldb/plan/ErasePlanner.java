@@ -30,11 +30,10 @@ final class ErasePlanner {
           erased
               .entry()
               .identity()
-              .filter(
-                  identity ->
-                      CorruptionErrors.readUnlessCorrupt(
-                              () -> names(identity, erased.position(), draft))
-                          .orElse(false))
+              .filter(identity ->
+                  CorruptionErrors.readUnlessCorrupt(
+                          () -> names(identity, erased.position(), draft))
+                      .orElse(false))
               .isPresent();
       draft.add(new EntryErased(erased.position(), erased.entry(), ownsIdentity));
     }

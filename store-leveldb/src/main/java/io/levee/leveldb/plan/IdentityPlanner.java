@@ -95,12 +95,11 @@ final class IdentityPlanner {
         .get(key)
         .map(stored -> IdentityRecord.fromBytes(key, stored))
         .filter(place -> isLive(place, destination))
-        .map(
-            place ->
-                new Original(
-                    place.isDelayed()
-                        ? null
-                        : new Position(destination.id(), place.lane(), place.sequence())));
+        .map(place ->
+            new Original(
+                place.isDelayed()
+                    ? null
+                    : new Position(destination.id(), place.lane(), place.sequence())));
   }
 
   private static boolean isLive(IdentityRecord place, DestinationImage destination) {

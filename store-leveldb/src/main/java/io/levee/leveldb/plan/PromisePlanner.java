@@ -230,16 +230,15 @@ final class PromisePlanner {
   static void giveBack(BranchImage branch, boolean forced, Draft draft) {
     branch
         .promises()
-        .forEach(
-            (ordinal, promised) -> {
-              if (promised.kind() == Kind.CANCEL_DELAYED) {
-                Optional<PromiseRecord> taken =
-                    forced
-                        ? CorruptionErrors.readUnlessCorrupt(() -> record(branch, ordinal, draft))
-                        : Optional.of(record(branch, ordinal, draft));
-                taken.ifPresent(record -> delay(promised.placeId(), record, draft));
-              }
-            });
+        .forEach((ordinal, promised) -> {
+          if (promised.kind() == Kind.CANCEL_DELAYED) {
+            Optional<PromiseRecord> taken =
+                forced
+                    ? CorruptionErrors.readUnlessCorrupt(() -> record(branch, ordinal, draft))
+                    : Optional.of(record(branch, ordinal, draft));
+            taken.ifPresent(record -> delay(promised.placeId(), record, draft));
+          }
+        });
   }
 
   private static void delay(int id, PromiseRecord record, Draft draft) {

@@ -51,14 +51,13 @@ final class QueueDelayPlanner {
     DestinationImage queue = draft.require(intent.queue());
     QueuePlanner.check(queue, message, draft);
     IdentityPlanner.stored(message.identity(), queue, draft)
-        .ifPresent(
-            original -> {
-              throw new StoreException(
-                  Code.DUPLICATE_ID,
-                  ("Cannot delay a job for %s: the identity %s is already used by %s. Use another"
-                          + " identity, or remove the original first.")
-                      .formatted(intent.queue(), message.identity().orElseThrow(), original));
-            });
+        .ifPresent(original -> {
+          throw new StoreException(
+              Code.DUPLICATE_ID,
+              ("Cannot delay a job for %s: the identity %s is already used by %s. Use another"
+                      + " identity, or remove the original first.")
+                  .formatted(intent.queue(), message.identity().orElseThrow(), original));
+        });
     ContentPlanner.Placed body = ContentPlanner.place(message.body(), draft);
     EntryRecord entry = QueuePlanner.entry(message, body, EntryRecord.DENSE, draft);
     delay(queue.id(), new DelayedEntryRecord(message.lane(), entry), dueAtMillis, draft);
@@ -303,10 +302,8 @@ final class QueueDelayPlanner {
   /** An identity is unique within a generation. */
   private static boolean owns(EntryRecord job, int queueId, int generation, Draft draft) {
     return job.identity()
-        .flatMap(
-            name ->
-                CorruptionErrors.readUnlessCorrupt(
-                    () -> reserved(name, queueId, generation, draft)))
+        .flatMap(name ->
+            CorruptionErrors.readUnlessCorrupt(() -> reserved(name, queueId, generation, draft)))
         .filter(Optional::isPresent)
         .isPresent();
   }

@@ -102,21 +102,20 @@ final class SubscriptionPlanner {
         .image()
         .branches()
         .settlingFor(subscription)
-        .ifPresent(
-            branch -> {
-              throw new StoreException(
-                  Code.BRANCH_IN_DOUBT,
-                  ("The prepared XA branch %s settles messages for subscription %s on %s. Commit"
-                          + " it or roll it back first.")
-                      .formatted(
-                          branch.record().id(),
-                          subscription.name().toUtf8(),
-                          draft
-                              .image()
-                              .destination(subscription.topicId())
-                              .orElseThrow()
-                              .destination()));
-            });
+        .ifPresent(branch -> {
+          throw new StoreException(
+              Code.BRANCH_IN_DOUBT,
+              ("The prepared XA branch %s settles messages for subscription %s on %s. Commit"
+                      + " it or roll it back first.")
+                  .formatted(
+                      branch.record().id(),
+                      subscription.name().toUtf8(),
+                      draft
+                          .image()
+                          .destination(subscription.topicId())
+                          .orElseThrow()
+                          .destination()));
+        });
   }
 
   static void settle(Intent.Settle intent, Draft draft) {

@@ -80,13 +80,12 @@ public final class BodyReader {
   public Optional<InputStream> open(Position position) {
     return messages
         .entry(position)
-        .map(
-            entry ->
-                open(
-                    entry,
-                    Keys.entry(position),
-                    "message at " + position,
-                    () -> messages.entry(position).isPresent()));
+        .map(entry ->
+            open(
+                entry,
+                Keys.entry(position),
+                "message at " + position,
+                () -> messages.entry(position).isPresent()));
   }
 
   /** Opens the body of {@code entry}, which is stored under the key {@code owner}. */

@@ -50,11 +50,10 @@ public final class CollectionReader implements Collections {
     CollectionInfo wanted = new CollectionInfo(name, 0, 0);
     gateway.execute(new Intent.DeclareCollection(wanted.name()));
     return find(name)
-        .orElseThrow(
-            () ->
-                new StoreException(
-                    StoreException.Code.UNKNOWN_COLLECTION,
-                    "Collection " + name + " was removed while it was being declared."));
+        .orElseThrow(() ->
+            new StoreException(
+                StoreException.Code.UNKNOWN_COLLECTION,
+                "Collection " + name + " was removed while it was being declared."));
   }
 
   @Override
@@ -109,16 +108,15 @@ public final class CollectionReader implements Collections {
    * both cases its items may have been partly erased.
    */
   private <T> T reading(String collection, Function<View, T> read) {
-    return gateway.reading(
-        () -> {
-          View view;
-          T answer;
-          do {
-            view = visible.require(nonNull(collection));
-            answer = read.apply(view);
-          } while (visible.require(collection).id() != view.id());
-          return answer;
-        });
+    return gateway.reading(() -> {
+      View view;
+      T answer;
+      do {
+        view = visible.require(nonNull(collection));
+        answer = read.apply(view);
+      } while (visible.require(collection).id() != view.id());
+      return answer;
+    });
   }
 
   private Page<Item> page(View view, ItemRequest request) {

@@ -41,20 +41,19 @@ public final class DeadLetterReader implements DeadLetters {
 
   @Override
   public Page<DeadLetter> list(String channel, long afterSequence, int limit) {
-    return gateway.reading(
-        () -> {
-          DestinationView view = visible.require(Destination.deadLetterChannel(channel));
-          PageRequest request = PageRequest.after(afterSequence, limit);
-          Page<EntryPage.Found> page = messages.entries(view, request, sequence -> sequence);
-          List<DeadLetter> found = new ArrayList<>();
-          List<StoredMessage> read = messages.messages(page.items(), view);
-          for (int i = 0; i < read.size(); i++) {
-            StoredMessage message = read.get(i);
-            record(view.id(), page.items().get(i).entry().originId(), message.position())
-                .ifPresent(record -> found.add(deadLetter(message, record)));
-          }
-          return new Page<>(found, page.more());
-        });
+    return gateway.reading(() -> {
+      DestinationView view = visible.require(Destination.deadLetterChannel(channel));
+      PageRequest request = PageRequest.after(afterSequence, limit);
+      Page<EntryPage.Found> page = messages.entries(view, request, sequence -> sequence);
+      List<DeadLetter> found = new ArrayList<>();
+      List<StoredMessage> read = messages.messages(page.items(), view);
+      for (int i = 0; i < read.size(); i++) {
+        StoredMessage message = read.get(i);
+        record(view.id(), page.items().get(i).entry().originId(), message.position())
+            .ifPresent(record -> found.add(deadLetter(message, record)));
+      }
+      return new Page<>(found, page.more());
+    });
   }
 
   private Optional<DeadLetterRecord> record(int channelId, int originId, Position position) {
@@ -80,17 +79,16 @@ public final class DeadLetterReader implements DeadLetters {
   public Page<DeadLetter> listFrom(
       String channel, Destination origin, long afterSequence, int limit) {
     PageRequest request = PageRequest.after(afterSequence, limit);
-    return gateway.reading(
-        () -> {
-          DestinationView view = visible.require(Destination.deadLetterChannel(channel));
-          List<Noted> noted = new ArrayList<>();
-          boolean more = false;
-          for (int originId : originIds(view, origin)) {
-            more |= note(view, originId, request, noted);
-          }
-          noted.sort(Comparator.comparingLong(Noted::sequence));
-          return read(view, noted, request, more);
-        });
+    return gateway.reading(() -> {
+      DestinationView view = visible.require(Destination.deadLetterChannel(channel));
+      List<Noted> noted = new ArrayList<>();
+      boolean more = false;
+      for (int originId : originIds(view, origin)) {
+        more |= note(view, originId, request, noted);
+      }
+      noted.sort(Comparator.comparingLong(Noted::sequence));
+      return read(view, noted, request, more);
+    });
   }
 
   /** An entry of the by-origin keys, before its message is read. */
@@ -148,14 +146,13 @@ public final class DeadLetterReader implements DeadLetters {
 
   @Override
   public List<Destination> origins(String channel) {
-    return gateway.reading(
-        () -> {
-          TreeSet<Destination> origins = new TreeSet<>();
-          forEachOrigin(
-              visible.require(Destination.deadLetterChannel(channel)),
-              (id, record) -> origins.add(record.origin()));
-          return List.copyOf(origins);
-        });
+    return gateway.reading(() -> {
+      TreeSet<Destination> origins = new TreeSet<>();
+      forEachOrigin(
+          visible.require(Destination.deadLetterChannel(channel)),
+          (id, record) -> origins.add(record.origin()));
+      return List.copyOf(origins);
+    });
   }
 
   @FunctionalInterface

@@ -123,60 +123,54 @@ public final class DelayReader implements Delays {
             (key, value) -> {
               decoder
                   .apply(key, value)
-                  .ifPresent(
-                      each -> {
-                        found.add(each);
-                        bytes[0] += size.applyAsLong(each);
-                      });
+                  .ifPresent(each -> {
+                    found.add(each);
+                    bytes[0] += size.applyAsLong(each);
+                  });
               return found.size() < most && bytes[0] < PAGE_BYTES;
             });
     return new Page<>(found, !exhausted);
   }
 
   private boolean scan(KeyRange range, BiPredicate<byte[], byte[]> visitor) {
-    return gateway.reading(
-        () -> {
-          try {
-            return engine.scan(range, visitor::test);
-          } catch (StoreException | EngineException e) {
-            throw messages.errors().ofScan(e, range.first());
-          }
-        });
+    return gateway.reading(() -> {
+      try {
+        return engine.scan(range, visitor::test);
+      } catch (StoreException | EngineException e) {
+        throw messages.errors().ofScan(e, range.first());
+      }
+    });
   }
 
   @Override
   public Optional<DelayedJob> findJob(Destination queue, MessageIdentity identity) {
-    return gateway.reading(
-        () -> {
-          DestinationView view = visible.require(queue);
-          if (view.counters().schedule().jobs() == 0) {
-            return Optional.empty();
-          }
-          return get(Keys.identity(identity, view.id()), IdentityRecord::fromBytes)
-              .flatMap(place -> place.dueIn(view.counters().schedule().generation()))
-              .map(due -> key(view, due))
-              .flatMap(
-                  key -> get(key, DelayedEntryRecord::fromBytes).map(found -> job(key, found)));
-        });
+    return gateway.reading(() -> {
+      DestinationView view = visible.require(queue);
+      if (view.counters().schedule().jobs() == 0) {
+        return Optional.empty();
+      }
+      return get(Keys.identity(identity, view.id()), IdentityRecord::fromBytes)
+          .flatMap(place -> place.dueIn(view.counters().schedule().generation()))
+          .map(due -> key(view, due))
+          .flatMap(key -> get(key, DelayedEntryRecord::fromBytes).map(found -> job(key, found)));
+    });
   }
 
   @Override
   public Optional<InputStream> openBody(Destination queue, DelayedJob.Key job) {
-    return gateway.reading(
-        () -> {
-          byte[] key = key(visible.require(queue), Due.of(job));
-          if (!DelayedEntryKeys.isJob(Due.of(job))) {
-            return Optional.empty();
-          }
-          return get(key, DelayedEntryRecord::fromBytes)
-              .map(
-                  found ->
-                      bodies.open(
-                          found.entry(),
-                          key,
-                          "delayed job of " + queue,
-                          () -> engine.get(key).isPresent()));
-        });
+    return gateway.reading(() -> {
+      byte[] key = key(visible.require(queue), Due.of(job));
+      if (!DelayedEntryKeys.isJob(Due.of(job))) {
+        return Optional.empty();
+      }
+      return get(key, DelayedEntryRecord::fromBytes)
+          .map(found ->
+              bodies.open(
+                  found.entry(),
+                  key,
+                  "delayed job of " + queue,
+                  () -> engine.get(key).isPresent()));
+    });
   }
 
   @Override
@@ -186,12 +180,11 @@ public final class DelayReader implements Delays {
 
   @Override
   public OptionalLong retryDueAt(Position position) {
-    return gateway.reading(
-        () -> {
-          // A purged message keeps its state until it is erased.
-          long dueAtMillis = messages.isLive(position) ? messages.state(position).dueAtMillis() : 0;
-          return dueAtMillis == 0 ? OptionalLong.empty() : OptionalLong.of(dueAtMillis);
-        });
+    return gateway.reading(() -> {
+      // A purged message keeps its state until it is erased.
+      long dueAtMillis = messages.isLive(position) ? messages.state(position).dueAtMillis() : 0;
+      return dueAtMillis == 0 ? OptionalLong.empty() : OptionalLong.of(dueAtMillis);
+    });
   }
 
   private <T> Optional<T> get(byte[] key, BiFunction<byte[], byte[], T> decoder) {

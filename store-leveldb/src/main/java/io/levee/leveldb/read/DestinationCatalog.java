@@ -52,11 +52,10 @@ public final class DestinationCatalog {
     }
     gateway.execute(List.of(new Intent.Declare(destination, options, implied)), durability);
     return find(destination)
-        .orElseThrow(
-            () ->
-                new StoreException(
-                    Code.UNKNOWN_DESTINATION,
-                    destination + " was removed while it was being declared."));
+        .orElseThrow(() ->
+            new StoreException(
+                Code.UNKNOWN_DESTINATION,
+                destination + " was removed while it was being declared."));
   }
 
   public void addPriorityLanes(Destination queue) {
@@ -96,11 +95,10 @@ public final class DestinationCatalog {
   }
 
   public List<Destination> retainedDestinations() {
-    return gateway.reading(
-        () ->
-            visible.destinations().stream()
-                .filter(view -> view.counters().retained())
-                .map(DestinationView::destination)
-                .toList());
+    return gateway.reading(() ->
+        visible.destinations().stream()
+            .filter(view -> view.counters().retained())
+            .map(DestinationView::destination)
+            .toList());
   }
 }

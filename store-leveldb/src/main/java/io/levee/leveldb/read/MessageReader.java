@@ -147,11 +147,9 @@ public final class MessageReader {
     Map<Position, RedeliveryRecord> states =
         states(found.get(0).position(), found.getLast().position());
     return found.stream()
-        .map(
-            message ->
-                withRedeliveries(
-                    message,
-                    states.getOrDefault(message.position(), RedeliveryRecord.NONE).count()))
+        .map(message ->
+            withRedeliveries(
+                message, states.getOrDefault(message.position(), RedeliveryRecord.NONE).count()))
         .toList();
   }
 

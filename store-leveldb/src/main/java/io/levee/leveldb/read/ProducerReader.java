@@ -23,14 +23,13 @@ public final class ProducerReader {
   public OptionalLong lastSequence(Bytes producer) {
     byte[] key = Keys.producer(producer);
     OptionalLong last =
-        gateway.reading(
-            () ->
-                engine
-                    .get(key)
-                    .map(stored -> ProducerRecord.fromBytes(key, stored))
-                    .map(ProducerRecord::lastSequence)
-                    .map(OptionalLong::of)
-                    .orElse(OptionalLong.empty()));
+        gateway.reading(() ->
+            engine
+                .get(key)
+                .map(stored -> ProducerRecord.fromBytes(key, stored))
+                .map(ProducerRecord::lastSequence)
+                .map(OptionalLong::of)
+                .orElse(OptionalLong.empty()));
     if (gateway.mayWait()) {
       // A write can be readable while its sync is still running, and could yet be lost. Wait for
       // it.

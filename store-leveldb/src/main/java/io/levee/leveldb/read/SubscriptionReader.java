@@ -47,11 +47,10 @@ public final class SubscriptionReader implements Subscriptions {
     nonNull(intent.start());
     gateway.execute(intent);
     return find(intent.topic(), intent.name())
-        .orElseThrow(
-            () ->
-                new StoreException(
-                    StoreException.Code.UNKNOWN_DESTINATION,
-                    intent.topic() + " or the subscription was removed while subscribing."));
+        .orElseThrow(() ->
+            new StoreException(
+                StoreException.Code.UNKNOWN_DESTINATION,
+                intent.topic() + " or the subscription was removed while subscribing."));
   }
 
   @Override
@@ -62,14 +61,12 @@ public final class SubscriptionReader implements Subscriptions {
 
   @Override
   public Optional<SubscriptionInfo> find(Destination topic, Bytes name) {
-    return gateway.reading(
-        () ->
-            view(topic)
-                .flatMap(
-                    view ->
-                        visible
-                            .subscription(view.id(), name)
-                            .map(subscription -> subscription.toInfo(current(view)))));
+    return gateway.reading(() ->
+        view(topic)
+            .flatMap(view ->
+                visible
+                    .subscription(view.id(), name)
+                    .map(subscription -> subscription.toInfo(current(view)))));
   }
 
   /** Reads the topic again after the subscription, so that the pending count is never negative. */
@@ -79,46 +76,41 @@ public final class SubscriptionReader implements Subscriptions {
 
   @Override
   public List<SubscriptionInfo> list(Destination topic) {
-    return gateway.reading(
-        () ->
-            view(topic)
-                .map(
-                    view ->
-                        visible.subscriptions(view.id()).stream()
-                            .map(subscription -> subscription.toInfo(current(view)))
-                            .toList())
-                .orElse(List.of()));
+    return gateway.reading(() ->
+        view(topic)
+            .map(view ->
+                visible.subscriptions(view.id()).stream()
+                    .map(subscription -> subscription.toInfo(current(view)))
+                    .toList())
+            .orElse(List.of()));
   }
 
   @Override
   public Page<StoredMessage> browse(Destination topic, Bytes name, PageRequest request) {
-    return gateway.reading(
-        () -> {
-          Optional<DestinationView> view = view(topic);
-          Optional<Visible.SubscriptionView> subscription =
-              view.flatMap(found -> visible.subscription(found.id(), name));
-          if (subscription.isEmpty()) {
-            return NOTHING;
-          }
-          long from =
-              Math.max(request.afterSequence(), subscription.get().record().settledThrough());
-          PageRequest unsettled =
-              new PageRequest(request.lane(), from, request.limit(), request.maxBytes());
-          return messages.page(view.get(), unsettled, subscription.get()::nextPending);
-        });
+    return gateway.reading(() -> {
+      Optional<DestinationView> view = view(topic);
+      Optional<Visible.SubscriptionView> subscription =
+          view.flatMap(found -> visible.subscription(found.id(), name));
+      if (subscription.isEmpty()) {
+        return NOTHING;
+      }
+      long from = Math.max(request.afterSequence(), subscription.get().record().settledThrough());
+      PageRequest unsettled =
+          new PageRequest(request.lane(), from, request.limit(), request.maxBytes());
+      return messages.page(view.get(), unsettled, subscription.get()::nextPending);
+    });
   }
 
   @Override
   public boolean isPending(Destination topic, Bytes name, long sequence) {
-    return gateway.reading(
-        () -> {
-          Optional<DestinationView> view = view(topic);
-          return sequence > 0
-              && view.flatMap(found -> visible.subscription(found.id(), name))
-                  .filter(subscription -> subscription.nextPending(sequence) == sequence)
-                  .isPresent()
-              && messages.exists(new Position(view.get().id(), 0, sequence));
-        });
+    return gateway.reading(() -> {
+      Optional<DestinationView> view = view(topic);
+      return sequence > 0
+          && view.flatMap(found -> visible.subscription(found.id(), name))
+              .filter(subscription -> subscription.nextPending(sequence) == sequence)
+              .isPresent()
+          && messages.exists(new Position(view.get().id(), 0, sequence));
+    });
   }
 
   private static <T> T nonNull(T value) {

@@ -158,12 +158,11 @@ public final class Recovery {
           named.add(record.id());
           return true;
         });
-    counters.forEach(
-        (id, record) -> {
-          if (!named.contains(id)) {
-            restoreRemoved(image, id, record);
-          }
-        });
+    counters.forEach((id, record) -> {
+      if (!named.contains(id)) {
+        restoreRemoved(image, id, record);
+      }
+    });
     image.everything().destinations().forEach(this::findFirstLive);
   }
 

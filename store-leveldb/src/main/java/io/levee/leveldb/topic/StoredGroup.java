@@ -169,19 +169,17 @@ public final class StoredGroup implements ConsumerGroup, LeaseSource {
 
   @Override
   public int acknowledge(List<Long> positions) {
-    return settle(
-        counted ->
-            new Intent.SettleDeliveries(
-                topic, name, positions, 0, 0, false, Settling.ACKNOWLEDGE, 0, counted));
+    return settle(counted ->
+        new Intent.SettleDeliveries(
+            topic, name, positions, 0, 0, false, Settling.ACKNOWLEDGE, 0, counted));
   }
 
   @Override
   public int retry(List<Long> positions, long delayMillis) {
     requireDelay(delayMillis);
-    return settle(
-        counted ->
-            new Intent.SettleDeliveries(
-                topic, name, positions, 0, 0, false, Settling.RETRY, delayMillis, counted));
+    return settle(counted ->
+        new Intent.SettleDeliveries(
+            topic, name, positions, 0, 0, false, Settling.RETRY, delayMillis, counted));
   }
 
   private static void requireDelay(long millis) {

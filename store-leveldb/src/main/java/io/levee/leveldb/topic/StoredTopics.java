@@ -308,25 +308,24 @@ public final class StoredTopics implements Topics {
    * this throws.
    */
   public <T> T reading(String name, Function<View, T> read) {
-    return gateway.reading(
-        () -> {
-          View view = current(name);
-          while (true) {
-            try {
-              return read.apply(view);
-            } catch (MissingMessages e) {
-              View now = visible.require(name);
-              if (now.id() == view.id()
-                  && now.record().first() == view.record().first()
-                  && now.record().isCompacted() == view.record().isCompacted()) {
-                throw pages.errors().of(e.asDamage(), "log://" + name);
-              }
-              view = now;
-            } catch (StoreException | EngineException e) {
-              throw pages.errors().of(e, "log://" + name);
-            }
+    return gateway.reading(() -> {
+      View view = current(name);
+      while (true) {
+        try {
+          return read.apply(view);
+        } catch (MissingMessages e) {
+          View now = visible.require(name);
+          if (now.id() == view.id()
+              && now.record().first() == view.record().first()
+              && now.record().isCompacted() == view.record().isCompacted()) {
+            throw pages.errors().of(e.asDamage(), "log://" + name);
           }
-        });
+          view = now;
+        } catch (StoreException | EngineException e) {
+          throw pages.errors().of(e, "log://" + name);
+        }
+      }
+    });
   }
 
   /**

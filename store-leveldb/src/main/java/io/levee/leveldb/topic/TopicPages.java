@@ -117,10 +117,8 @@ public final class TopicPages {
   public long firstToKeep(View view) {
     long retainMillis = view.record().options().retainMillis();
     return CorruptionErrors.readUnlessCorrupt(() -> firstInTime(view))
-        .orElseGet(
-            () ->
-                new RetainedMessageCounter(engine, view)
-                    .firstSince(clock.millis() - retainMillis + 1));
+        .orElseGet(() ->
+            new RetainedMessageCounter(engine, view).firstSince(clock.millis() - retainMillis + 1));
   }
 
   /** Returns the first position that is retained and not past the retention time. */

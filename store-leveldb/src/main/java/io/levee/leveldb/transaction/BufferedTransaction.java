@@ -211,12 +211,11 @@ public final class BufferedTransaction implements StoreTransaction {
 
   /** A handler's message is acknowledged first. Moving it afterwards must not find it gone. */
   private void replaceRemoval(Position position) {
-    leases.forEach(
-        (lease, index) -> {
-          if (lease.position().equals(position)) {
-            intents.set(index, lease.check(gateway));
-          }
-        });
+    leases.forEach((lease, index) -> {
+      if (lease.position().equals(position)) {
+        intents.set(index, lease.check(gateway));
+      }
+    });
   }
 
   @Override

@@ -196,12 +196,11 @@ public final class Visible {
   private void publish(long number, Optional<BranchImage> branch) {
     BranchImage before = branches.get(number);
     branchesInDoubt.addAndGet(inDoubt(branch) - inDoubt(Optional.ofNullable(before)));
-    branch.ifPresent(
-        now -> {
-          now.heldInPlace().forEach(held -> holds.add(held.position(), held.bytes()));
-          branches.put(number, now);
-          branchesById.put(now.record().id(), now);
-        });
+    branch.ifPresent(now -> {
+      now.heldInPlace().forEach(held -> holds.add(held.position(), held.bytes()));
+      branches.put(number, now);
+      branchesById.put(now.record().id(), now);
+    });
     if (before == null) {
       return;
     }
@@ -304,9 +303,8 @@ public final class Visible {
   /** Returns the destination's view, or throws if it is not declared. */
   public DestinationView require(Destination destination) {
     return find(destination)
-        .orElseThrow(
-            () ->
-                UnknownNames.destination(destination, topics.find(destination.name()).isPresent()));
+        .orElseThrow(() ->
+            UnknownNames.destination(destination, topics.find(destination.name()).isPresent()));
   }
 
   public Optional<DestinationView> find(int id) {

@@ -25,18 +25,16 @@ public final class VisibleCollections {
    * Publishes the changes of a batch. An empty record means that the collection is fully erased.
    */
   void publish(Map<Integer, Optional<CollectionRecord>> changed) {
-    changed.forEach(
-        (id, now) -> {
-          if (now.isEmpty()) {
-            removed.remove(id);
-          } else if (now.get().removed()) {
-            byName.computeIfPresent(
-                now.get().name(), (name, view) -> view.id() == id ? null : view);
-            removed.add(id);
-          } else {
-            byName.put(now.get().name(), new View(id, now.get()));
-          }
-        });
+    changed.forEach((id, now) -> {
+      if (now.isEmpty()) {
+        removed.remove(id);
+      } else if (now.get().removed()) {
+        byName.computeIfPresent(now.get().name(), (name, view) -> view.id() == id ? null : view);
+        removed.add(id);
+      } else {
+        byName.put(now.get().name(), new View(id, now.get()));
+      }
+    });
   }
 
   public Optional<View> find(String name) {
@@ -45,11 +43,10 @@ public final class VisibleCollections {
 
   public View require(String name) {
     return find(name)
-        .orElseThrow(
-            () ->
-                new StoreException(
-                    Code.UNKNOWN_COLLECTION,
-                    "Collection " + name + " does not exist. Create it first."));
+        .orElseThrow(() ->
+            new StoreException(
+                Code.UNKNOWN_COLLECTION,
+                "Collection " + name + " does not exist. Create it first."));
   }
 
   /** Returns the name of a collection that a branch uses, and that therefore exists. */

@@ -85,10 +85,9 @@ public final class VisibleTopics {
 
   /** Publishes the changes of a batch. If it is {@code durable}, so are all earlier batches. */
   void publish(Map<Integer, TopicTable.Touched> touched, boolean durable) {
-    touched.forEach(
-        (id, now) -> {
-          now.record().ifPresentOrElse(record -> publish(id, record, now), () -> byId.remove(id));
-        });
+    touched.forEach((id, now) -> {
+      now.record().ifPresentOrElse(record -> publish(id, record, now), () -> byId.remove(id));
+    });
     notDurable.addAll(touched.keySet());
     if (durable) {
       notDurable.forEach(id -> byId.computeIfPresent(id, (same, view) -> named(view.asDurable())));
@@ -116,19 +115,17 @@ public final class VisibleTopics {
     View before = byId.get(id);
     View view = before == null ? new View(id, record) : before.with(record);
     now.readers()
-        .forEach(
-            (name, position) -> {
-              if (position.isPresent()) {
-                view.readers().put(name, position.getAsLong());
-              } else {
-                view.readers().remove(name);
-              }
-            });
+        .forEach((name, position) -> {
+          if (position.isPresent()) {
+            view.readers().put(name, position.getAsLong());
+          } else {
+            view.readers().remove(name);
+          }
+        });
     now.groups()
-        .forEach(
-            (name, state) ->
-                state.ifPresentOrElse(
-                    there -> view.groups().put(name, there), () -> view.groups().remove(name)));
+        .forEach((name, state) ->
+            state.ifPresentOrElse(
+                there -> view.groups().put(name, there), () -> view.groups().remove(name)));
     view.schedule().set(now.schedule());
     byId.put(id, view);
     if (record.removed()) {

@@ -135,36 +135,33 @@ public final class Branches implements DtxStore {
   @Override
   public Page<BranchInfo> list(long afterNumber, int limit) {
     PageRequest request = PageRequest.after(afterNumber, limit);
-    return gateway.reading(
-        () -> {
-          Iterator<BranchImage> behind = visible.branchesAfter(request.afterSequence()).iterator();
-          List<BranchInfo> found = new ArrayList<>();
-          while (behind.hasNext() && found.size() < limit) {
-            found.add(info(behind.next()));
-          }
-          return new Page<>(found, behind.hasNext());
-        });
+    return gateway.reading(() -> {
+      Iterator<BranchImage> behind = visible.branchesAfter(request.afterSequence()).iterator();
+      List<BranchInfo> found = new ArrayList<>();
+      while (behind.hasNext() && found.size() < limit) {
+        found.add(info(behind.next()));
+      }
+      return new Page<>(found, behind.hasNext());
+    });
   }
 
   @Override
   public Optional<BranchInfo> needing(Destination destination) {
-    return gateway.reading(
-        () ->
-            visible
-                .find(destination)
-                .flatMap(view -> visible.branchNeeding(view.id()))
-                .map(Branches::info));
+    return gateway.reading(() ->
+        visible
+            .find(destination)
+            .flatMap(view -> visible.branchNeeding(view.id()))
+            .map(Branches::info));
   }
 
   @Override
   public Optional<BranchInfo> needing(Destination topic, Bytes subscription) {
-    return gateway.reading(
-        () ->
-            visible
-                .find(topic)
-                .flatMap(view -> visible.subscription(view.id(), subscription))
-                .flatMap(view -> visible.branchSettlingFor(view.image()))
-                .map(Branches::info));
+    return gateway.reading(() ->
+        visible
+            .find(topic)
+            .flatMap(view -> visible.subscription(view.id(), subscription))
+            .flatMap(view -> visible.branchSettlingFor(view.image()))
+            .map(Branches::info));
   }
 
   private static BranchInfo info(BranchImage branch) {
@@ -182,22 +179,18 @@ public final class Branches implements DtxStore {
   @Override
   public Optional<String> storeId() {
     byte[] key = Keys.store(FormatRecord.NAME);
-    return gateway.reading(
-        () ->
-            engine
-                .get(key)
-                .map(stored -> FormatRecord.fromBytes(key, stored).storeId().toString()));
+    return gateway.reading(() ->
+        engine.get(key).map(stored -> FormatRecord.fromBytes(key, stored).storeId().toString()));
   }
 
   @Override
   public Page<BranchOperation> operations(BranchId branch, int afterOrdinal, int limit) {
     PageRequest request = PageRequest.after(afterOrdinal + 1L, limit);
-    return gateway.reading(
-        () ->
-            visible
-                .branch(nonNull(branch))
-                .map(image -> operations(image, (int) request.afterSequence(), limit))
-                .orElse(new Page<>(List.of(), false)));
+    return gateway.reading(() ->
+        visible
+            .branch(nonNull(branch))
+            .map(image -> operations(image, (int) request.afterSequence(), limit))
+            .orElse(new Page<>(List.of(), false)));
   }
 
   private Page<BranchOperation> operations(BranchImage branch, int first, int limit) {

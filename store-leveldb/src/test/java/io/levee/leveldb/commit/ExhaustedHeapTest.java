@@ -71,11 +71,10 @@ final class ExhaustedHeapTest {
       calls.add(blocked(() -> store.workQueue(IDLE).receive(HOUR_MILLIS)));
       calls.add(blocked(() -> events.await(1, HOUR_MILLIS)));
       CompletableFuture<Void> submitted = new CompletableFuture<>();
-      sync.set(
-          () -> {
-            submitted.join();
-            throw new FullHeap.Indescribable();
-          });
+      sync.set(() -> {
+        submitted.join();
+        throw new FullHeap.Indescribable();
+      });
       calls.add(blocking ? blocked(send(store)::commit) : send(store).commitAsync(SYNC));
       for (int i = 0; i < 10; i++) {
         calls.add(send(store).commitAsync(SYNC));
@@ -143,10 +142,9 @@ final class ExhaustedHeapTest {
                 super.println(line);
               }
             });
-        sync.set(
-            () -> {
-              throw new OutOfMemoryError("no heap for the commit");
-            });
+        sync.set(() -> {
+          throw new OutOfMemoryError("no heap for the commit");
+        });
         try {
           send(store).commit();
         } catch (StoreException e) {
@@ -182,11 +180,10 @@ final class ExhaustedHeapTest {
         store.declare(ORDERS);
         send(store).commit();
         await()
-            .until(
-                () ->
-                    isParked("levee-committer")
-                        && isParked("levee-backup")
-                        && isParked("levee-checkpointer"));
+            .until(() ->
+                isParked("levee-committer")
+                    && isParked("levee-backup")
+                    && isParked("levee-checkpointer"));
         store.runHousekeeping();
         store.scrubber().orElseThrow().startPass().join();
         System.out.println("before: " + Thread.getAllStackTraces().keySet());
@@ -220,11 +217,10 @@ final class ExhaustedHeapTest {
       AtomicReference<Runnable> sync = new AtomicReference<>(() -> {});
       try (MessageStore store = open(Path.of(args[0]), Boolean.parseBoolean(args[1]), sync)) {
         CompletableFuture<Void> waiting = new CompletableFuture<>();
-        sync.set(
-            () -> {
-              waiting.join();
-              FullHeap.fill();
-            });
+        sync.set(() -> {
+          waiting.join();
+          FullHeap.fill();
+        });
         CompletableFuture<?> commit = send(store).commitAsync(SYNC);
         for (int i = 0; i < 6000 && !commit.isDone(); i++) { // join() would need heap
           LockSupport.parkNanos(10_000_000);

@@ -49,14 +49,13 @@ final class LargeGroupTest {
   @Test
   void everyCallerGetsItsAnswerAlthoughTheFirstIsRefusedAndInterrupted() throws Exception {
     List<Future<Receipt>> answers = new ArrayList<>();
-    asOneGroup(
-        () -> {
-          answers.add(startAndAwaitBlocked(enqueuing(Destination.queue("unknown"))));
-          for (int i = 0; i < 3; i++) {
-            answers.add(startAndAwaitBlocked(enqueuing(QUEUE)));
-          }
-          threads.get(0).interrupt();
-        });
+    asOneGroup(() -> {
+      answers.add(startAndAwaitBlocked(enqueuing(Destination.queue("unknown"))));
+      for (int i = 0; i < 3; i++) {
+        answers.add(startAndAwaitBlocked(enqueuing(QUEUE)));
+      }
+      threads.get(0).interrupt();
+    });
 
     assertThatThrownBy(() -> answers.get(0).get(1, TimeUnit.MINUTES))
         .hasCauseInstanceOf(StoreException.class);
@@ -69,14 +68,13 @@ final class LargeGroupTest {
   @Test
   void callbacksOfAsynchronousCommitsStayOnTheWriter() throws Exception {
     List<CompletableFuture<String>> callbacks = new ArrayList<>();
-    asOneGroup(
-        () -> {
-          var _ = startAndAwaitBlocked(enqueuing(QUEUE));
-          callbacks.add(
-              enqueuing(QUEUE)
-                  .commitAsync(CommitDurability.SYNC)
-                  .thenApply(receipt -> Thread.currentThread().getName()));
-        });
+    asOneGroup(() -> {
+      var _ = startAndAwaitBlocked(enqueuing(QUEUE));
+      callbacks.add(
+          enqueuing(QUEUE)
+              .commitAsync(CommitDurability.SYNC)
+              .thenApply(receipt -> Thread.currentThread().getName()));
+    });
 
     await().pollInterval(Duration.ofMillis(5)).until(callbacks.get(0)::isDone);
     assertThat(callbacks.get(0).get()).isEqualTo("levee-committer");

@@ -261,10 +261,9 @@ final class OverlappingSyncsTest {
           return enqueueNow();
         };
 
-    assertThatThrownBy(
-            () ->
-                CompletableFuture.supplyAsync(interrupted, task -> new Thread(task).start())
-                    .get(1, MINUTES))
+    assertThatThrownBy(() ->
+            CompletableFuture.supplyAsync(interrupted, task -> new Thread(task).start())
+                .get(1, MINUTES))
         .cause()
         .isInstanceOfSatisfying(
             StoreException.class,

@@ -82,11 +82,10 @@ class WaitingCallerTest {
   void whoComesMeanwhileIsAnsweredByTheCommittingThread() {
     List<CompletableFuture<Receipt>> meanwhile = new ArrayList<>();
     StoreTransaction first = enqueuing();
-    first.beforeVisible(
-        receipt -> {
-          meanwhile.add(CompletableFuture.supplyAsync(() -> enqueuing().commit()));
-          meanwhile.add(enqueuing().commitAsync(CommitDurability.BUFFERED));
-        });
+    first.beforeVisible(receipt -> {
+      meanwhile.add(CompletableFuture.supplyAsync(() -> enqueuing().commit()));
+      meanwhile.add(enqueuing().commitAsync(CommitDurability.BUFFERED));
+    });
 
     first.commit();
 
@@ -128,21 +127,19 @@ class WaitingCallerTest {
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch waiting = new CountDownLatch(1);
     StoreTransaction first = enqueuing();
-    first.beforeVisible(
-        receipt -> {
-          begun.countDown();
-          join(waiting);
-        });
+    first.beforeVisible(receipt -> {
+      begun.countDown();
+      join(waiting);
+    });
     CompletableFuture<Receipt> busy =
         CompletableFuture.supplyAsync(first::commit, task -> new Thread(task).start());
     join(begun);
     Thread reader = Thread.currentThread();
     CompletableFuture<Void> release =
-        CompletableFuture.runAsync(
-            () -> {
-              await().until(() -> reader.getState() == Thread.State.WAITING);
-              waiting.countDown();
-            });
+        CompletableFuture.runAsync(() -> {
+          await().until(() -> reader.getState() == Thread.State.WAITING);
+          waiting.countDown();
+        });
     try {
       reader.interrupt();
       assertThat(events.reader("r").read(9).messages()).hasSize(1);

@@ -77,10 +77,9 @@ final class EditRequestsTest {
             Stream.iterate(0, n -> n < whole.length, n -> n + 7).map(n -> Arrays.copyOf(whole, n)),
             Stream.of(Arrays.copyOf(whole, whole.length + 1), oversized))
         .map(request -> EditRequests.answer(unused, request, () -> true))
-        .forEach(
-            result ->
-                assertThatThrownBy(() -> EditCodec.readResult(result, List.of()))
-                    .hasMessageContaining("refused a malformed edit and changed nothing"));
+        .forEach(result ->
+            assertThatThrownBy(() -> EditCodec.readResult(result, List.of()))
+                .hasMessageContaining("refused a malformed edit and changed nothing"));
   }
 
   @Test

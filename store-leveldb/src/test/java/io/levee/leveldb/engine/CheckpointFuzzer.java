@@ -34,11 +34,10 @@ public final class CheckpointFuzzer {
       ByteBuffer key = ByteBuffer.allocate(PREFIX_BYTES + suffix.length);
       entries.put(key.put(Checkpoint.PREFIX).put(suffix).array(), field(in));
     }
-    allowCorrupt(
-        () ->
-            Checkpoint.read(new MapCursor(entries), Path.of("store"))
-                .ifPresent(
-                    read -> check(read.segments().size() < entries.size(), "too many segments")));
+    allowCorrupt(() ->
+        Checkpoint.read(new MapCursor(entries), Path.of("store"))
+            .ifPresent(
+                read -> check(read.segments().size() < entries.size(), "too many segments")));
   }
 
   /** A new checkpoint, and one with two segments. */

@@ -166,22 +166,20 @@ final class CrashRecoveryTest {
   private void powerCutAfter(Writes writes) throws IOException {
     byte[][] oldTail = new byte[1][];
     StoreFiles.write(
-        killedAfter(
-            engine -> {
-              oldTail[0] = Files.readAllBytes(running.resolve(TAIL));
-              writes.to(engine);
-            }),
+        killedAfter(engine -> {
+          oldTail[0] = Files.readAllBytes(running.resolve(TAIL));
+          writes.to(engine);
+        }),
         store);
     Files.write(store.resolve(TAIL), oldTail[0]);
   }
 
   @Test
   void aPowerCutEndsTheLogAtTheFirstUnsyncedHoleForGood() throws IOException {
-    powerCutAfter(
-        engine -> {
-          TestStore.put(engine, 1, 5);
-          TestStore.fill(engine, 6, 20);
-        });
+    powerCutAfter(engine -> {
+      TestStore.put(engine, 1, 5);
+      TestStore.fill(engine, 6, 20);
+    });
     StoreFiles.zero(StoreFiles.newestSegment(store), endOfRecord(8) + 5, endOfRecord(12));
 
     OpenedEngine opened = TestStore.open(store);
@@ -374,14 +372,13 @@ final class CrashRecoveryTest {
     StoreFiles.write(files, store);
 
     assertThatIllegalStateException()
-        .isThrownBy(
-            () ->
-                LevelDbEngine.open(
-                    store,
-                    TestStore.options(),
-                    view -> {
-                      throw new IllegalStateException("saw " + TestStore.numbers(view).size());
-                    }))
+        .isThrownBy(() ->
+            LevelDbEngine.open(
+                store,
+                TestStore.options(),
+                view -> {
+                  throw new IllegalStateException("saw " + TestStore.numbers(view).size());
+                }))
         .withMessage("saw 100");
     assertThat(StoreFiles.read(store)).isEqualTo(files);
     assertThat(TestStore.numbers(store)).hasSize(100);

@@ -191,16 +191,15 @@ final class EpochTest {
 
   private static Thread untilRefused(Runnable work) {
     Thread thread =
-        new Thread(
-            () ->
-                assertRefused(
-                    Code.TAKEN_OVER,
-                    "another process",
-                    () -> {
-                      while (true) {
-                        work.run();
-                      }
-                    }));
+        new Thread(() ->
+            assertRefused(
+                Code.TAKEN_OVER,
+                "another process",
+                () -> {
+                  while (true) {
+                    work.run();
+                  }
+                }));
     thread.start();
     return thread;
   }

@@ -91,14 +91,13 @@ final class IndexConversionTest {
     assertThat(Salvage.isIndexDamaged(store, (key, value) -> true)).isFalse();
     assertThat(StoreDirectory.recordedIndex(store)).isEqualTo(other(from));
     Map<String, ByteBuffer> after = StoreFiles.read(store);
-    before.forEach(
-        (name, bytes) -> {
-          if (name.startsWith("segment-")) {
-            assertThat(after).containsEntry(name, bytes);
-          } else if (name.matches(".*\\.(sst|log)|MANIFEST.*|OPTIONS.*")) {
-            assertThat(after).doesNotContainKey(name);
-          }
-        });
+    before.forEach((name, bytes) -> {
+      if (name.startsWith("segment-")) {
+        assertThat(after).containsEntry(name, bytes);
+      } else if (name.matches(".*\\.(sst|log)|MANIFEST.*|OPTIONS.*")) {
+        assertThat(after).doesNotContainKey(name);
+      }
+    });
     assertThat(convert(store, from).entries()).isEqualTo(result.entries());
     assertThat(store.resolve("levee.convert")).doesNotExist();
     assertUsable(store, from);

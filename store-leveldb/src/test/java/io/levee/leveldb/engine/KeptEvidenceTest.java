@@ -65,12 +65,11 @@ class KeptEvidenceTest {
         sample.zeroed(last(sample.names("\\d+\\.log")), 0, Integer.MAX_VALUE);
     files.keySet().removeIf(name -> name.startsWith("levee.spare."));
     StoreFiles.read(flushed)
-        .forEach(
-            (name, bytes) -> {
-              if (name.endsWith(".sst")) {
-                files.putIfAbsent(name, bytes);
-              }
-            });
+        .forEach((name, bytes) -> {
+          if (name.endsWith(".sst")) {
+            files.putIfAbsent(name, bytes);
+          }
+        });
 
     Path store = StoreFiles.write(files, work.resolve("copy"));
     TestStore.assertRefused(Code.CORRUPT, ".log", () -> TestStore.open(store, TOLERANT));

@@ -269,13 +269,12 @@ final class NetworkMountTest {
   void anIndexThatIsOpenedAtEachStepOfTheMoveLosesNothing(IndexType type) throws IOException {
     index = IndexAssumptions.available(type);
     Path killed =
-        killed(
-            engine -> { // frees the first segment, so that only the index's log has some keys
-              TestStore.fill(engine, 1, 150);
-              TestStore.delete(engine, 150, number -> true);
-              TestStore.fill(engine, 1, 150);
-              engine.service(Maintenance.class).orElseThrow().reclaimNow();
-            });
+        killed(engine -> { // frees the first segment, so that only the index's log has some keys
+          TestStore.fill(engine, 1, 150);
+          TestStore.delete(engine, 150, number -> true);
+          TestStore.fill(engine, 1, 150);
+          engine.service(Maintenance.class).orElseThrow().reclaimNow();
+        });
     for (int step = 1; ; step++) {
       Path point = copy(killed, temporary.resolve("step-" + step));
       Epoch former = Epoch.raise(point, true);

@@ -165,10 +165,9 @@ class ScrubberTest {
     try (SteppedEngine engine = openAged()) {
       assertThat(scrub(engine)).isEmpty();
       scrubber(engine)
-          .addListener(
-              each -> {
-                throw new IllegalStateException("a faulty listener");
-              });
+          .addListener(each -> {
+            throw new IllegalStateException("a faulty listener");
+          });
       scrubber(engine).addListener(heard::add);
       Place place = damageValue(700);
 
@@ -364,12 +363,11 @@ class ScrubberTest {
     Map<String, ByteBuffer> killed = new HashMap<>();
     try (SteppedEngine engine = open(50, SLOW)) {
       engine.advance(Duration.ofMillis(50));
-      engine.scrubIfDue(
-          () -> {
-            if (killed.isEmpty() && scrubber(engine).status().progress() > 0.25) {
-              killed.putAll(StoreFiles.snapshot(store));
-            }
-          });
+      engine.scrubIfDue(() -> {
+        if (killed.isEmpty() && scrubber(engine).status().progress() > 0.25) {
+          killed.putAll(StoreFiles.snapshot(store));
+        }
+      });
     }
     StoreFiles.write(killed, store);
     damageValue(610); // before the saved position
@@ -404,14 +402,12 @@ class ScrubberTest {
       engine.service(ArchiveScrub.Host.class).orElseThrow().attach(archive);
       Runnable close = engine::close;
       CompletableFuture<ScrubStatus> pass = scrubber(engine).startPass();
-      assertThatThrownBy(
-              () ->
-                  engine.scrubIfDue(
-                      () -> {
-                        if (!starts.isEmpty()) {
-                          close.run();
-                        }
-                      }))
+      assertThatThrownBy(() ->
+              engine.scrubIfDue(() -> {
+                if (!starts.isEmpty()) {
+                  close.run();
+                }
+              }))
           .isInstanceOf(CancellationException.class);
       assertThat(pass).failsWithin(Duration.ofMinutes(1));
     }
@@ -436,12 +432,11 @@ class ScrubberTest {
         Scrubber scrubber = scrubber(engine);
         Runnable close = engine::close;
         engine.advance(Duration.ofMillis(20));
-        engine.scrubIfDue(
-            () -> {
-              if (scrubber.status().bytesRead() > 100_000) {
-                close.run();
-              }
-            });
+        engine.scrubIfDue(() -> {
+          if (scrubber.status().bytesRead() > 100_000) {
+            close.run();
+          }
+        });
         end = scrubber.status().lastPassEnd();
         assertThat(end).isPresent();
       } catch (CancellationException e) {
@@ -500,11 +495,10 @@ class ScrubberTest {
       Runnable close = engine::close;
       CompletableFuture<Boolean> closed = new CompletableFuture<>();
       scrubber(engine)
-          .addListener(
-              each -> {
-                close.run();
-                closed.complete(true);
-              });
+          .addListener(each -> {
+            close.run();
+            closed.complete(true);
+          });
       assertThatThrownBy(() -> scrubber(engine).startPass().get(60, SECONDS))
           .hasCauseInstanceOf(StoreException.class);
       assertThat(closed.get()).isTrue();

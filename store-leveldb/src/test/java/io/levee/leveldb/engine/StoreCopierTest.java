@@ -37,12 +37,11 @@ final class StoreCopierTest {
       AtomicInteger newest = new AtomicInteger(WINDOW);
       AtomicBoolean done = new AtomicBoolean();
       CompletableFuture<Void> writer =
-          CompletableFuture.runAsync(
-              () -> {
-                while (!done.get()) {
-                  slide(engine, newest);
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            while (!done.get()) {
+              slide(engine, newest);
+            }
+          });
       try {
         for (int copy = 0; copy < 10; copy++) {
           confirmedBefore.add(newest.get());

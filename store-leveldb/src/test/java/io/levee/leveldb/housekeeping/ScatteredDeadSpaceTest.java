@@ -179,11 +179,10 @@ final class ScatteredDeadSpaceTest {
     await()
         .pollDelay(Duration.ZERO)
         .atMost(Duration.ofSeconds(60))
-        .untilAsserted(
-            () -> {
-              store.runHousekeeping();
-              assertThat(store.status().diskBytes()).isLessThan(bytes);
-            });
+        .untilAsserted(() -> {
+          store.runHousekeeping();
+          assertThat(store.status().diskBytes()).isLessThan(bytes);
+        });
   }
 
   private void fill(StoreOptions options, List<Destination> queues, int messages, int bodyBytes) {

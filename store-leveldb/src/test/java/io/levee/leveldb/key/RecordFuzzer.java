@@ -42,14 +42,13 @@ public final class RecordFuzzer {
   }
 
   private static void decode(BiFunction<byte[], byte[], ?> decoder, byte[] value) {
-    allowCorrupt(
-        () -> {
-          Object record = decoder.apply(RecordSamples.KEY, Seal.close(RecordSamples.KEY, value));
-          check(record != null, "no record");
-          if (record instanceof MessagePack pack) { // decodes its messages on demand
-            pack.read(Long.MIN_VALUE, message -> true);
-            pack.read(pack.last(), message -> true);
-          }
-        });
+    allowCorrupt(() -> {
+      Object record = decoder.apply(RecordSamples.KEY, Seal.close(RecordSamples.KEY, value));
+      check(record != null, "no record");
+      if (record instanceof MessagePack pack) { // decodes its messages on demand
+        pack.read(Long.MIN_VALUE, message -> true);
+        pack.read(pack.last(), message -> true);
+      }
+    });
   }
 }

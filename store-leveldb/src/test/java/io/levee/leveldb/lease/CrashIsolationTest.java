@@ -97,11 +97,10 @@ class CrashIsolationTest {
         });
 
     eventually()
-        .until(
-            () -> {
-              clock.advance(Duration.ofMinutes(1));
-              return started.get() > 1;
-            });
+        .until(() -> {
+          clock.advance(Duration.ofMinutes(1));
+          return started.get() > 1;
+        });
 
     eventually().until(() -> started.get() > 3); // with the clock standing still
   }

@@ -37,14 +37,13 @@ class LatencyRecorderTest {
   @Test
   void everyTimeLiesInItsBucketAndInNoOther() {
     LongStream.iterate(1, nanos -> nanos < TimeUnit.HOURS.toNanos(1), nanos -> nanos * 5 / 4 + 1)
-        .forEach(
-            nanos -> {
-              int bucket = LatencyRecorder.bucket(nanos);
-              assertThat(nanos).isLessThan(LatencyRecorder.endNanos(bucket));
-              if (bucket > 0) {
-                assertThat(nanos).isGreaterThanOrEqualTo(LatencyRecorder.endNanos(bucket - 1));
-              }
-            });
+        .forEach(nanos -> {
+          int bucket = LatencyRecorder.bucket(nanos);
+          assertThat(nanos).isLessThan(LatencyRecorder.endNanos(bucket));
+          if (bucket > 0) {
+            assertThat(nanos).isGreaterThanOrEqualTo(LatencyRecorder.endNanos(bucket - 1));
+          }
+        });
   }
 
   @Test

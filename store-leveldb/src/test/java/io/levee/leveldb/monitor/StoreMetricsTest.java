@@ -219,11 +219,10 @@ class StoreMetricsTest {
 
       await()
           .atMost(Duration.ofMinutes(1))
-          .until(
-              () -> {
-                store.runHousekeeping();
-                return store.diskUse(1).deadBytes() == 0;
-              });
+          .until(() -> {
+            store.runHousekeeping();
+            return store.diskUse(1).deadBytes() == 0;
+          });
       assertThat(store.diskUse(1).keyBytes().get("entry")).isLessThan(1L << 20);
       assertThat(store.metrics().compactions().count()).isPositive();
       assertThat(store.metrics().compactions().bytes()).isGreaterThan(6L << 20);
@@ -248,11 +247,10 @@ class StoreMetricsTest {
       assertThat(store.diskUse(1).deadBytes()).isBetween(6L << 20, 9L << 20);
       await()
           .atMost(Duration.ofMinutes(1))
-          .until(
-              () -> {
-                store.runHousekeeping();
-                return store.diskUse(1).deadBytes() == 0;
-              });
+          .until(() -> {
+            store.runHousekeeping();
+            return store.diskUse(1).deadBytes() == 0;
+          });
       assertThat(store.diskUse(1).keyBytes().get("item")).isLessThan(1L << 20);
     }
   }

@@ -59,13 +59,12 @@ class DamagedTopicTest {
 
   /** Five messages, each appended by itself. */
   private void storeFive(TopicOptions options) {
-    open(
-        store -> {
-          Topic topic = store.topics().create("events", options);
-          for (int i = 1; i <= 5; i++) {
-            topic.append(TopicMessage.of(Bytes.utf8("m" + i)));
-          }
-        });
+    open(store -> {
+      Topic topic = store.topics().create("events", options);
+      for (int i = 1; i <= 5; i++) {
+        topic.append(TopicMessage.of(Bytes.utf8("m" + i)));
+      }
+    });
   }
 
   private void open(Consumer<MessageStore> use) {
@@ -103,13 +102,12 @@ class DamagedTopicTest {
     storeFive(TopicOptions.KEEP_ALL);
     damage(3);
 
-    openTopic(
-        topic -> {
-          assertThat(positions(topic.read(Seek.beginning(), 9))).containsExactly(1L, 2L);
-          assertThat(positions(topic.readBackwards(Seek.end(), 9))).containsExactly(5L, 4L);
-          assertCorrupt(() -> topic.read(Seek.after(2), 9));
-          assertCorrupt(() -> topic.readBackwards(Seek.after(3), 9));
-        });
+    openTopic(topic -> {
+      assertThat(positions(topic.read(Seek.beginning(), 9))).containsExactly(1L, 2L);
+      assertThat(positions(topic.readBackwards(Seek.end(), 9))).containsExactly(5L, 4L);
+      assertCorrupt(() -> topic.read(Seek.after(2), 9));
+      assertCorrupt(() -> topic.readBackwards(Seek.after(3), 9));
+    });
   }
 
   @Test
@@ -117,11 +115,10 @@ class DamagedTopicTest {
     storeFive(TopicOptions.KEEP_ALL);
     write(batch -> batch.delete(Keys.pack(1, 3)));
 
-    openTopic(
-        topic -> {
-          assertThat(positions(topic.read(Seek.beginning(), 9))).containsExactly(1L, 2L);
-          assertCorrupt(() -> topic.read(Seek.after(2), 9));
-        });
+    openTopic(topic -> {
+      assertThat(positions(topic.read(Seek.beginning(), 9))).containsExactly(1L, 2L);
+      assertCorrupt(() -> topic.read(Seek.after(2), 9));
+    });
   }
 
   @Test
@@ -129,13 +126,12 @@ class DamagedTopicTest {
     storeFive(TopicOptions.KEEP_ALL.retainingMillis(86_400_000));
     damage(1);
 
-    openTopic(
-        topic -> {
-          assertCorrupt(() -> topic.read(Seek.beginning(), 9));
-          assertThat(positions(topic.read(Seek.after(1), 9))).containsExactly(2L, 3L, 4L, 5L);
-          assertThat(topic.removeBefore(2)).isEqualTo(1);
-          assertThat(positions(topic.read(Seek.beginning(), 9))).hasSize(4);
-        });
+    openTopic(topic -> {
+      assertCorrupt(() -> topic.read(Seek.beginning(), 9));
+      assertThat(positions(topic.read(Seek.after(1), 9))).containsExactly(2L, 3L, 4L, 5L);
+      assertThat(topic.removeBefore(2)).isEqualTo(1);
+      assertThat(positions(topic.read(Seek.beginning(), 9))).hasSize(4);
+    });
   }
 
   @Test
@@ -144,11 +140,10 @@ class DamagedTopicTest {
     write(batch -> batch.delete(Keys.pack(1, 1)));
     write(batch -> batch.delete(Keys.pack(1, 2)));
 
-    openTopic(
-        topic -> {
-          assertCorrupt(() -> topic.read(Seek.beginning(), 9));
-          assertThat(positions(topic.read(Seek.after(2), 9))).containsExactly(3L, 4L, 5L);
-        });
+    openTopic(topic -> {
+      assertCorrupt(() -> topic.read(Seek.beginning(), 9));
+      assertThat(positions(topic.read(Seek.after(2), 9))).containsExactly(3L, 4L, 5L);
+    });
   }
 
   @Test
@@ -203,15 +198,14 @@ class DamagedTopicTest {
   void whereManyMessagesAreLostTheOthersStayThatTheTopicMayKeep(boolean compacting) {
     TopicOptions options =
         compacting ? TopicOptions.KEEP_ALL.compacting(Compaction.DEFAULT) : TopicOptions.KEEP_ALL;
-    open(
-        store -> {
-          Topic topic = store.topics().create("events", options);
-          TopicMessage message = TopicMessage.of(Bytes.utf8("m"));
-          topic.append(Collections.nCopies(20, message), CommitDurability.SYNC);
-          for (int i = 21; i <= 40; i++) {
-            topic.append(message);
-          }
-        });
+    open(store -> {
+      Topic topic = store.topics().create("events", options);
+      TopicMessage message = TopicMessage.of(Bytes.utf8("m"));
+      topic.append(Collections.nCopies(20, message), CommitDurability.SYNC);
+      for (int i = 21; i <= 40; i++) {
+        topic.append(message);
+      }
+    });
     damage(20);
     damage(30);
     try (LevelDbMessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), OPTIONS)) {
@@ -230,13 +224,12 @@ class DamagedTopicTest {
     write(batch -> batch.delete(Keys.pack(1, 1)));
     write(batch -> batch.delete(Keys.pack(1, 2)));
 
-    open(
-        store -> {
-          store.topics().alter("events", TopicOptions.KEEP_ALL.retainingMessages(4));
-          Topic topic = store.topics().get("events");
-          assertThat(topic.append(TopicMessage.of(Bytes.utf8("m6")))).isEqualTo(6);
-          assertThat(positions(topic.read(Seek.beginning(), 9))).containsExactly(3L, 4L, 5L, 6L);
-        });
+    open(store -> {
+      store.topics().alter("events", TopicOptions.KEEP_ALL.retainingMessages(4));
+      Topic topic = store.topics().get("events");
+      assertThat(topic.append(TopicMessage.of(Bytes.utf8("m6")))).isEqualTo(6);
+      assertThat(positions(topic.read(Seek.beginning(), 9))).containsExactly(3L, 4L, 5L, 6L);
+    });
   }
 
   @Test
@@ -244,35 +237,33 @@ class DamagedTopicTest {
     storeFive(TopicOptions.KEEP_ALL);
     damage(3);
 
-    open(
-        store -> {
-          Topic topic = store.topics().get("events");
-          store.topics().create("dead", TopicOptions.KEEP_ALL);
-          ConsumerGroup group = topic.createGroup("workers", WORKERS.deadLetteringTo("dead"));
+    open(store -> {
+      Topic topic = store.topics().get("events");
+      store.topics().create("dead", TopicOptions.KEEP_ALL);
+      ConsumerGroup group = topic.createGroup("workers", WORKERS.deadLetteringTo("dead"));
 
-          assertThat(group.poll(9).messages())
-              .extracting(Delivery::position)
-              .containsExactly(1L, 2L, 4L, 5L);
-          group.acknowledge(List.of(1L, 2L, 4L, 5L));
-          group.retry(List.of(3L), 0);
-          topic.append(TopicMessage.of(Bytes.utf8("m6")));
-          assertThat(group.poll(9).messages()).extracting(Delivery::position).containsExactly(6L);
-          assertThat(group.info().givenUp()).isEqualTo(1);
-        });
+      assertThat(group.poll(9).messages())
+          .extracting(Delivery::position)
+          .containsExactly(1L, 2L, 4L, 5L);
+      group.acknowledge(List.of(1L, 2L, 4L, 5L));
+      group.retry(List.of(3L), 0);
+      topic.append(TopicMessage.of(Bytes.utf8("m6")));
+      assertThat(group.poll(9).messages()).extracting(Delivery::position).containsExactly(6L);
+      assertThat(group.info().givenUp()).isEqualTo(1);
+    });
   }
 
   /** LevelDB finds a block by the first bytes that tell it from the next: it may end far behind. */
   @Test
   void anUnreadableBlockTakesNoMessageWithItThatTheTopicMayKeep() {
     TopicOptions compacting = TopicOptions.KEEP_ALL.compacting(Compaction.DEFAULT);
-    open(
-        store -> {
-          Topic topic = store.topics().create("events", compacting);
-          for (int i = 1; i <= 5; i++) {
-            topic.append(
-                Collections.nCopies(10, TopicMessage.of(Bytes.utf8("m"))), CommitDurability.SYNC);
-          }
-        });
+    open(store -> {
+      Topic topic = store.topics().create("events", compacting);
+      for (int i = 1; i <= 5; i++) {
+        topic.append(
+            Collections.nCopies(10, TopicMessage.of(Bytes.utf8("m"))), CommitDurability.SYNC);
+      }
+    });
     KeyRange block = KeyRange.closedOpen(Keys.pack(1, 10), Keys.pack(1, 15));
     Engine engine = new UnreadableEngine(MemoryEngine.open(disk), block);
     try (MessageStore store = LevelDbMessageStore.open(engine, OPTIONS)) {
@@ -310,12 +301,11 @@ class DamagedTopicTest {
     storeFive(TopicOptions.KEEP_ALL);
     damage(3);
     Worker worker = new Worker();
-    open(
-        store -> {
-          ConsumerGroup group = store.topics().get("events").createGroup("workers", options);
-          TopicConsumer.start(store, group, 1, worker).drain();
-          assertThat(group.info().inFlight()).isEqualTo(1);
-        });
+    open(store -> {
+      ConsumerGroup group = store.topics().get("events").createGroup("workers", options);
+      TopicConsumer.start(store, group, 1, worker).drain();
+      assertThat(group.info().inFlight()).isEqualTo(1);
+    });
     return worker;
   }
 
@@ -339,11 +329,10 @@ class DamagedTopicTest {
     storeFive(TopicOptions.KEEP_ALL);
     damage(1);
 
-    openTopic(
-        topic -> {
-          ConsumerGroup group = topic.createGroup("workers", WORKERS);
-          assertCorrupt(() -> group.poll(1));
-          assertThat(group.poll(1).messages()).extracting(Delivery::position).containsExactly(2L);
-        });
+    openTopic(topic -> {
+      ConsumerGroup group = topic.createGroup("workers", WORKERS);
+      assertCorrupt(() -> group.poll(1));
+      assertThat(group.poll(1).messages()).extracting(Delivery::position).containsExactly(2L);
+    });
   }
 }

@@ -52,11 +52,10 @@ final class LapsedCountTest {
         store.runHousekeeping();
         clock.advance(Duration.ofMillis(500));
       }
-      beforeCount.set(
-          () -> {
-            store.runHousekeeping();
-            store.runHousekeeping();
-          });
+      beforeCount.set(() -> {
+        store.runHousekeeping();
+        store.runHousekeeping();
+      });
 
       assertThat(topic.read(Seek.after(0), 9).lapsed()).as("only b expired").isOne();
       assertThat(beforeCount).hasNullValue();

@@ -71,11 +71,10 @@ final class BranchLogTest {
 
   private Position storeOne() {
     Position[] stored = new Position[1];
-    logged(
-        store -> {
-          store.declare(QUEUE);
-          stored[0] = sending(store).commit().outcomes().get(0).position().orElseThrow();
-        });
+    logged(store -> {
+      store.declare(QUEUE);
+      stored[0] = sending(store).commit().outcomes().get(0).position().orElseThrow();
+    });
     return stored[0];
   }
 
@@ -90,12 +89,11 @@ final class BranchLogTest {
     Position stored = storeOne();
 
     long bytes =
-        logged(
-            store -> {
-              prepareTaking(store, stored);
-              store.dtx().commit(BRANCH);
-              assertThat(store.read(stored)).isEmpty();
-            });
+        logged(store -> {
+          prepareTaking(store, stored);
+          store.dtx().commit(BRANCH);
+          assertThat(store.read(stored)).isEmpty();
+        });
 
     assertThat(bytes).isBetween(1L, FEW_BYTES);
   }
@@ -105,12 +103,11 @@ final class BranchLogTest {
     Position stored = storeOne();
 
     long bytes =
-        logged(
-            store -> {
-              prepareTaking(store, stored);
-              store.dtx().rollback(BRANCH);
-              assertThat(store.read(stored)).isPresent();
-            });
+        logged(store -> {
+          prepareTaking(store, stored);
+          store.dtx().rollback(BRANCH);
+          assertThat(store.read(stored)).isPresent();
+        });
 
     assertThat(bytes).isBetween(1L, FEW_BYTES);
   }
@@ -120,12 +117,11 @@ final class BranchLogTest {
     storeOne();
 
     long bytes =
-        logged(
-            store -> {
-              store.dtx().prepare(BRANCH, sending(store));
-              store.dtx().commit(BRANCH);
-              assertThat(store.find(QUEUE).orElseThrow().messageCount()).isEqualTo(2);
-            });
+        logged(store -> {
+          store.dtx().prepare(BRANCH, sending(store));
+          store.dtx().commit(BRANCH);
+          assertThat(store.find(QUEUE).orElseThrow().messageCount()).isEqualTo(2);
+        });
 
     assertThat(bytes).isBetween((long) BODY_BYTES, BODY_BYTES + FEW_BYTES);
   }

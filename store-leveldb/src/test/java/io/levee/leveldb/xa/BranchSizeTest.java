@@ -105,12 +105,11 @@ class BranchSizeTest {
     work.enqueue(ORDERS, Message.of(Bytes.EMPTY, Bytes.EMPTY));
     store.dtx().prepare(ONE, work);
     Thread reader =
-        new Thread(
-            () -> {
-              while (!ended.get()) {
-                missed.addAndGet(store.dtx().find(ONE).isEmpty() ? 1 : 0);
-              }
-            });
+        new Thread(() -> {
+          while (!ended.get()) {
+            missed.addAndGet(store.dtx().find(ONE).isEmpty() ? 1 : 0);
+          }
+        });
     reader.start();
     store.dtx().forceCommit(ONE, receipt -> {});
     ended.set(true);

@@ -54,13 +54,12 @@ final class BrokerSpec implements Serializable {
             .getConstructor()
             .newInstance();
     adapter.setDirectory(storeDirectory);
-    adapterProperties.forEach(
-        (name, value) -> {
-          if (!IntrospectionSupport.setProperty(adapter, name, value)) {
-            throw new IllegalArgumentException(
-                "The adapter has no property " + name + ", or refuses the value " + value);
-          }
-        });
+    adapterProperties.forEach((name, value) -> {
+      if (!IntrospectionSupport.setProperty(adapter, name, value)) {
+        throw new IllegalArgumentException(
+            "The adapter has no property " + name + ", or refuses the value " + value);
+      }
+    });
     if (adapter instanceof LeveePersistenceAdapter levee) {
       for (Setup<LeveePersistenceAdapter> setup : leveeSetups) {
         setup.apply(levee);

@@ -76,17 +76,15 @@ public final class TestCluster implements AutoCloseable {
   private static TestBroker newNode(Path root, String id, String peers) {
     return TestBroker.levee(root.resolve(id))
         .supervised()
-        .with(
-            broker -> {
-              broker.setBrokerName("node-" + id);
-              broker.setUseShutdownHook(false);
-            })
-        .withLevee(
-            adapter -> {
-              adapter.setNodeId(id);
-              adapter.setPeers(peers);
-              adapter.setElectionTimeoutMillis(3_000);
-            });
+        .with(broker -> {
+          broker.setBrokerName("node-" + id);
+          broker.setUseShutdownHook(false);
+        })
+        .withLevee(adapter -> {
+          adapter.setNodeId(id);
+          adapter.setPeers(peers);
+          adapter.setElectionTimeoutMillis(3_000);
+        });
   }
 
   public TestCluster each(Consumer<TestBroker> change) {
@@ -214,14 +212,12 @@ public final class TestCluster implements AutoCloseable {
     Optional<ReplicaStatus> leader = status.leader();
     return leader.isPresent()
         && status.nodes().stream()
-            .allMatch(
-                node ->
-                    node.status()
-                        .filter(own -> own.term() == leader.get().term())
-                        .filter(own -> own.appliedIndex() >= index)
-                        .filter(
-                            own -> own.role() == ReplicaRole.FOLLOWER || own.equals(leader.get()))
-                        .isPresent());
+            .allMatch(node ->
+                node.status()
+                    .filter(own -> own.term() == leader.get().term())
+                    .filter(own -> own.appliedIndex() >= index)
+                    .filter(own -> own.role() == ReplicaRole.FOLLOWER || own.equals(leader.get()))
+                    .isPresent());
   }
 
   /** Returns what the nodes report, or nothing if none answers. */

@@ -30,9 +30,8 @@ record Comparison(ListedClass test, Optional<ClassResult> kahaDb, Optional<Class
       return List.of();
     }
     List<TestOutcome> worse = new ArrayList<>(levee.get().failures());
-    kahaDb.ifPresent(
-        baseline ->
-            baseline.failures().forEach(known -> worse.removeIf(test -> isSame(known, test))));
+    kahaDb.ifPresent(baseline ->
+        baseline.failures().forEach(known -> worse.removeIf(test -> isSame(known, test))));
     worse.addAll(missing());
     return List.copyOf(worse);
   }

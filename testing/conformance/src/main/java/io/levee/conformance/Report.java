@@ -86,10 +86,8 @@ final class Report {
     } else {
       comparison
           .levee()
-          .ifPresent(
-              levee ->
-                  rows.computeIfPresent(
-                      comparison.test().name(), (name, row) -> row.withLevee(levee)));
+          .ifPresent(levee ->
+              rows.computeIfPresent(comparison.test().name(), (name, row) -> row.withLevee(levee)));
     }
   }
 

@@ -218,10 +218,9 @@ final class ArchivedBrokerTest {
     send(active, "", orders(5, 10));
     await()
         .atMost(LIMIT)
-        .until(
-            () ->
-                !store(first).awaitArchived(Duration.ZERO)
-                    && !attribute(active, "ArchiveError").equals(""));
+        .until(() ->
+            !store(first).awaitArchived(Duration.ZERO)
+                && !attribute(active, "ArchiveError").equals(""));
     assertThat((long) attribute(active, "ArchiveLagCommits")).isGreaterThanOrEqualTo(5);
     assertThat(attribute(active, "ArchiveDirectory")).isEqualTo(archive.toString());
     assertThat(second.archiveStatus()).isEmpty();

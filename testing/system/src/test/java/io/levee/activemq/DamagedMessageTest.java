@@ -208,10 +208,9 @@ final class DamagedMessageTest {
 
   @Test
   void newMessagesDoNotOvertakeInAQueueWithAVmCursor() throws Exception {
-    broker.with(
-        service ->
-            Setups.defaultPolicy(service)
-                .setPendingQueuePolicy(new VMPendingQueueMessageStoragePolicy()));
+    broker.with(service ->
+        Setups.defaultPolicy(service)
+            .setPendingQueuePolicy(new VMPendingQueueMessageStoragePolicy()));
     broker.start();
     send(ORDERS, 0, 3);
     restartWithDamage(1);
@@ -225,11 +224,10 @@ final class DamagedMessageTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void onlyTheSubscriptionsThatWaitForItPause(boolean priorities) throws Exception {
-    broker.with(
-        service -> {
-          Setups.defaultPolicy(service).setPrioritizedMessages(priorities);
-          Setups.defaultPolicy(service).setExpireMessagesPeriod(20);
-        });
+    broker.with(service -> {
+      Setups.defaultPolicy(service).setPrioritizedMessages(priorities);
+      Setups.defaultPolicy(service).setExpireMessagesPeriod(20);
+    });
     broker.start();
     for (String name : List.of("slow", "offline")) {
       subscriber(name, null).close();
@@ -380,14 +378,13 @@ final class DamagedMessageTest {
   void aBranchThatSendsItStopsNothingElse() throws Exception {
     broker.start();
     Xid xid =
-        prepare(
-            session -> {
-              for (int number = 0; number < 3; number++) {
-                Message message = session.createMessage();
-                message.setStringProperty("note", text(number));
-                session.createProducer(ORDERS).send(message);
-              }
-            });
+        prepare(session -> {
+          for (int number = 0; number < 3; number++) {
+            Message message = session.createMessage();
+            message.setStringProperty("note", text(number));
+            session.createProducer(ORDERS).send(message);
+          }
+        });
     restartWithDamage(1);
 
     try (XAConnection connection = xaConnection()) {

@@ -36,14 +36,13 @@ final class EmbeddedBrokerTest extends FaultCase {
     broker.getBroker();
     start();
 
-    inSession(
-        session -> {
-          TextMessage message = session.createTextMessage("scheduled");
-          message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
-          session.createProducer(QUEUE).send(message);
-          assertThat(session.createConsumer(QUEUE).receive(60_000).getBody(String.class))
-              .isEqualTo("scheduled");
-        });
+    inSession(session -> {
+      TextMessage message = session.createTextMessage("scheduled");
+      message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
+      session.createProducer(QUEUE).send(message);
+      assertThat(session.createConsumer(QUEUE).receive(60_000).getBody(String.class))
+          .isEqualTo("scheduled");
+    });
   }
 
   @Test
@@ -159,11 +158,10 @@ final class EmbeddedBrokerTest extends FaultCase {
   private void interruptWhenWaitingForTheStore() throws IOException {
     Thread caller = Thread.currentThread();
     StoreTransaction blocker = adapter.handle().gate().call(store -> store.begin());
-    blocker.beforeVisible(
-        receipt -> {
-          await().until(() -> caller.getState() == Thread.State.WAITING);
-          caller.interrupt();
-        });
+    blocker.beforeVisible(receipt -> {
+      await().until(() -> caller.getState() == Thread.State.WAITING);
+      caller.interrupt();
+    });
     var _ = blocker.commitAsync(CommitDurability.BUFFERED);
   }
 }

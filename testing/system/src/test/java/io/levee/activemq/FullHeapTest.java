@@ -117,9 +117,8 @@ final class FullHeapTest {
       Thread thread = new Thread(task);
       thread.start();
       await()
-          .until(
-              () ->
-                  commit.getNumberOfDependents() > 0 && thread.getState() == Thread.State.WAITING);
+          .until(() ->
+              commit.getNumberOfDependents() > 0 && thread.getState() == Thread.State.WAITING);
 
       HeapReserve.release(); // as if other threads had used it up
       FullHeap.fail(commit, new StoreException(StoreException.Code.STORE_FAILED, "no heap"));
@@ -163,12 +162,11 @@ final class FullHeapTest {
       send(connect(broker).createSession(Session.AUTO_ACKNOWLEDGE), QUEUE, "confirmed");
       await()
           .atMost(1, MINUTES)
-          .until(
-              () ->
-                  adapter
-                      .archiveStatus()
-                      .filter(status -> status.restorable() && status.lagCommits() == 0)
-                      .isPresent());
+          .until(() ->
+              adapter
+                  .archiveStatus()
+                  .filter(status -> status.restorable() && status.lagCommits() == 0)
+                  .isPresent());
       Thread.sleep(1500); // each thread loads its classes in its first tick
       try {
         FullHeap.fill();

@@ -142,11 +142,10 @@ final class LateDisconnectTest extends ReopeningCase {
             });
     failTheStoreAndDropClients();
     FutureTask<Void> send =
-        new FutureTask<>(
-            () -> {
-              producer.send(session.createTextMessage("later"));
-              return null;
-            });
+        new FutureTask<>(() -> {
+          producer.send(session.createTextMessage("later"));
+          return null;
+        });
 
     new Thread(send).start();
     reconnects.await();

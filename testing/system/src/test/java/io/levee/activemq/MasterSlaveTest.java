@@ -91,14 +91,13 @@ final class MasterSlaveTest {
   /** Sends until told that it is enough, or until {@code address} does not answer any more. */
   private Thread sender(String name, String address) {
     Thread sender =
-        new Thread(
-            () -> {
-              try (Connection connection = connect(address)) {
-                send(name, connection.createSession(false, Session.AUTO_ACKNOWLEDGE));
-              } catch (JMSException expected) {
-                // What was not confirmed may or may not be there.
-              }
-            });
+        new Thread(() -> {
+          try (Connection connection = connect(address)) {
+            send(name, connection.createSession(false, Session.AUTO_ACKNOWLEDGE));
+          } catch (JMSException expected) {
+            // What was not confirmed may or may not be there.
+          }
+        });
     sender.start();
     return sender;
   }

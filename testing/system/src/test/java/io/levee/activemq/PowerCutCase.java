@@ -132,23 +132,21 @@ public abstract class PowerCutCase extends FaultCase {
   /** Waits until so many broker threads wait for a commit that they have submitted. */
   public final void awaitSendersBlocked(int count) {
     awaitStalledSync();
-    until(
-        () ->
-            Thread.getAllStackTraces().entrySet().stream()
-                    .filter(thread -> thread.getKey().getName().startsWith("ActiveMQ Transport"))
-                    .filter(thread -> thread.getKey().getState().name().endsWith("WAITING"))
-                    .filter(thread -> isInStore(thread.getValue()))
-                    .count()
-                == count);
+    until(() ->
+        Thread.getAllStackTraces().entrySet().stream()
+                .filter(thread -> thread.getKey().getName().startsWith("ActiveMQ Transport"))
+                .filter(thread -> thread.getKey().getState().name().endsWith("WAITING"))
+                .filter(thread -> isInStore(thread.getValue()))
+                .count()
+            == count);
   }
 
   private static boolean isInStore(StackTraceElement[] stack) {
     return Arrays.stream(stack)
-        .anyMatch(
-            frame ->
-                frame.getClassName().startsWith("io.levee.leveldb.")
-                    || frame.getClassName().endsWith(".DispatchOrder$Send")
-                    || frame.getClassName().endsWith(".PendingSend"));
+        .anyMatch(frame ->
+            frame.getClassName().startsWith("io.levee.leveldb.")
+                || frame.getClassName().endsWith(".DispatchOrder$Send")
+                || frame.getClassName().endsWith(".PendingSend"));
   }
 
   public final void resumeSyncs() {
@@ -189,11 +187,10 @@ public abstract class PowerCutCase extends FaultCase {
 
   public static Future<Void> inBackground(Session session, Work work) {
     FutureTask<Void> task =
-        new FutureTask<>(
-            () -> {
-              work.on(session);
-              return null;
-            });
+        new FutureTask<>(() -> {
+          work.on(session);
+          return null;
+        });
     new Thread(task).start();
     return task;
   }

@@ -336,11 +336,10 @@ final class ReopenedStoreTest extends ReopeningCase {
     Session session = session(Session.AUTO_ACKNOWLEDGE);
     failing = Durability.SYNC;
     FutureTask<Void> send =
-        new FutureTask<>(
-            () -> {
-              FailoverCase.send(session, queue, text);
-              return null;
-            });
+        new FutureTask<>(() -> {
+          FailoverCase.send(session, queue, text);
+          return null;
+        });
     new Thread(send).start();
     await().until(() -> send.isDone() || broker.isStopped());
     if (broker.isRestartRequested()) {

@@ -41,17 +41,16 @@ final class RunningFaultsTest extends FaultCase {
   void aMessageThatIsTooLargeIsRefusedToItsSenderOnly() throws Exception {
     adapter.setMaxMessageSize("1mb");
     start();
-    inSession(
-        session -> {
-          BytesMessage large = session.createBytesMessage();
-          large.writeBytes(new byte[(1 << 20) + 1]);
-          try (MessageProducer producer = session.createProducer(QUEUE)) {
-            assertThatThrownBy(() -> producer.send(large))
-                .isInstanceOf(JMSException.class)
-                .hasMessageContaining("MESSAGE_TOO_LARGE");
-          }
-          send(session, "small");
-        });
+    inSession(session -> {
+      BytesMessage large = session.createBytesMessage();
+      large.writeBytes(new byte[(1 << 20) + 1]);
+      try (MessageProducer producer = session.createProducer(QUEUE)) {
+        assertThatThrownBy(() -> producer.send(large))
+            .isInstanceOf(JMSException.class)
+            .hasMessageContaining("MESSAGE_TOO_LARGE");
+      }
+      send(session, "small");
+    });
     assertThat(drain()).containsExactly("small");
   }
 
@@ -119,13 +118,12 @@ final class RunningFaultsTest extends FaultCase {
     adapter.setDirectory(adapterDirectory().toFile());
     adapter.setLockKeepAlivePeriod(100);
     BrokerSupervisor supervisor =
-        BrokerSupervisor.start(
-            () -> {
-              BrokerService next = newBroker("fault");
-              next.setDataDirectoryFile(directory.resolve("data").toFile());
-              next.setPersistenceAdapter(adapter);
-              return next;
-            });
+        BrokerSupervisor.start(() -> {
+          BrokerService next = newBroker("fault");
+          next.setDataDirectoryFile(directory.resolve("data").toFile());
+          next.setPersistenceAdapter(adapter);
+          return next;
+        });
     try (supervisor) {
       Files.move(adapterDirectory(), directory.resolve("unmounted"));
       await().until(() -> log.has("which vanished while the broker ran"));
@@ -148,11 +146,10 @@ final class RunningFaultsTest extends FaultCase {
     stop();
     Logged restarting = Logged.fromNowOn();
     FutureTask<Void> restart =
-        new FutureTask<>(
-            () -> {
-              start();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          start();
+          return null;
+        });
     new Thread(restart).start();
     await().until(() -> restart.isDone() || restarting.has("which vanished while the broker ran"));
     assertThat(adapterDirectory()).doesNotExist();

@@ -55,14 +55,13 @@ public abstract class XaBrokerCase {
   void start() throws Exception {
     server =
         TestBroker.levee(directory)
-            .with(
-                starting -> {
-                  starting.setBrokerName("xa");
-                  starting.setUseJmx(true);
-                  // On a full disk no sender is to wait.
-                  starting.getSystemUsage().getStoreUsage().setLimit(0);
-                  configure(starting);
-                });
+            .with(starting -> {
+              starting.setBrokerName("xa");
+              starting.setUseJmx(true);
+              // On a full disk no sender is to wait.
+              starting.getSystemUsage().getStoreUsage().setLimit(0);
+              configure(starting);
+            });
     start("0");
   }
 

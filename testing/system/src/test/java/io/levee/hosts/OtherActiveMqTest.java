@@ -167,16 +167,12 @@ final class OtherActiveMqTest {
     var factory = new ActiveMQXAConnectionFactory(url);
     try (XAConnection shop = factory.createXAConnection("shop", "secret");
         XAConnection audit = factory.createXAConnection("audit", "secret")) {
-      narayana.transact(
-          () -> {
-            for (XASession session : List.of(shop.createXASession(), audit.createXASession())) {
-              narayana
-                  .transactionManager()
-                  .getTransaction()
-                  .enlistResource(session.getXAResource());
-              session.createProducer(WORK).send(session.createTextMessage(text));
-            }
-          });
+      narayana.transact(() -> {
+        for (XASession session : List.of(shop.createXASession(), audit.createXASession())) {
+          narayana.transactionManager().getTransaction().enlistResource(session.getXAResource());
+          session.createProducer(WORK).send(session.createTextMessage(text));
+        }
+      });
     }
   }
 
@@ -185,11 +181,8 @@ final class OtherActiveMqTest {
   void anOperatorCanMoveMessagesAtTheLimitOfOpenTransactions() throws Exception {
     try (TestBroker broker = TestBroker.levee(directory).onActiveMq(jars("newest"))) {
       broker
-          .with(
-              service ->
-                  BrokerService.class
-                      .getMethod("setMaxOpenTransactions", int.class)
-                      .invoke(service, 1))
+          .with(service ->
+              BrokerService.class.getMethod("setMaxOpenTransactions", int.class).invoke(service, 1))
           .start();
       Session plain = broker.connect("").createSession();
       plain.createProducer(new ActiveMQQueue("parked")).send(plain.createTextMessage("parked"));

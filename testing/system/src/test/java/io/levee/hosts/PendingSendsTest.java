@@ -73,10 +73,9 @@ final class PendingSendsTest {
     @Override
     public void send(ProducerBrokerExchange producer, Message message) throws Exception {
       queue("second")
-          .setMessageInterceptorStrategy(
-              (exchange, copy) -> {
-                throw new MessageFormatRuntimeException("refused");
-              });
+          .setMessageInterceptorStrategy((exchange, copy) -> {
+            throw new MessageFormatRuntimeException("refused");
+          });
       assertThatThrownBy(() -> super.send(producer, message)).hasMessageContaining("refused");
       throw new JMSException(
           "pending: " + new DirectFieldAccessor(queue("first")).getPropertyValue("pendingSends"));
@@ -102,11 +101,10 @@ final class PendingSendsTest {
           .start();
       Session session = broker.connect("").createSession();
 
-      assertThatThrownBy(
-              () ->
-                  session
-                      .createProducer(new ActiveMQQueue("first,second"))
-                      .send(session.createMessage()))
+      assertThatThrownBy(() ->
+              session
+                  .createProducer(new ActiveMQQueue("first,second"))
+                  .send(session.createMessage()))
           .hasMessage("pending: 0");
     }
   }

@@ -24,16 +24,15 @@ record Comparison(Map<Integer, List<Outcome>> reference, Map<Integer, List<Outco
 
   List<Finding> findings() {
     List<Finding> findings = new ArrayList<>();
-    candidate.forEach(
-        (step, outcomes) -> {
-          for (int item = 0; reference.containsKey(step) && item < outcomes.size(); item++) {
-            for (Fault fault : Fault.values()) {
-              if (has(fault, step, reference.get(step).get(item), outcomes.get(item))) {
-                findings.add(new Finding(step, item, fault));
-              }
-            }
+    candidate.forEach((step, outcomes) -> {
+      for (int item = 0; reference.containsKey(step) && item < outcomes.size(); item++) {
+        for (Fault fault : Fault.values()) {
+          if (has(fault, step, reference.get(step).get(item), outcomes.get(item))) {
+            findings.add(new Finding(step, item, fault));
           }
-        });
+        }
+      }
+    });
     return findings;
   }
 

@@ -39,12 +39,10 @@ final class Prometheus implements AutoCloseable {
             rule_files: [alerts.yml]
             scrape_configs:
             """);
-    jobs.forEach(
-        (job, targets) ->
-            config.append(
-                "  - {job_name: %s, static_configs: [{targets: %s}]}\n"
-                    .formatted(
-                        job, targets.stream().map(it -> "'" + it.address() + "'").toList())));
+    jobs.forEach((job, targets) ->
+        config.append(
+            "  - {job_name: %s, static_configs: [{targets: %s}]}\n"
+                .formatted(job, targets.stream().map(it -> "'" + it.address() + "'").toList())));
     Files.writeString(directory.resolve("prometheus.yml"), config);
     process =
         new ProcessBuilder(

@@ -106,11 +106,10 @@ final class PrometheusTest {
             })
         .isInstanceOf(ResourceAllocationException.class);
     await()
-        .until(
-            () ->
-                prometheus
-                    .firing("full")
-                    .containsAll(List.of("LeveeDiskFull", "LeveeProducersBlocked")));
+        .until(() ->
+            prometheus
+                .firing("full")
+                .containsAll(List.of("LeveeDiskFull", "LeveeProducersBlocked")));
     assertThat(FULL.metrics()).contains("levee_producers_blocked{reason=\"disk_reserve\"} 1.0");
     assertThat(FULL.probes()).as("consumers must still get in").containsOnly(200);
 
@@ -147,11 +146,10 @@ final class PrometheusTest {
         "x");
     awaitHealthy("cluster", 3);
     await()
-        .until(
-            () ->
-                !prometheus
-                    .query("count by (cluster_id) (levee:node:members{cluster_id!=''}) == 3")
-                    .isEmpty());
+        .until(() ->
+            !prometheus
+                .query("count by (cluster_id) (levee:node:members{cluster_id!=''}) == 3")
+                .isEmpty());
 
     for (String query : dashboardQueries()) {
       await().alias(query).until(() -> !prometheus.query("(" + query + ") >= 0").isEmpty());
@@ -177,16 +175,15 @@ final class PrometheusTest {
     assertThat(brokersCreated.get()).isGreaterThan(created);
     await().until(leader::probes, List.of(200, 503, 503)::equals);
     await()
-        .until(
-            () ->
-                prometheus
-                    .firing("cluster")
-                    .containsAll(
-                        List.of(
-                            "LeveeNoLeader",
-                            "LeveeNoActiveBroker",
-                            "LeveeUnreachable",
-                            "LeveeMemberMissing")));
+        .until(() ->
+            prometheus
+                .firing("cluster")
+                .containsAll(
+                    List.of(
+                        "LeveeNoLeader",
+                        "LeveeNoActiveBroker",
+                        "LeveeUnreachable",
+                        "LeveeMemberMissing")));
 
     leading.close();
     assertThat(NODES).allMatch(node -> Http.isFree(node.port()));
@@ -209,20 +206,19 @@ final class PrometheusTest {
     for (Http endpoint : NODES) {
       String id = "n" + nodes.size();
       BrokerSupervisor node =
-          BrokerSupervisor.start(
-              () -> {
-                brokersCreated.incrementAndGet();
-                LeveePersistenceAdapter adapter = adapter(directory.resolve(id), endpoint);
-                adapter.setNodeId(id);
-                adapter.setPeers(peers);
-                adapter.setArchiveDirectory(directory.resolve("archive").toString());
-                adapter.setElectionTimeoutMillis(3000);
-                StoreQuota quota = new StoreQuota();
-                quota.setQueue(">");
-                quota.setLimit("1gb");
-                adapter.setStoreQuotas(List.of(quota));
-                return Monitored.broker("cluster", adapter);
-              });
+          BrokerSupervisor.start(() -> {
+            brokersCreated.incrementAndGet();
+            LeveePersistenceAdapter adapter = adapter(directory.resolve(id), endpoint);
+            adapter.setNodeId(id);
+            adapter.setPeers(peers);
+            adapter.setArchiveDirectory(directory.resolve("archive").toString());
+            adapter.setElectionTimeoutMillis(3000);
+            StoreQuota quota = new StoreQuota();
+            quota.setQueue(">");
+            quota.setLimit("1gb");
+            adapter.setStoreQuotas(List.of(quota));
+            return Monitored.broker("cluster", adapter);
+          });
       running.push(node);
       nodes.add(node);
     }
@@ -240,10 +236,9 @@ final class PrometheusTest {
 
   private static void awaitHealthy(String job, int brokers) {
     await()
-        .until(
-            () ->
-                prometheus.query("levee_ready{job='" + job + "'} == 1").size() == brokers
-                    && prometheus.firing(job).isEmpty());
+        .until(() ->
+            prometheus.query("levee_ready{job='" + job + "'} == 1").size() == brokers
+                && prometheus.firing(job).isEmpty());
   }
 
   private static List<String> dashboardQueries() throws IOException {

@@ -33,12 +33,11 @@ final class CommitOrderTest extends XaConsumerCase {
       narayana.registerStore("topics", second);
       stub.beforeSecondPhase = () -> visibleAtCommit.add(count(RESULTS) + events.info().count());
 
-      narayana.transact(
-          () -> {
-            narayana.transaction(store).enqueue(RESULTS, MESSAGE);
-            narayana.transaction(second).append("events", TopicMessage.of(Bytes.EMPTY));
-            narayana.connection(stub.source);
-          });
+      narayana.transact(() -> {
+        narayana.transaction(store).enqueue(RESULTS, MESSAGE);
+        narayana.transaction(second).append("events", TopicMessage.of(Bytes.EMPTY));
+        narayana.connection(stub.source);
+      });
 
       assertThat(visibleAtCommit).containsExactly(0L);
       assertThat(count(RESULTS) + events.info().count()).isEqualTo(2);
@@ -107,12 +106,11 @@ final class CommitOrderTest extends XaConsumerCase {
           stub.down = true;
           stub.terminateSessions();
         };
-    narayana.transact(
-        () -> {
-          narayana.transaction(store).enqueue(RESULTS, MESSAGE);
-          more.run();
-          narayana.connection(stub.source);
-        });
+    narayana.transact(() -> {
+      narayana.transaction(store).enqueue(RESULTS, MESSAGE);
+      more.run();
+      narayana.connection(stub.source);
+    });
     narayana.close();
   }
 

@@ -82,14 +82,12 @@ final class DatabaseConnectionTest {
   void timeoutCancelsARunningStatement() throws Exception {
     narayana.transactionManager().setTransactionTimeout(1);
     try {
-      assertRolledBack(
-          () -> {
-            Connection connection =
-                NarayanaTimers.startTimeoutAfter(DatabaseConnectionTest::writeBoth);
-            assertThatThrownBy(() -> TestDatabase.execute(connection, TestDatabase.endlessInsert()))
-                .isInstanceOf(SQLException.class);
-            assertRefused(() -> TestDatabase.execute(connection, INSERT));
-          });
+      assertRolledBack(() -> {
+        Connection connection = NarayanaTimers.startTimeoutAfter(DatabaseConnectionTest::writeBoth);
+        assertThatThrownBy(() -> TestDatabase.execute(connection, TestDatabase.endlessInsert()))
+            .isInstanceOf(SQLException.class);
+        assertRefused(() -> TestDatabase.execute(connection, INSERT));
+      });
     } finally {
       narayana.transactionManager().setTransactionTimeout(0);
     }
@@ -100,32 +98,29 @@ final class DatabaseConnectionTest {
   @Test
   void rollbackThatRacesWithAPreparedStatementLeavesNoRow() throws Exception {
     for (int round = 0; round < 100; round++) {
-      assertRolledBack(
-          () -> {
-            PreparedStatement insert = writeBoth().prepareStatement(INSERT);
-            CountDownLatch inserting = new CountDownLatch(5);
-            FutureTask<Void> rollback = rollBackLikeATimeout(inserting);
-            while (!rollback.isDone()) {
-              Throwable failure = catchThrowable(insert::execute);
-              assertThat(failure == null || failure instanceof SQLException).isTrue();
-              inserting.countDown();
-            }
-            rollback.get();
-          });
+      assertRolledBack(() -> {
+        PreparedStatement insert = writeBoth().prepareStatement(INSERT);
+        CountDownLatch inserting = new CountDownLatch(5);
+        FutureTask<Void> rollback = rollBackLikeATimeout(inserting);
+        while (!rollback.isDone()) {
+          Throwable failure = catchThrowable(insert::execute);
+          assertThat(failure == null || failure instanceof SQLException).isTrue();
+          inserting.countDown();
+        }
+        rollback.get();
+      });
     }
   }
 
   @Test
   void objectsKeptAcrossATimeoutAreRefused() throws Exception {
     database.execute("insert into rows_ values (7, 7)");
-    assertThatThrownBy(
-            () ->
-                narayana.transact(
-                    () -> {
-                      List<ThrowingCallable> uses = usesOf(writeBoth());
-                      rollBackLikeATimeout(new CountDownLatch(0)).get();
-                      uses.forEach(DatabaseConnectionTest::assertRefused);
-                    }))
+    assertThatThrownBy(() ->
+            narayana.transact(() -> {
+              List<ThrowingCallable> uses = usesOf(writeBoth());
+              rollBackLikeATimeout(new CountDownLatch(0)).get();
+              uses.forEach(DatabaseConnectionTest::assertRefused);
+            }))
         .isInstanceOf(RollbackException.class);
     assertThat(database.rows()).isEqualTo(1);
   }
@@ -134,19 +129,17 @@ final class DatabaseConnectionTest {
   void objectsKeptAcrossACommitCannotJoinTheNextBorrower() throws Exception {
     List<ThrowingCallable> uses = new ArrayList<>();
     List<Connection> kept = new ArrayList<>();
-    narayana.transact(
-        () -> {
-          kept.add(writeBoth());
-          uses.addAll(usesOf(kept.get(0)));
-        });
+    narayana.transact(() -> {
+      kept.add(writeBoth());
+      uses.addAll(usesOf(kept.get(0)));
+    });
     uses.forEach(DatabaseConnectionTest::assertRefused);
-    narayana.transact(
-        () -> {
-          writeBoth();
-          uses.forEach(DatabaseConnectionTest::assertRefused);
-          assertThat(kept.get(0).isClosed()).isTrue();
-          kept.get(0).close();
-        });
+    narayana.transact(() -> {
+      writeBoth();
+      uses.forEach(DatabaseConnectionTest::assertRefused);
+      assertThat(kept.get(0).isClosed()).isTrue();
+      kept.get(0).close();
+    });
     assertBothHold(2);
   }
 
@@ -183,42 +176,39 @@ final class DatabaseConnectionTest {
 
   @Test
   void noRouteToTheConnectionCommitsEarly() throws Exception {
-    assertRolledBack(
-        () -> {
-          for (Connection route : routesTo(writeBoth())) {
-            assertRefused(route::commit);
-            assertRefused(() -> route.setAutoCommit(true));
-            assertRefused(() -> route.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE));
-            route.setAutoCommit(false);
-            route.setTransactionIsolation(route.getTransactionIsolation());
-            route.close();
-            TestDatabase.execute(route, INSERT);
-          }
-          narayana.transactionManager().setRollbackOnly();
-        });
+    assertRolledBack(() -> {
+      for (Connection route : routesTo(writeBoth())) {
+        assertRefused(route::commit);
+        assertRefused(() -> route.setAutoCommit(true));
+        assertRefused(() -> route.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE));
+        route.setAutoCommit(false);
+        route.setTransactionIsolation(route.getTransactionIsolation());
+        route.close();
+        TestDatabase.execute(route, INSERT);
+      }
+      narayana.transactionManager().setRollbackOnly();
+    });
   }
 
   @Test
   void closingAnyRouteKeepsTheWork() throws Exception {
-    narayana.transact(
-        () -> {
-          for (Connection route : routesTo(writeBoth())) {
-            route.close();
-          }
-          writeBoth();
-        });
+    narayana.transact(() -> {
+      for (Connection route : routesTo(writeBoth())) {
+        route.close();
+      }
+      writeBoth();
+    });
     assertBothHold(2);
   }
 
   @Test
   void unwrapToADriverClassIsRefused() throws Exception {
     Class<?> driver = TestDatabase.POSTGRESQL == null ? JdbcConnection.class : PgConnection.class;
-    narayana.transact(
-        () -> {
-          Connection connection = writeBoth();
-          assertThat(connection.isWrapperFor(driver)).isFalse();
-          assertRefused(() -> connection.unwrap(driver));
-        });
+    narayana.transact(() -> {
+      Connection connection = writeBoth();
+      assertThat(connection.isWrapperFor(driver)).isFalse();
+      assertRefused(() -> connection.unwrap(driver));
+    });
     assertBothHold(1);
   }
 
@@ -237,17 +227,13 @@ final class DatabaseConnectionTest {
   void failedStatementLeavesTheTransactionWholeOrRollsItBack() throws Exception {
     database.execute("insert into rows_ values (7, 7)");
     Throwable failure =
-        catchThrowable(
-            () ->
-                narayana.transact(
-                    () -> {
-                      Connection connection = writeBoth();
-                      assertThatThrownBy(
-                              () ->
-                                  TestDatabase.execute(
-                                      connection, "insert into rows_ values (7, 7)"))
-                          .isInstanceOf(SQLException.class);
-                    }));
+        catchThrowable(() ->
+            narayana.transact(() -> {
+              Connection connection = writeBoth();
+              assertThatThrownBy(
+                      () -> TestDatabase.execute(connection, "insert into rows_ values (7, 7)"))
+                  .isInstanceOf(SQLException.class);
+            }));
     database.execute("delete from rows_ where id = 7");
     if (TestDatabase.POSTGRESQL == null) {
       assertThat(failure).isNull();
@@ -275,23 +261,21 @@ final class DatabaseConnectionTest {
   }
 
   private static Throwable updateInOrder(int first, int second, CountDownLatch locked) {
-    return catchThrowable(
-        () ->
-            narayana.transact(
-                () -> {
-                  Connection connection = writeBoth();
-                  if (TestDatabase.POSTGRESQL == null) {
-                    TestDatabase.execute(connection, "set lock_timeout 60000");
-                  }
-                  TestDatabase.execute(connection, "update rows_ set n = 1 where id = " + first);
-                  locked.countDown();
-                  locked.await();
-                  try {
-                    TestDatabase.execute(connection, "update rows_ set n = 1 where id = " + second);
-                  } catch (SQLException deadlock) {
-                    assertThat(deadlock.getSQLState()).startsWith("40");
-                  }
-                }));
+    return catchThrowable(() ->
+        narayana.transact(() -> {
+          Connection connection = writeBoth();
+          if (TestDatabase.POSTGRESQL == null) {
+            TestDatabase.execute(connection, "set lock_timeout 60000");
+          }
+          TestDatabase.execute(connection, "update rows_ set n = 1 where id = " + first);
+          locked.countDown();
+          locked.await();
+          try {
+            TestDatabase.execute(connection, "update rows_ set n = 1 where id = " + second);
+          } catch (SQLException deadlock) {
+            assertThat(deadlock.getSQLState()).startsWith("40");
+          }
+        }));
   }
 
   @Test
@@ -299,11 +283,10 @@ final class DatabaseConnectionTest {
     assertRolledBack(() -> database.kill(TestDatabase.sessionOf(writeBoth())));
     assertThatThrownBy( // one phase
             () ->
-                narayana.transact(
-                    () -> {
-                      TestDatabase.execute(connection(), INSERT);
-                      database.kill(TestDatabase.sessionOf(connection()));
-                    }))
+                narayana.transact(() -> {
+                  TestDatabase.execute(connection(), INSERT);
+                  database.kill(TestDatabase.sessionOf(connection()));
+                }))
         .isInstanceOfAny(RollbackException.class, HeuristicMixedException.class);
     assertBothHold(0);
   }
@@ -311,19 +294,17 @@ final class DatabaseConnectionTest {
   @Test
   void connectionIsReusedWithItsIsolationRestored() throws Exception {
     List<Long> sessions = new ArrayList<>();
-    narayana.transact(
-        () -> {
-          if (TestDatabase.POSTGRESQL == null) { // PostgreSQL's driver refuses it in a branch
-            connection().setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
-          }
-          sessions.add(TestDatabase.sessionOf(writeBoth()));
-        });
-    narayana.transact(
-        () -> {
-          assertThat(connection().getTransactionIsolation())
-              .isEqualTo(Connection.TRANSACTION_READ_COMMITTED);
-          sessions.add(TestDatabase.sessionOf(writeBoth()));
-        });
+    narayana.transact(() -> {
+      if (TestDatabase.POSTGRESQL == null) { // PostgreSQL's driver refuses it in a branch
+        connection().setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+      }
+      sessions.add(TestDatabase.sessionOf(writeBoth()));
+    });
+    narayana.transact(() -> {
+      assertThat(connection().getTransactionIsolation())
+          .isEqualTo(Connection.TRANSACTION_READ_COMMITTED);
+      sessions.add(TestDatabase.sessionOf(writeBoth()));
+    });
     assertThat(sessions.get(1)).isEqualTo(sessions.get(0));
     assertBothHold(2);
   }
@@ -331,13 +312,11 @@ final class DatabaseConnectionTest {
   @Test
   void schemaDoesNotReachTheNextBorrower() throws Exception {
     List<String> schemas = new ArrayList<>();
-    narayana.transact(
-        () -> {
-          schemas.add(writeBoth().getSchema());
-          connection()
-              .setSchema(TestDatabase.POSTGRESQL == null ? "INFORMATION_SCHEMA" : "pg_catalog");
-          assertThat(connection().getSchema()).isNotEqualTo(schemas.get(0));
-        });
+    narayana.transact(() -> {
+      schemas.add(writeBoth().getSchema());
+      connection().setSchema(TestDatabase.POSTGRESQL == null ? "INFORMATION_SCHEMA" : "pg_catalog");
+      assertThat(connection().getSchema()).isNotEqualTo(schemas.get(0));
+    });
     narayana.transact(() -> assertThat(writeBoth().getSchema()).isEqualTo(schemas.get(0)));
     assertBothHold(2);
   }
@@ -345,11 +324,10 @@ final class DatabaseConnectionTest {
   @Test
   void connectionIsNotReusedAfterALargeObjectStream() throws Exception {
     List<Long> sessions = new ArrayList<>();
-    narayana.transact(
-        () -> {
-          sessions.add(TestDatabase.sessionOf(writeBoth()));
-          assertThat(largeObject().getBinaryStream()).hasContent("abc");
-        });
+    narayana.transact(() -> {
+      sessions.add(TestDatabase.sessionOf(writeBoth()));
+      assertThat(largeObject().getBinaryStream()).hasContent("abc");
+    });
     narayana.transact(() -> sessions.add(TestDatabase.sessionOf(writeBoth())));
     assertThat(sessions).doesNotHaveDuplicates();
     assertBothHold(2);
@@ -357,15 +335,14 @@ final class DatabaseConnectionTest {
 
   @Test
   void rollbackAfterALargeObjectStreamLeavesNoRow() throws Exception {
-    assertRolledBack(
-        () -> {
-          if (TestDatabase.POSTGRESQL == null) { // H2 commits when the pool resets the isolation
-            connection().setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
-          }
-          writeBoth();
-          largeObject().getBinaryStream().close();
-          narayana.transactionManager().setRollbackOnly();
-        });
+    assertRolledBack(() -> {
+      if (TestDatabase.POSTGRESQL == null) { // H2 commits when the pool resets the isolation
+        connection().setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+      }
+      writeBoth();
+      largeObject().getBinaryStream().close();
+      narayana.transactionManager().setRollbackOnly();
+    });
   }
 
   private static Blob largeObject() throws SQLException {
@@ -388,25 +365,24 @@ final class DatabaseConnectionTest {
 
   @Test
   void savepointsAndArraysWork() throws Exception {
-    narayana.transact(
-        () -> {
-          Connection connection = writeBoth();
-          if (TestDatabase.POSTGRESQL == null) {
-            Savepoint savepoint = connection.setSavepoint();
-            TestDatabase.execute(connection, INSERT);
-            connection.rollback(savepoint);
-          } // PostgreSQL's driver allows savepoints in XA only as SQL
-          TestDatabase.execute(connection, "savepoint before_error");
-          assertThatThrownBy(() -> TestDatabase.execute(connection, "select * from missing"))
-              .isInstanceOf(SQLException.class);
-          TestDatabase.execute(connection, "rollback to savepoint before_error");
+    narayana.transact(() -> {
+      Connection connection = writeBoth();
+      if (TestDatabase.POSTGRESQL == null) {
+        Savepoint savepoint = connection.setSavepoint();
+        TestDatabase.execute(connection, INSERT);
+        connection.rollback(savepoint);
+      } // PostgreSQL's driver allows savepoints in XA only as SQL
+      TestDatabase.execute(connection, "savepoint before_error");
+      assertThatThrownBy(() -> TestDatabase.execute(connection, "select * from missing"))
+          .isInstanceOf(SQLException.class);
+      TestDatabase.execute(connection, "rollback to savepoint before_error");
 
-          PreparedStatement query = connection.prepareStatement("select 1 where 2 = any(?)");
-          query.setArray(1, connection.createArrayOf("integer", new Integer[] {1, 2}));
-          ResultSet result = query.executeQuery();
-          assertThat(result.next()).isTrue();
-          assertThat(result.getStatement()).isSameAs(query);
-        });
+      PreparedStatement query = connection.prepareStatement("select 1 where 2 = any(?)");
+      query.setArray(1, connection.createArrayOf("integer", new Integer[] {1, 2}));
+      ResultSet result = query.executeQuery();
+      assertThat(result.next()).isTrue();
+      assertThat(result.getStatement()).isSameAs(query);
+    });
     assertBothHold(1);
   }
 
@@ -414,12 +390,11 @@ final class DatabaseConnectionTest {
   private static FutureTask<Void> rollBackLikeATimeout(CountDownLatch ready) throws Exception {
     Transaction transaction = narayana.transactionManager().getTransaction();
     FutureTask<Void> rollback =
-        new FutureTask<>(
-            () -> {
-              assertThat(ready.await(60, TimeUnit.SECONDS)).isTrue();
-              transaction.rollback();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          assertThat(ready.await(60, TimeUnit.SECONDS)).isTrue();
+          transaction.rollback();
+          return null;
+        });
     new Thread(rollback).start();
     return rollback;
   }

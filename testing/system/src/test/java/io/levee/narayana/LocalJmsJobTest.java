@@ -94,13 +94,11 @@ final class LocalJmsJobTest extends XaConsumerCase {
   void transactRollsBackIfItsLocalCommitFails() throws Exception {
     failNextCommit.set(true);
 
-    assertThatThrownBy(
-            () ->
-                narayana.transact(
-                    () -> {
-                      insert();
-                      sendFrom("flush");
-                    }))
+    assertThatThrownBy(() ->
+            narayana.transact(() -> {
+              insert();
+              sendFrom("flush");
+            }))
         .isInstanceOf(RollbackException.class);
     assertThat(database.rows()).isZero();
   }
@@ -142,11 +140,10 @@ final class LocalJmsJobTest extends XaConsumerCase {
             (job, tx) -> {
               mail("received");
               required.executeWithoutResult(status -> mail("checked"));
-              required.executeWithoutResult(
-                  status -> {
-                    mail("booked");
-                    status.setRollbackOnly();
-                  });
+              required.executeWithoutResult(status -> {
+                mail("booked");
+                status.setRollbackOnly();
+              });
               mail("refused");
               return Settlement.REJECT;
             })
@@ -159,15 +156,14 @@ final class LocalJmsJobTest extends XaConsumerCase {
   private void sendFrom(String sender) {
     switch (sender) {
       case "listener" ->
-          required.executeWithoutResult(
-              status ->
-                  TransactionSynchronizationManager.registerSynchronization(
-                      new TransactionSynchronization() {
-                        @Override
-                        public void beforeCommit(boolean readOnly) {
-                          mail(sender);
-                        }
-                      }));
+          required.executeWithoutResult(status ->
+              TransactionSynchronizationManager.registerSynchronization(
+                  new TransactionSynchronization() {
+                    @Override
+                    public void beforeCommit(boolean readOnly) {
+                      mail(sender);
+                    }
+                  }));
       case "flush" ->
           jtaPropertyManager
               .getJTAEnvironmentBean()

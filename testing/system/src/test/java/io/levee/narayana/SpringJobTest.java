@@ -111,15 +111,13 @@ final class SpringJobTest extends XaConsumerCase {
     plain.execute("create table rows_ (n int)");
     var local = new TransactionTemplate(new DataSourceTransactionManager(other));
 
-    assertThatThrownBy(
-            () ->
-                narayana.transact(
-                    () -> {
-                      plain.update(INSERT);
-                      local.executeWithoutResult(status -> plain.update(INSERT));
-                      jdbc.update(INSERT);
-                      narayana.transact(() -> {});
-                    }))
+    assertThatThrownBy(() ->
+            narayana.transact(() -> {
+              plain.update(INSERT);
+              local.executeWithoutResult(status -> plain.update(INSERT));
+              jdbc.update(INSERT);
+              narayana.transact(() -> {});
+            }))
         .isInstanceOf(NotSupportedException.class);
 
     assertThat(plain.queryForList("select n from rows_")).hasSize(2);

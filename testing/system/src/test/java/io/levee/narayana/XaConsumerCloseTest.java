@@ -179,13 +179,12 @@ final class XaConsumerCloseTest extends XaConsumerCase {
     CountDownLatch running = new CountDownLatch(1);
     CountDownLatch logged = new CountDownLatch(1);
     Logger log = Logger.getLogger(ConsumerLog.NAME);
-    log.setFilter(
-        entry -> {
-          if (entry.getMessage().matches("Narayana.close.. has waited .*levee-consumer.*jobs.*")) {
-            logged.countDown();
-          }
-          return true;
-        });
+    log.setFilter(entry -> {
+      if (entry.getMessage().matches("Narayana.close.. has waited .*levee-consumer.*jobs.*")) {
+        logged.countDown();
+      }
+      return true;
+    });
     start(
         ONE_ATTEMPT,
         (job, tx) -> {
@@ -236,12 +235,11 @@ final class XaConsumerCloseTest extends XaConsumerCase {
     other.declare(JOBS);
     send(other, 1);
     QueueHandler handler =
-        recording(
-            (job, tx) -> {
-              insert();
-              other.close();
-              return Settlement.ACKNOWLEDGE;
-            });
+        recording((job, tx) -> {
+          insert();
+          other.close();
+          return Settlement.ACKNOWLEDGE;
+        });
     assertThatIllegalArgumentException()
         .isThrownBy(() -> narayana.consume(other, other.workQueue(JOBS), 1, options, handler))
         .withMessageContaining("not registered");

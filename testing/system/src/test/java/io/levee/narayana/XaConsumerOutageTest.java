@@ -52,13 +52,12 @@ final class XaConsumerOutageTest extends XaConsumerCase {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void anOutageThatTheHandlerHidesCostsNoAttempt(boolean throwing) {
-    inAnOutage(
-        (job, tx) -> {
-          if (throwing) {
-            throw new IOException("without the cause");
-          }
-          return Settlement.RETRY;
-        });
+    inAnOutage((job, tx) -> {
+      if (throwing) {
+        throw new IOException("without the cause");
+      }
+      return Settlement.RETRY;
+    });
 
     assertThat(endings.poll()).hasMessageContaining("Cannot connect to the database stub");
     assertThat(store.workQueue(JOBS).receive(0).orElseThrow().attempt()).isOne();

@@ -171,12 +171,11 @@ final class XaConsumerSettlementTest extends XaConsumerCase {
             ONE_ATTEMPT,
             (job, tx) -> {
               Connection connection =
-                  NarayanaTimers.startTimeoutAfter(
-                      () -> {
-                        awaitInterrupt(); // first, or it could end the wait for a connection
-                        writeBoth(tx);
-                        return narayana.connection(stub.source);
-                      });
+                  NarayanaTimers.startTimeoutAfter(() -> {
+                    awaitInterrupt(); // first, or it could end the wait for a connection
+                    writeBoth(tx);
+                    return narayana.connection(stub.source);
+                  });
               try (var query = connection.createStatement();
                   var rows = query.executeQuery("endless")) {
                 rows.next();
@@ -210,14 +209,13 @@ final class XaConsumerSettlementTest extends XaConsumerCase {
             });
     Thread worker = workers.take();
     Thread resolver =
-        new Thread(
-            () -> {
-              while (worker.isAlive()
-                  && !Arrays.toString(worker.getStackTrace()).contains("afterHold")) {
-                LockSupport.parkNanos(1_000_000);
-              }
-              store.dtx().rollback(holder);
-            });
+        new Thread(() -> {
+          while (worker.isAlive()
+              && !Arrays.toString(worker.getStackTrace()).contains("afterHold")) {
+            LockSupport.parkNanos(1_000_000);
+          }
+          store.dtx().rollback(holder);
+        });
     resolver.start();
 
     consumer.drain();

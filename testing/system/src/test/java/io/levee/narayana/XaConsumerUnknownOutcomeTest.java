@@ -150,12 +150,11 @@ final class XaConsumerUnknownOutcomeTest extends XaConsumerCase {
   @ParameterizedTest
   @ValueSource(ints = {XAException.XA_HEURCOM, XAException.XA_HEURMIX, XAException.XA_HEURHAZ})
   void aHeuristicRollbackDoesNotHideTheOutcomeOfAnotherResource(int outcome) throws SQLException {
-    afterAHeuristicRollback(
-        () ->
-            narayana
-                .transactionManager()
-                .getTransaction()
-                .enlistResource(resolvedByHand("second", outcome)));
+    afterAHeuristicRollback(() ->
+        narayana
+            .transactionManager()
+            .getTransaction()
+            .enlistResource(resolvedByHand("second", outcome)));
 
     assertWithdrawnTo(FAILED.name());
   }

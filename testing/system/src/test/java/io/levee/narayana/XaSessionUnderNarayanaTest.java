@@ -91,11 +91,10 @@ final class XaSessionUnderNarayanaTest {
       enlistAndSend(session, "inner");
       Transaction inner = manager.getTransaction();
       FutureTask<Void> reaper =
-          new FutureTask<>(
-              () -> {
-                inner.rollback();
-                return null;
-              });
+          new FutureTask<>(() -> {
+            inner.rollback();
+            return null;
+          });
       new Thread(reaper).start();
       reaper.get();
 
@@ -129,15 +128,14 @@ final class XaSessionUnderNarayanaTest {
 
   @Test
   void sessionsThatWereDelistedAndClosedCommitTogether() throws Exception {
-    narayana.transact(
-        () -> {
-          for (String body : List.of("first", "second", "third")) {
-            try (XaSession session = branches.openSession()) {
-              enlistAndSend(session, body);
-              manager.getTransaction().delistResource(session.resource(), XAResource.TMSUCCESS);
-            }
-          }
-        });
+    narayana.transact(() -> {
+      for (String body : List.of("first", "second", "third")) {
+        try (XaSession session = branches.openSession()) {
+          enlistAndSend(session, body);
+          manager.getTransaction().delistResource(session.resource(), XAResource.TMSUCCESS);
+        }
+      }
+    });
     assertThat(bodies()).containsExactly("first", "second", "third");
   }
 
@@ -165,12 +163,11 @@ final class XaSessionUnderNarayanaTest {
               throw new XAException(XAException.XAER_RMFAIL);
             }
           };
-      narayana.transact(
-          () -> {
-            manager.getTransaction().enlistResource(new NamedResource("first", disconnected));
-            send(first, "first");
-            enlistAndSend(second, "second");
-          });
+      narayana.transact(() -> {
+        manager.getTransaction().enlistResource(new NamedResource("first", disconnected));
+        send(first, "first");
+        enlistAndSend(second, "second");
+      });
     }
     assertThat(bodies()).containsExactlyInAnyOrder("first", "second");
   }

@@ -113,10 +113,9 @@ final class ClusterArchiveTest {
     cluster.transferTo(follower);
     long last = commit();
     await()
-        .until(
-            () ->
-                !store().awaitArchived(Duration.ZERO)
-                    && !store().archiveStatus().orElseThrow().error().isEmpty());
+        .until(() ->
+            !store().awaitArchived(Duration.ZERO)
+                && !store().archiveStatus().orElseThrow().error().isEmpty());
     assertThat(store().archiveStatus().orElseThrow().archivedCommit()).isLessThan(first);
     mount("disk");
 

@@ -78,15 +78,14 @@ public final class FullHeap {
     runCleaners(); // not in the stage, where its pause would look like a wait for memory
     // The JDK fires the newest stage first.
     var _ =
-        commit.handle(
-            (result, ignored) -> {
-              try {
-                fill(LARGEST_LINK);
-                return null;
-              } catch (OutOfMemoryError full) {
-                return full;
-              }
-            });
+        commit.handle((result, ignored) -> {
+          try {
+            fill(LARGEST_LINK);
+            return null;
+          } catch (OutOfMemoryError full) {
+            return full;
+          }
+        });
     Thread publisher = new Thread(() -> commit.completeExceptionally(failure));
     pause(publisher); // links its calls while there is heap
     publisher.start();

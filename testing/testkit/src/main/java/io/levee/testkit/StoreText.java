@@ -281,14 +281,13 @@ public final class StoreText {
   private static String printable(String text) {
     StringBuilder printable = new StringBuilder();
     text.chars()
-        .forEach(
-            c -> {
-              if (c < ' ' || c > '~') {
-                printable.append(String.format("\\u%04x", c));
-              } else {
-                printable.append((char) c);
-              }
-            });
+        .forEach(c -> {
+          if (c < ' ' || c > '~') {
+            printable.append(String.format("\\u%04x", c));
+          } else {
+            printable.append((char) c);
+          }
+        });
     return printable.toString();
   }
 

@@ -101,16 +101,14 @@ final class ClusterView {
     survey.errors().forEach((peer, error) -> errors.put(peer, error.getMessage()));
     survey
         .reports()
-        .forEach(
-            (peer, report) -> {
-              Identity node = report.identity();
-              if (node.node().id().equals(peer.id()) && !isOfAnotherCluster(node)) {
-                reports.put(peer, report);
-              } else {
-                errors.put(
-                    peer, "Node " + peer + ": Another node has its address: " + describe(node));
-              }
-            });
+        .forEach((peer, report) -> {
+          Identity node = report.identity();
+          if (node.node().id().equals(peer.id()) && !isOfAnotherCluster(node)) {
+            reports.put(peer, report);
+          } else {
+            errors.put(peer, "Node " + peer + ": Another node has its address: " + describe(node));
+          }
+        });
   }
 
   private static String describe(Identity node) {
@@ -196,13 +194,12 @@ final class ClusterView {
     return new ClusterStatus(
         Stream.concat(
                 members().stream(), listed.stream().filter(peer -> member(peer.id()).isEmpty()))
-            .map(
-                peer ->
-                    new ClusterStatus.Node(
-                        peer,
-                        members().contains(peer),
-                        report(peer).map(NodeReport::status),
-                        withoutName(peer, error(peer))))
+            .map(peer ->
+                new ClusterStatus.Node(
+                    peer,
+                    members().contains(peer),
+                    report(peer).map(NodeReport::status),
+                    withoutName(peer, error(peer))))
             .toList());
   }
 }

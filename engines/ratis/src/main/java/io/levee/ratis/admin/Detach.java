@@ -124,10 +124,9 @@ public final class Detach {
             directory.store(),
             options.engineOptions(),
             view ->
-                files.ifPresent(
-                    raft ->
-                        ReplicaStore.of(view)
-                            .ifPresent(store -> requireWholeTail(directory, raft, store))));
+                files.ifPresent(raft ->
+                    ReplicaStore.of(view)
+                        .ifPresent(store -> requireWholeTail(directory, raft, store))));
     try (Engine engine = opened.engine()) {
       opened.report().warnings(directory.store()).forEach(log::warn);
       Optional<ReplicaStore> store = ReplicaStore.of(engine);

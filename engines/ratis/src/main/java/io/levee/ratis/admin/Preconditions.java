@@ -33,13 +33,12 @@ record Preconditions(ClusterView view) {
       throw NotReady.unreachable(noAnswer());
     }
     return view.leader()
-        .orElseThrow(
-            () ->
-                NotReady.inProgress(
-                    ("The cluster has no leader. Start a majority of its members; if they are lost"
-                            + " for good, use 'levee cluster detach'. "
-                            + view.errors())
-                        .strip()));
+        .orElseThrow(() ->
+            NotReady.inProgress(
+                ("The cluster has no leader. Start a majority of its members; if they are lost"
+                        + " for good, use 'levee cluster detach'. "
+                        + view.errors())
+                    .strip()));
   }
 
   String noAnswer() {
@@ -49,11 +48,10 @@ record Preconditions(ClusterView view) {
 
   Peer requireMember(String id) {
     return view.member(id)
-        .orElseThrow(
-            () ->
-                refusal(
-                    "The cluster has no member '%s'. Its members are %s."
-                        .formatted(PlainText.of(id), ids(view.members()))));
+        .orElseThrow(() ->
+            refusal(
+                "The cluster has no member '%s'. Its members are %s."
+                    .formatted(PlainText.of(id), ids(view.members()))));
   }
 
   void requireCanLead(Peer member) {
@@ -209,15 +207,14 @@ record Preconditions(ClusterView view) {
   private String state(Peer member) {
     return view.report(member)
         .map(NodeReport::status)
-        .map(
-            status ->
-                "Node %s has the role %s and is %d log entries behind. %s"
-                    .formatted(
-                        member.id(),
-                        status.role().name().toLowerCase(Locale.ROOT),
-                        view.lag(member),
-                        status.detail())
-                    .strip())
+        .map(status ->
+            "Node %s has the role %s and is %d log entries behind. %s"
+                .formatted(
+                    member.id(),
+                    status.role().name().toLowerCase(Locale.ROOT),
+                    view.lag(member),
+                    status.detail())
+                .strip())
         .orElse(view.error(member));
   }
 

@@ -64,17 +64,16 @@ public final class RatisClusterAdmin implements ClusterAdmin {
   public void transfer(String nodeId, Duration timeout) {
     requireNonNull(nodeId, "nodeId");
     Retries retries = new Retries("transfer leadership", timeout);
-    retries.run(
-        () -> {
-          ClusterView view = ask();
-          Preconditions checks = new Preconditions(view);
-          Peer leader = checks.requireLeader();
-          Peer successor = checks.requireMember(nodeId);
-          if (!successor.equals(leader)) {
-            checks.requireCanLead(successor);
-            transfer(view, successor, retries);
-          }
-        });
+    retries.run(() -> {
+      ClusterView view = ask();
+      Preconditions checks = new Preconditions(view);
+      Peer leader = checks.requireLeader();
+      Peer successor = checks.requireMember(nodeId);
+      if (!successor.equals(leader)) {
+        checks.requireCanLead(successor);
+        transfer(view, successor, retries);
+      }
+    });
   }
 
   @Override
@@ -87,27 +86,26 @@ public final class RatisClusterAdmin implements ClusterAdmin {
   public StopCheck prepareStop(String nodeId, Duration timeout) {
     requireNonNull(nodeId, "nodeId");
     Retries retries = new Retries("hand the leadership over", timeout);
-    return retries.call(
-        () -> {
-          CheckedView checked = awaitMajority(nodeId, retries);
-          StopCheck check = checked.check();
-          if (!check.safe() || !check.leaderId().equals(Optional.of(nodeId))) {
-            return check;
-          }
-          ClusterView view = checked.view();
-          Preconditions checks = new Preconditions(view);
-          checks.requireLeader();
-          Peer successor =
-              checks.successorAmong(check.remaining().stream().map(checks::requireMember).toList());
-          transfer(view, successor, retries);
-          return new StopCheck(
-              nodeId,
-              check.majority(),
-              check.remaining(),
-              check.problems(),
-              Optional.of(successor.id()),
-              true);
-        });
+    return retries.call(() -> {
+      CheckedView checked = awaitMajority(nodeId, retries);
+      StopCheck check = checked.check();
+      if (!check.safe() || !check.leaderId().equals(Optional.of(nodeId))) {
+        return check;
+      }
+      ClusterView view = checked.view();
+      Preconditions checks = new Preconditions(view);
+      checks.requireLeader();
+      Peer successor =
+          checks.successorAmong(check.remaining().stream().map(checks::requireMember).toList());
+      transfer(view, successor, retries);
+      return new StopCheck(
+          nodeId,
+          check.majority(),
+          check.remaining(),
+          check.problems(),
+          Optional.of(successor.id()),
+          true);
+    });
   }
 
   /**
@@ -133,22 +131,21 @@ public final class RatisClusterAdmin implements ClusterAdmin {
   public void add(Peer peer, Duration timeout) {
     security.requireAllowed(peer);
     Retries retries = new Retries("add node " + peer.id(), timeout);
-    retries.run(
-        () -> {
-          ClusterView view = ask();
-          Preconditions checks = new Preconditions(view);
-          checks.requireLeader();
-          List<Peer> members = new ArrayList<>(view.members());
-          if (members.contains(peer)) {
-            checks.requireNotLost(peer);
-          } else {
-            checks.requireUnused(peer);
-            checks.requireReadyToJoin(
-                peer, Survey.of(List.of(peer), security, ClusterView.ANSWER_TIME));
-            members.add(peer);
-          }
-          setMembers(view, members, retries);
-        });
+    retries.run(() -> {
+      ClusterView view = ask();
+      Preconditions checks = new Preconditions(view);
+      checks.requireLeader();
+      List<Peer> members = new ArrayList<>(view.members());
+      if (members.contains(peer)) {
+        checks.requireNotLost(peer);
+      } else {
+        checks.requireUnused(peer);
+        checks.requireReadyToJoin(
+            peer, Survey.of(List.of(peer), security, ClusterView.ANSWER_TIME));
+        members.add(peer);
+      }
+      setMembers(view, members, retries);
+    });
   }
 
   @Override
@@ -156,38 +153,36 @@ public final class RatisClusterAdmin implements ClusterAdmin {
     requireNonNull(nodeId, "nodeId");
     Retries retries = new Retries("remove the node", timeout);
     AtomicBoolean wasMember = new AtomicBoolean();
-    retries.run(
-        () -> {
-          ClusterView view = ask();
-          Preconditions checks = new Preconditions(view);
-          Peer leader = checks.requireLeader();
-          // An id from the peer list is no typing error, so this repeats a finished removal.
-          if (view.member(nodeId).isEmpty() && (wasMember.get() || view.lists(nodeId))) {
-            setMembers(view, view.members(), retries);
-            return;
-          }
-          Peer member = checks.requireMember(nodeId);
-          wasMember.set(true);
-          List<Peer> rest = checks.requireRemovable(member);
-          if (member.equals(leader)) {
-            transfer(view, checks.successorAmong(rest), retries);
-            throw NotReady.inProgress("Node " + nodeId + " has only handed its leadership over.");
-          }
-          setMembers(view, rest, retries);
-        });
+    retries.run(() -> {
+      ClusterView view = ask();
+      Preconditions checks = new Preconditions(view);
+      Peer leader = checks.requireLeader();
+      // An id from the peer list is no typing error, so this repeats a finished removal.
+      if (view.member(nodeId).isEmpty() && (wasMember.get() || view.lists(nodeId))) {
+        setMembers(view, view.members(), retries);
+        return;
+      }
+      Peer member = checks.requireMember(nodeId);
+      wasMember.set(true);
+      List<Peer> rest = checks.requireRemovable(member);
+      if (member.equals(leader)) {
+        transfer(view, checks.successorAmong(rest), retries);
+        throw NotReady.inProgress("Node " + nodeId + " has only handed its leadership over.");
+      }
+      setMembers(view, rest, retries);
+    });
   }
 
   @Override
   public Verification verify(Duration timeout) {
     Retries retries = new Retries("verify the replicas", timeout);
     StartedVerification started =
-        retries.call(
-            () -> {
-              ClusterView view = ask();
-              try (ControlClient leader = connect(new Preconditions(view).requireLeader())) {
-                return new StartedVerification(view, leader.startVerify(clusterId(view)));
-              }
-            });
+        retries.call(() -> {
+          ClusterView view = ask();
+          try (ControlClient leader = connect(new Preconditions(view).requireLeader())) {
+            return new StartedVerification(view, leader.startVerify(clusterId(view)));
+          }
+        });
     return new Verification(
         started.index(),
         started.view().members().stream()

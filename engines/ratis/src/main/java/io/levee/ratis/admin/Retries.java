@@ -61,11 +61,10 @@ final class Retries {
   }
 
   void run(Runnable attempt) {
-    call(
-        () -> {
-          attempt.run();
-          return true;
-        });
+    call(() -> {
+      attempt.run();
+      return true;
+    });
   }
 
   void pause() {

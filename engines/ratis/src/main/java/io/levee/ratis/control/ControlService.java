@@ -25,58 +25,50 @@ public final class ControlService {
         .addMethod(Wire.REPORT, unary(in -> Wire.encode(node.report()::write)))
         .addMethod(
             Wire.TRANSFER,
-            unary(
-                in -> {
-                  node.transfer(cluster(in), in.readUTF(), timeout(in));
-                  return DONE;
-                }))
+            unary(in -> {
+              node.transfer(cluster(in), in.readUTF(), timeout(in));
+              return DONE;
+            }))
         .addMethod(
             Wire.MEMBERS,
-            unary(
-                in -> {
-                  node.setMembers(cluster(in), Wire.readPeers(in), Wire.readPeers(in), timeout(in));
-                  return DONE;
-                }))
+            unary(in -> {
+              node.setMembers(cluster(in), Wire.readPeers(in), Wire.readPeers(in), timeout(in));
+              return DONE;
+            }))
         .addMethod(
             Wire.VERIFY,
-            unary(
-                in -> {
-                  long index = node.startVerify(cluster(in));
-                  return Wire.encode(out -> out.writeLong(index));
-                }))
+            unary(in -> {
+              long index = node.startVerify(cluster(in));
+              return Wire.encode(out -> out.writeLong(index));
+            }))
         .addMethod(Wire.DIGEST, unary(in -> encode(node.digest(cluster(in), in.readLong()))))
         .addMethod(
             Wire.CONFIRM,
-            unary(
-                in -> {
-                  long index = node.confirm(cluster(in));
-                  return Wire.encode(out -> out.writeLong(index));
-                }))
+            unary(in -> {
+              long index = node.confirm(cluster(in));
+              return Wire.encode(out -> out.writeLong(index));
+            }))
         .addMethod(
             Wire.KEEP_LOG,
-            unary(
-                in -> {
-                  node.keepLog(cluster(in), in.readUTF(), in.readLong());
-                  return DONE;
-                }))
+            unary(in -> {
+              node.keepLog(cluster(in), in.readUTF(), in.readLong());
+              return DONE;
+            }))
         .addMethod(
             Wire.OFFER_MEMBERS,
-            unary(
-                in -> {
-                  node.offerMembers(cluster(in), in.readAllBytes());
-                  return DONE;
-                }))
+            unary(in -> {
+              node.offerMembers(cluster(in), in.readAllBytes());
+              return DONE;
+            }))
         .addMethod(
             Wire.SNAPSHOT,
-            ServerCalls.asyncServerStreamingCall(
-                (request, call) ->
-                    answer(
-                        call,
-                        () ->
-                            node.snapshot(
-                                Wire.decode(request, ControlService::cluster),
-                                SnapshotStream.sendingTo(
-                                    (ServerCallStreamObserver<byte[]>) call)))))
+            ServerCalls.asyncServerStreamingCall((request, call) ->
+                answer(
+                    call,
+                    () ->
+                        node.snapshot(
+                            Wire.decode(request, ControlService::cluster),
+                            SnapshotStream.sendingTo((ServerCallStreamObserver<byte[]>) call)))))
         .build();
   }
 
@@ -97,15 +89,14 @@ public final class ControlService {
   }
 
   private static byte[] encode(Optional<Digest> digest) {
-    return Wire.encode(
-        out -> {
-          out.writeBoolean(digest.isPresent());
-          if (digest.isPresent()) {
-            out.writeUTF(digest.get().sha256());
-            out.writeLong(digest.get().keys());
-            out.writeLong(digest.get().bytes());
-          }
-        });
+    return Wire.encode(out -> {
+      out.writeBoolean(digest.isPresent());
+      if (digest.isPresent()) {
+        out.writeUTF(digest.get().sha256());
+        out.writeLong(digest.get().keys());
+        out.writeLong(digest.get().bytes());
+      }
+    });
   }
 
   private static UUID cluster(DataInput in) throws IOException {

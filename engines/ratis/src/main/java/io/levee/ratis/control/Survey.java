@@ -38,17 +38,16 @@ public record Survey(Map<Peer, NodeReport> reports, Map<Peer, ControlException> 
     }
     Map<Peer, NodeReport> reports = new LinkedHashMap<>();
     Map<Peer, ControlException> errors = new LinkedHashMap<>();
-    calls.forEach(
-        (peer, call) -> {
-          try {
-            reports.put(peer, call.join());
-          } catch (CompletionException e) {
-            if (!(e.getCause() instanceof ControlException error)) {
-              throw e;
-            }
-            errors.put(peer, error);
-          }
-        });
+    calls.forEach((peer, call) -> {
+      try {
+        reports.put(peer, call.join());
+      } catch (CompletionException e) {
+        if (!(e.getCause() instanceof ControlException error)) {
+          throw e;
+        }
+        errors.put(peer, error);
+      }
+    });
     return new Survey(Collections.unmodifiableMap(reports), Collections.unmodifiableMap(errors));
   }
 

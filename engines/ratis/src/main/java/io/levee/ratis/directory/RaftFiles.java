@@ -116,12 +116,11 @@ public final class RaftFiles {
   /** Leaves out the oldest format, so that damage cannot turn it into a newer one. */
   public void writeFormats(Map<Peer, Integer> formats) throws IOException {
     StringBuilder text = new StringBuilder();
-    formats.forEach(
-        (peer, format) -> {
-          if (format > ReplicationFormat.OLDEST) {
-            text.append(peer).append(' ').append(format).append('\n');
-          }
-        });
+    formats.forEach((peer, format) -> {
+      if (format > ReplicationFormat.OLDEST) {
+        text.append(peer).append(' ').append(format).append('\n');
+      }
+    });
     FileTrees.write(current.resolve(FORMATS), text.toString().getBytes(UTF_8));
   }
 

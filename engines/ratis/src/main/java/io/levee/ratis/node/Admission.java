@@ -85,16 +85,15 @@ record Admission(Identity self, List<Peer> listed, Survey others) {
                 Collectors.groupingBy(
                     other -> other.clusterId().orElseThrow(),
                     Collectors.mapping(Identity::node, Collectors.toList())));
-    clusters.forEach(
-        (cluster, peers) -> {
-          if (isMajority(peers.size())) {
-            throw refusal(
-                ("The directory of node %s belongs to cluster %s, but its peers %s belong to"
-                        + " cluster %s. Use this node's own directory, or replace the node as one"
-                        + " that has lost its disk.")
-                    .formatted(id(), own, peers, cluster));
-          }
-        });
+    clusters.forEach((cluster, peers) -> {
+      if (isMajority(peers.size())) {
+        throw refusal(
+            ("The directory of node %s belongs to cluster %s, but its peers %s belong to"
+                    + " cluster %s. Use this node's own directory, or replace the node as one"
+                    + " that has lost its disk.")
+                .formatted(id(), own, peers, cluster));
+      }
+    });
   }
 
   /** The cluster of a node that has none yet; empty if that cannot be told so far. */

@@ -37,11 +37,10 @@ record DamageReportingEngine(Engine engine, Consumer<String> onDamage) implement
   }
 
   private void run(Runnable call) {
-    call(
-        () -> {
-          call.run();
-          return null;
-        });
+    call(() -> {
+      call.run();
+      return null;
+    });
   }
 
   @Override

@@ -32,16 +32,15 @@ final class Digests {
     Run run = new Run(index, new CompletableFuture<>());
     last = run;
     CompletableFuture<Void> begun = new CompletableFuture<>();
-    threads.execute(
-        () -> {
-          try {
-            run.result().complete(hash(run, begun));
-          } catch (RuntimeException | Error e) {
-            run.result().completeExceptionally(e);
-          } finally {
-            begun.complete(null);
-          }
-        });
+    threads.execute(() -> {
+      try {
+        run.result().complete(hash(run, begun));
+      } catch (RuntimeException | Error e) {
+        run.result().completeExceptionally(e);
+      } finally {
+        begun.complete(null);
+      }
+    });
     begun.join();
   }
 

@@ -164,10 +164,9 @@ final class HealthCheck {
         .filter(leader -> leader.followerLag().containsKey(id))
         .map(leader -> leader.commitIndex() - leader.followerLag().get(id))
         .filter(confirmed -> confirmed > lastIndex)
-        .map(
-            confirmed ->
-                "it has confirmed entry %d, but its Raft log ends at %d, as if its disk was rolled back"
-                    .formatted(confirmed, lastIndex));
+        .map(confirmed ->
+            "it has confirmed entry %d, but its Raft log ends at %d, as if its disk was rolled back"
+                .formatted(confirmed, lastIndex));
   }
 
   /** A commit that needs a lost reply would wait forever, because the next one waits for it. */

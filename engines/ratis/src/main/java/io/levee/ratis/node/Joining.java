@@ -116,13 +116,12 @@ final class Joining {
   private void requireOwnAddress() {
     node.ask(List.of(node.self()))
         .reports()
-        .forEach(
-            (peer, report) -> {
-              throw refusal(
-                  ("Duplicate node id: this node is set up as %s, but node %s is already running at"
-                          + " that address. Give each node its own id from the peer list.")
-                      .formatted(peer, report.identity().node().id()));
-            });
+        .forEach((peer, report) -> {
+          throw refusal(
+              ("Duplicate node id: this node is set up as %s, but node %s is already running at"
+                      + " that address. Give each node its own id from the peer list.")
+                  .formatted(peer, report.identity().node().id()));
+        });
     RaftServers.requireBindable(node.options());
     LoopbackCheck.problem(node.options(), InetAddress::getByName).ifPresent(log::warn);
   }

@@ -280,9 +280,8 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
   /** What keeps this node from counting as healthy. */
   Optional<String> damage() {
     return storeDamage()
-        .or(
-            () ->
-                votes.bound().map(bound -> "it may have lost the entries up to " + bound.entry()));
+        .or(() ->
+            votes.bound().map(bound -> "it may have lost the entries up to " + bound.entry()));
   }
 
   /** Whether the store is too damaged to follow the log. */
@@ -306,12 +305,11 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
           .flatMap(scrubber -> scrubber.status().findings().stream())
           .filter(ScrubFinding::live)
           .findFirst()
-          .ifPresent(
-              finding ->
-                  storeDamage.compareAndSet(
-                      null,
-                      "its store is damaged (%s: %s)"
-                          .formatted(finding.file().getFileName(), finding.problem())));
+          .ifPresent(finding ->
+              storeDamage.compareAndSet(
+                  null,
+                  "its store is damaged (%s: %s)"
+                      .formatted(finding.file().getFileName(), finding.problem())));
     }
   }
 

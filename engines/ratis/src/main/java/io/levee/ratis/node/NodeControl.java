@@ -46,14 +46,13 @@ record NodeControl(
     int used = leader.followerSpace().format(leader.raft());
     node.askOthers(added)
         .reports()
-        .forEach(
-            (peer, report) -> {
-              if (ReplicationFormat.of(report.status()) < used) {
-                throw new ControlException(
-                    "Node %s does not understand replication format %d. Upgrade it."
-                        .formatted(peer.id(), used));
-              }
-            });
+        .forEach((peer, report) -> {
+          if (ReplicationFormat.of(report.status()) < used) {
+            throw new ControlException(
+                "Node %s does not understand replication format %d. Upgrade it."
+                    .formatted(peer.id(), used));
+          }
+        });
   }
 
   @Override

@@ -126,13 +126,12 @@ final class RaftNode implements AutoCloseable {
     submittedNanos.put(call, System.nanoTime());
     return send(() -> server.submitClientRequestAsync(request))
         .whenComplete((reply, failure) -> submittedNanos.remove(call))
-        .thenApply(
-            reply -> {
-              if (!StoreStateMachine.tookEffect(reply.getMessage())) {
-                throw new ControlException("Term " + command.term() + " is over.");
-              }
-              return reply.getLogIndex();
-            });
+        .thenApply(reply -> {
+          if (!StoreStateMachine.tookEffect(reply.getMessage())) {
+            throw new ControlException("Term " + command.term() + " is over.");
+          }
+          return reply.getLogIndex();
+        });
   }
 
   /** Zero if no command waits. */
@@ -224,11 +223,10 @@ final class RaftNode implements AutoCloseable {
    */
   void probe() {
     submit(new Command.Probe(term()))
-        .exceptionally(
-            failure -> {
-              logger.debug("Node {} could not commit a probe.", server.getId(), failure);
-              return null;
-            });
+        .exceptionally(failure -> {
+          logger.debug("Node {} could not commit a probe.", server.getId(), failure);
+          return null;
+        });
   }
 
   /** Commits an entry that changes nothing, and returns its index. Only a true leader can. */
@@ -328,11 +326,10 @@ final class RaftNode implements AutoCloseable {
     try {
       return request
           .send()
-          .thenCompose(
-              reply ->
-                  reply.isSuccess()
-                      ? CompletableFuture.completedFuture(reply)
-                      : CompletableFuture.failedFuture(reply.getException()));
+          .thenCompose(reply ->
+              reply.isSuccess()
+                  ? CompletableFuture.completedFuture(reply)
+                  : CompletableFuture.failedFuture(reply.getException()));
     } catch (IOException | RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -159,24 +159,23 @@ final class Recovery {
    * @return empty if that is not possible now
    */
   Optional<Replacement> fetchEverything(UUID cluster, List<Peer> peers) throws IOException {
-    return attempt(
-        () -> {
-          Survey others = node.askCluster(cluster, peers);
-          NodeReport leader =
-              others
-                  .leader()
-                  .orElseThrow(
-                      () -> new Blocked("The other members have no leader. " + problems(others)));
-          // A candidate records its term before it asks for a vote.
-          long term =
-              answersOf(leader.status().members(), others).stream()
-                  .mapToLong(report -> report.status().term())
-                  .max()
-                  .orElse(0);
-          EntryId confirmed = confirm(cluster, leader);
-          Vote spent = Vote.of(Math.max(term, confirmed.term()), node.self().id());
-          return new Replacement(copy(cluster, peers, confirmed.index()), Optional.of(spent));
-        });
+    return attempt(() -> {
+      Survey others = node.askCluster(cluster, peers);
+      NodeReport leader =
+          others
+              .leader()
+              .orElseThrow(
+                  () -> new Blocked("The other members have no leader. " + problems(others)));
+      // A candidate records its term before it asks for a vote.
+      long term =
+          answersOf(leader.status().members(), others).stream()
+              .mapToLong(report -> report.status().term())
+              .max()
+              .orElse(0);
+      EntryId confirmed = confirm(cluster, leader);
+      Vote spent = Vote.of(Math.max(term, confirmed.term()), node.self().id());
+      return new Replacement(copy(cluster, peers, confirmed.index()), Optional.of(spent));
+    });
   }
 
   /** Downloads a copy that contains entry {@code oldest}. Empty if that is not possible now. */

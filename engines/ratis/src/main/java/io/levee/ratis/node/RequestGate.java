@@ -211,11 +211,10 @@ final class RequestGate {
     <T> CompletableFuture<T> run(Callable<CompletableFuture<T>> request) {
       return start
           .thenComposeAsync(ready -> call(request), start.isDone() ? Runnable::run : threads)
-          .whenComplete(
-              (reply, failure) -> {
-                passed.complete(null); // in case no thread could be started
-                answered.complete(null);
-              });
+          .whenComplete((reply, failure) -> {
+            passed.complete(null); // in case no thread could be started
+            answered.complete(null);
+          });
     }
 
     private <T> CompletableFuture<T> call(Callable<CompletableFuture<T>> request) {

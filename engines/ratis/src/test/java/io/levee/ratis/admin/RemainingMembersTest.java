@@ -62,13 +62,12 @@ final class RemainingMembersTest {
             node("c", FOLLOWER, 7, health(none, "a bad block", Instant.MAX)), "damage",
             node("c", FOLLOWER, 7, health(Duration.ofSeconds(3), null, Instant.MAX)), "its disk",
             node("c", FOLLOWER, 7, health(none, null, Instant.EPOCH)), "expired certificate")
-        .forEach(
-            (unfit, problem) -> {
-              RemainingMembers rest = stopping("b", A, B, unfit);
-              assertThat(rest.check().safe()).as(problem).isFalse();
-              assertThat(rest.check().problems()).singleElement().asString().contains(problem);
-              assertThat(rest.enoughAreRunning()).isTrue();
-            });
+        .forEach((unfit, problem) -> {
+          RemainingMembers rest = stopping("b", A, B, unfit);
+          assertThat(rest.check().safe()).as(problem).isFalse();
+          assertThat(rest.check().problems()).singleElement().asString().contains(problem);
+          assertThat(rest.enoughAreRunning()).isTrue();
+        });
   }
 
   @Test

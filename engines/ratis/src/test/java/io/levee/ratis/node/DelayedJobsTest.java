@@ -170,10 +170,9 @@ final class DelayedJobsTest {
       cluster.start("c");
       await()
           .atMost(LIMIT)
-          .untilAsserted(
-              () ->
-                  assertThat(log.toString(UTF_8))
-                      .contains("Node c was rolled back from replication format 4 to 3."));
+          .untilAsserted(() ->
+              assertThat(log.toString(UTF_8))
+                  .contains("Node c was rolled back from replication format 4 to 3."));
     } finally {
       System.setErr(realErr);
     }

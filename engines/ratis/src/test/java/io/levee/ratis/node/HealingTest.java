@@ -253,26 +253,24 @@ class HealingTest {
     long term = cluster.node(stuck).status().term();
 
     new NodeInternals(cluster.node(stuck))
-        .whileStalled(
-            () -> {
-              assertThatThrownBy(leader.leadership()::confirm).hasMessageContaining("4000 ms");
-              cluster.awaitStatus(stuck, own -> own.health().orElseThrow().isStalled());
-              RaftNode next = awaitLeaderOtherThan(stuck, term);
-              // The stuck node can win an election, and must then give way again.
-              long nextTerm = next.term();
-              await()
-                  .atMost(TestReplicas.LIMIT)
-                  .dontCatchUncaughtExceptions()
-                  .ignoreException(ControlException.class)
-                  .until(
-                      () -> {
-                        if (next.term() == nextTerm) {
-                          next.transfer(stuck, Duration.ofSeconds(5), "the test asks for it");
-                        }
-                        return next.term() > nextTerm;
-                      });
-              return awaitLeaderOtherThan(stuck, nextTerm);
-            });
+        .whileStalled(() -> {
+          assertThatThrownBy(leader.leadership()::confirm).hasMessageContaining("4000 ms");
+          cluster.awaitStatus(stuck, own -> own.health().orElseThrow().isStalled());
+          RaftNode next = awaitLeaderOtherThan(stuck, term);
+          // The stuck node can win an election, and must then give way again.
+          long nextTerm = next.term();
+          await()
+              .atMost(TestReplicas.LIMIT)
+              .dontCatchUncaughtExceptions()
+              .ignoreException(ControlException.class)
+              .until(() -> {
+                if (next.term() == nextTerm) {
+                  next.transfer(stuck, Duration.ofSeconds(5), "the test asks for it");
+                }
+                return next.term() > nextTerm;
+              });
+          return awaitLeaderOtherThan(stuck, nextTerm);
+        });
     cluster.withReplicaOptions(HealingTest::options).restart(stuck);
   }
 

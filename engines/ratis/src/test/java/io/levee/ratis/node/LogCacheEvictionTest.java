@@ -48,9 +48,8 @@ final class LogCacheEvictionTest {
   private static boolean aLogIsClosing() {
     return Thread.getAllStackTraces().values().stream()
         .flatMap(Arrays::stream)
-        .anyMatch(
-            frame ->
-                frame.getClassName().equals(SegmentedRaftLog.class.getName())
-                    && frame.getMethodName().equals("close"));
+        .anyMatch(frame ->
+            frame.getClassName().equals(SegmentedRaftLog.class.getName())
+                && frame.getMethodName().equals("close"));
   }
 }

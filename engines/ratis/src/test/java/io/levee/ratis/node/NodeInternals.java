@@ -106,12 +106,11 @@ final class NodeInternals {
         .pollInSameThread()
         .dontCatchUncaughtExceptions()
         .ignoreException(ControlException.class)
-        .until(
-            () -> {
-              if (member.raft().readyTerm().isPresent()) {
-                member.raft().transfer(id, Duration.ofSeconds(5), "the test asks for it");
-              }
-              return member.raft().leaderId().filter(id::equals).isPresent();
-            });
+        .until(() -> {
+          if (member.raft().readyTerm().isPresent()) {
+            member.raft().transfer(id, Duration.ofSeconds(5), "the test asks for it");
+          }
+          return member.raft().leaderId().filter(id::equals).isPresent();
+        });
   }
 }

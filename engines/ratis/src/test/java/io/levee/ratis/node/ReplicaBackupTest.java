@@ -59,16 +59,15 @@ final class ReplicaBackupTest {
     RaftNode raft = new NodeInternals(cluster.node(leader.id())).raft();
     CompletableFuture<BackupInfo> running =
         new NodeInternals(cluster.node(standby))
-            .whileStalled(
-                () -> {
-                  send(leader.store(), "orders", "late");
-                  long sent = raft.commitIndex();
-                  CompletableFuture<BackupInfo> started =
-                      CompletableFuture.supplyAsync(
-                          () -> StoreBackup.create(cluster.directory(standby), backup, NONE));
-                  await().until(() -> started.isDone() || raft.commitIndex() > sent);
-                  return started;
-                });
+            .whileStalled(() -> {
+              send(leader.store(), "orders", "late");
+              long sent = raft.commitIndex();
+              CompletableFuture<BackupInfo> started =
+                  CompletableFuture.supplyAsync(
+                      () -> StoreBackup.create(cluster.directory(standby), backup, NONE));
+              await().until(() -> started.isDone() || raft.commitIndex() > sent);
+              return started;
+            });
 
     assertThat(running.join().warnings()).isEmpty();
     assertThat(restored()).containsExactly("early", "late");
@@ -95,12 +94,11 @@ final class ReplicaBackupTest {
                 rescue.join(),
                 StoreBackup.verify(backup, NONE),
                 StoreBackup.restore(backup, root.resolve("second"))))
-        .allSatisfy(
-            info ->
-                assertThat(info.warnings())
-                    .singleElement()
-                    .asString()
-                    .contains("may lack confirmed commits", caughtUp.toString()));
+        .allSatisfy(info ->
+            assertThat(info.warnings())
+                .singleElement()
+                .asString()
+                .contains("may lack confirmed commits", caughtUp.toString()));
     assertThat(restored()).containsExactly("early");
     assertThat(root.resolve("refused")).doesNotExist();
   }

@@ -69,11 +69,10 @@ class ReplicationTest {
     cluster =
         new TestReplicas(directory, "a", "b", "c")
             // Some cases stall the leader, which must not step down for that.
-            .withReplicaOptions(
-                options ->
-                    options
-                        .withLogRetentionBytes(RETENTION_BYTES)
-                        .withStallTimeout(Duration.ofMinutes(1)))
+            .withReplicaOptions(options ->
+                options
+                    .withLogRetentionBytes(RETENTION_BYTES)
+                    .withStallTimeout(Duration.ofMinutes(1)))
             .withStoreOptions(id -> id.equals("c") ? rocksDb : StoreOptions.DEFAULT);
     try (MessageStore single = LevelDbMessageStore.open(storeOf("a"), StoreOptions.DEFAULT)) {
       send(single, "seed", "one", "two");
@@ -179,14 +178,13 @@ class ReplicationTest {
     NodeInternals former = new NodeInternals(cluster.node(leader.id()));
     // The leader sends a part only when it has applied the one before.
     CompletableFuture<Receipt> commit =
-        former.whileStalled(
-            () -> {
-              var started =
-                  CompletableFuture.supplyAsync(batch::commit, task -> new Thread(task).start());
-              cluster.awaitStatus(successor, status -> status.commitIndex() > before);
-              former.transferTo(successor);
-              return started;
-            });
+        former.whileStalled(() -> {
+          var started =
+              CompletableFuture.supplyAsync(batch::commit, task -> new Thread(task).start());
+          cluster.awaitStatus(successor, status -> status.commitIndex() > before);
+          former.transferTo(successor);
+          return started;
+        });
 
     assertThat(refusal(commit::join)).isEqualTo(Code.TAKEN_OVER);
     MessageStore next = cluster.awaitLeader().store();
@@ -222,14 +220,13 @@ class ReplicationTest {
 
     ReplicaStatus installing =
         new NodeInternals(cluster.node(leader.id()))
-            .whileStalled(
-                () -> {
-                  cluster.start(behind);
-                  ReplicaStatus copying =
-                      cluster.awaitStatus(behind, status -> status.detail().startsWith("Copying"));
-                  cluster.stop(behind);
-                  return copying;
-                });
+            .whileStalled(() -> {
+              cluster.start(behind);
+              ReplicaStatus copying =
+                  cluster.awaitStatus(behind, status -> status.detail().startsWith("Copying"));
+              cluster.stop(behind);
+              return copying;
+            });
 
     assertThat(installing.role()).isEqualTo(ReplicaRole.INSTALLING);
     try (MessageStore old =

@@ -110,12 +110,10 @@ final class RenewalTest {
         .atMost(LIMIT)
         .dontCatchUncaughtExceptions()
         .failFast(() -> cluster.node("a").status().role() == ReplicaRole.FAILED)
-        .until(
-            () ->
-                log.toString(UTF_8)
-                    .lines()
-                    .anyMatch(
-                        line ->
-                            line.contains("WARN") && line.contains(start) && line.contains(cause)));
+        .until(() ->
+            log.toString(UTF_8)
+                .lines()
+                .anyMatch(
+                    line -> line.contains("WARN") && line.contains(start) && line.contains(cause)));
   }
 }

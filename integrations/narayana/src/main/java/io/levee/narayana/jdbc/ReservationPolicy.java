@@ -36,12 +36,10 @@ public final class ReservationPolicy {
 
   private static boolean isCalledByHibernate() {
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames
-                    .limit(MAX_FRAMES)
-                    .anyMatch(
-                        frame -> frame.getClassName().startsWith("org.hibernate.engine.jdbc.")));
+        .walk(frames ->
+            frames
+                .limit(MAX_FRAMES)
+                .anyMatch(frame -> frame.getClassName().startsWith("org.hibernate.engine.jdbc.")));
   }
 
   /** Returns what to append to an error at the limit. */

@@ -75,11 +75,10 @@ final class DatabasePass {
     Optional<Survey> own = surveyOf(branch.database());
     Optional<Survey> able =
         own.filter(survey -> canCommit(survey, id, branch))
-            .or(
-                () ->
-                    surveys.stream()
-                        .filter(other -> standsIn(other, branch) && canCommit(other, id, branch))
-                        .findFirst());
+            .or(() ->
+                surveys.stream()
+                    .filter(other -> standsIn(other, branch) && canCommit(other, id, branch))
+                    .findFirst());
     if (able.isPresent()) {
       commit(able.get(), id, branch);
     } else if (own.filter(survey -> hasCommitted(survey, id, branch)).isPresent()) {
@@ -295,10 +294,9 @@ final class DatabasePass {
                 survey.database().name(),
                 session
                     .completion("COMMIT", xid)
-                    .map(
-                        sql ->
-                            "run %s or %s"
-                                .formatted(sql, session.completion("ROLLBACK", xid).orElseThrow()))
+                    .map(sql ->
+                        "run %s or %s"
+                            .formatted(sql, session.completion("ROLLBACK", xid).orElseThrow()))
                     .orElse(
                         "end the XID %s with the database's tools.".formatted(Survey.idOf(xid)))));
   }

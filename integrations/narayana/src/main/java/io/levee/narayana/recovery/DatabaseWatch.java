@@ -54,11 +54,10 @@ final class DatabaseWatch {
   /** Returns why the database cannot take part in transactions. */
   Optional<String> problem() {
     return problem
-        .or(
-            () ->
-                reconnecting
-                    ? Optional.of("XA recovery is reconnecting to " + name())
-                    : Optional.empty())
+        .or(() ->
+            reconnecting
+                ? Optional.of("XA recovery is reconnecting to " + name())
+                : Optional.empty())
         .or(health()::writeFault);
   }
 

@@ -53,22 +53,21 @@ final class Problems {
   /** Replaces the problems with those of a new pass, and logs the ones that need an operator. */
   void update(Map<BranchId, Problem> current) {
     tracked.keySet().retainAll(current.keySet());
-    current.forEach(
-        (branch, problem) -> {
-          Tracked known = tracked.get(branch);
-          if (known == null || problem.isNewBeside(known.problem)) {
-            known = new Tracked();
-            tracked.put(branch, known);
-          }
-          known.problem = problem;
-          known.passes++;
-          long now = System.nanoTime();
-          if (known.needsOperator() && (!known.logged || now - known.loggedNanos > REPEAT_NANOS)) {
-            ConsumerLog.error(problem.message(), null);
-            known.logged = true;
-            known.loggedNanos = now;
-          }
-        });
+    current.forEach((branch, problem) -> {
+      Tracked known = tracked.get(branch);
+      if (known == null || problem.isNewBeside(known.problem)) {
+        known = new Tracked();
+        tracked.put(branch, known);
+      }
+      known.problem = problem;
+      known.passes++;
+      long now = System.nanoTime();
+      if (known.needsOperator() && (!known.logged || now - known.loggedNanos > REPEAT_NANOS)) {
+        ConsumerLog.error(problem.message(), null);
+        known.logged = true;
+        known.loggedNanos = now;
+      }
+    });
   }
 
   /** Leaves out the branches that another node may be committing right now. */

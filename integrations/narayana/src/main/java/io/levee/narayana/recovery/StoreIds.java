@@ -71,10 +71,9 @@ public final class StoreIds {
   Optional<String> mismatch(String name, String entry) {
     return loggedForm(name)
         .filter(now -> entry != null && entry.startsWith(PREFIX) && !entry.equals(now))
-        .map(
-            now ->
-                ("it was prepared in the store with the id %s, but that name now has the store %s."
-                        + " Start the program with the earlier store's directory.")
-                    .formatted(entry.substring(PREFIX.length()), now.substring(PREFIX.length())));
+        .map(now ->
+            ("it was prepared in the store with the id %s, but that name now has the store %s."
+                    + " Start the program with the earlier store's directory.")
+                .formatted(entry.substring(PREFIX.length()), now.substring(PREFIX.length())));
   }
 }

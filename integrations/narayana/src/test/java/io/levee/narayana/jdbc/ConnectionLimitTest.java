@@ -45,13 +45,12 @@ final class ConnectionLimitTest {
       for (int seed = 0; seed < 40; seed++) {
         Random random = new Random(seed);
         users.add(
-            threads.submit(
-                () -> {
-                  for (int i = 0; i < 10; i++) {
-                    nest(List.of(first, second), random, 3);
-                  }
-                  return null;
-                }));
+            threads.submit(() -> {
+              for (int i = 0; i < 10; i++) {
+                nest(List.of(first, second), random, 3);
+              }
+              return null;
+            }));
       }
       for (Future<?> user : users) {
         user.get();
@@ -105,13 +104,12 @@ final class ConnectionLimitTest {
     try (Database database = new Database(9, Duration.ofMillis(200))) {
       Connection outer = database.local();
       threads
-          .submit(
-              () -> {
-                for (int i = 0; i < 6; i++) {
-                  database.local();
-                }
-                return null;
-              })
+          .submit(() -> {
+            for (int i = 0; i < 6; i++) {
+              database.local();
+            }
+            return null;
+          })
           .get();
 
       database.local().close();

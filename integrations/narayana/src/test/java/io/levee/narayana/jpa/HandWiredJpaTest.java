@@ -93,19 +93,17 @@ final class HandWiredJpaTest {
 
   @Test
   void eachCallSeesTheWritesOfEarlierCallsAndTheirListeners() throws Exception {
-    narayana.transact(
-        () -> {
-          call(() -> entities.persist(new Account(2, "audit")));
-          call(() -> deposit(2));
-          call(() -> beforeCommit(() -> deposit(2)));
-          call(
-              () -> {
-                deposit(2);
-                apart(() -> deposit(1));
-                beforeCommit(() -> deposit(2));
-              });
-          call(() -> deposit(2));
-        });
+    narayana.transact(() -> {
+      call(() -> entities.persist(new Account(2, "audit")));
+      call(() -> deposit(2));
+      call(() -> beforeCommit(() -> deposit(2)));
+      call(() -> {
+        deposit(2);
+        apart(() -> deposit(1));
+        beforeCommit(() -> deposit(2));
+      });
+      call(() -> deposit(2));
+    });
 
     assertThat(balance(1)).isEqualTo(1);
     assertThat(balance(2)).isEqualTo(5);
@@ -113,15 +111,14 @@ final class HandWiredJpaTest {
 
   @Test
   void anEntityFromAnEarlierCallDoesNotOverwriteALaterOne() throws Exception {
-    narayana.transact(
-        () -> {
-          Account account =
-              new TransactionTemplate(spring).execute(status -> entities.find(Account.class, 1L));
-          account.balance = 10;
-          call(() -> entities.merge(account));
-          call(() -> deposit(1));
-          account.owner = "audit";
-        });
+    narayana.transact(() -> {
+      Account account =
+          new TransactionTemplate(spring).execute(status -> entities.find(Account.class, 1L));
+      account.balance = 10;
+      call(() -> entities.merge(account));
+      call(() -> deposit(1));
+      account.owner = "audit";
+    });
 
     assertThat(balance(1)).isEqualTo(11);
   }
@@ -136,13 +133,12 @@ final class HandWiredJpaTest {
       if (openInView) {
         TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(view));
       }
-      narayana.transact(
-          () -> {
-            Account account = reading.execute(status -> entities.find(Account.class, 1L));
-            call(() -> deposit(1));
-            call(() -> entities.merge(account));
-            call(() -> deposit(1));
-          });
+      narayana.transact(() -> {
+        Account account = reading.execute(status -> entities.find(Account.class, 1L));
+        call(() -> deposit(1));
+        call(() -> entities.merge(account));
+        call(() -> deposit(1));
+      });
       if (openInView) {
         TransactionSynchronizationManager.unbindResource(factory);
       }
@@ -153,58 +149,52 @@ final class HandWiredJpaTest {
 
   @Test
   void aCallCanFlushThroughItsStatus() throws Exception {
-    narayana.transact(
-        () -> {
-          for (int i = 0; i < 2; i++) {
-            new TransactionTemplate(spring)
-                .executeWithoutResult(
-                    status -> {
-                      deposit(1);
-                      status.flush();
-                      entities.clear();
-                    });
-          }
-        });
+    narayana.transact(() -> {
+      for (int i = 0; i < 2; i++) {
+        new TransactionTemplate(spring)
+            .executeWithoutResult(status -> {
+              deposit(1);
+              status.flush();
+              entities.clear();
+            });
+      }
+    });
 
     assertThat(balance(1)).isEqualTo(2);
   }
 
   @Test
   void aCallCanSuspendThroughJta() throws Exception {
-    narayana.transact(
-        () -> {
-          call(() -> entities.persist(new Account(2, "audit")));
-          TransactionStatus call = spring.getTransaction(null);
-          Transaction outer = narayana.transactionManager().suspend();
-          narayana.transact(() -> call(() -> deposit(1)));
-          narayana.transactionManager().resume(outer);
-          deposit(2);
-          spring.commit(call);
-        });
+    narayana.transact(() -> {
+      call(() -> entities.persist(new Account(2, "audit")));
+      TransactionStatus call = spring.getTransaction(null);
+      Transaction outer = narayana.transactionManager().suspend();
+      narayana.transact(() -> call(() -> deposit(1)));
+      narayana.transactionManager().resume(outer);
+      deposit(2);
+      spring.commit(call);
+    });
 
     assertThat(List.of(balance(1), balance(2))).containsExactly(1, 1);
   }
 
   @Test
   void aListenerCanBeTheFirstToUseJpa() throws Exception {
-    narayana.transact(
-        () -> {
-          call(() -> beforeCommit(() -> deposit(1)));
-          call(() -> beforeCommit(() -> deposit(1)));
-        });
+    narayana.transact(() -> {
+      call(() -> beforeCommit(() -> deposit(1)));
+      call(() -> beforeCommit(() -> deposit(1)));
+    });
 
     assertThat(balance(1)).isEqualTo(2);
   }
 
   @Test
   void aNewTransactionSurvivesAConstraintViolationInTheOuterOne() {
-    assertThatThrownBy(
-            () ->
-                narayana.transact(
-                    () -> {
-                      call(() -> entities.persist(new Account(2, "shop")));
-                      apart(() -> deposit(1));
-                    }))
+    assertThatThrownBy(() ->
+            narayana.transact(() -> {
+              call(() -> entities.persist(new Account(2, "shop")));
+              apart(() -> deposit(1));
+            }))
         .isInstanceOf(RollbackException.class)
         .hasStackTraceContaining("ONE_PER_OWNER");
 
@@ -213,23 +203,20 @@ final class HandWiredJpaTest {
 
   @Test
   void aListenerWritesInANewTransactionAfterARollback() {
-    assertThatThrownBy(
-            () ->
-                narayana.transact(
-                    () -> {
-                      call(
-                          () -> {
-                            entities.find(Account.class, 1L).balance = 10;
-                            TransactionSynchronizationManager.registerSynchronization(
-                                new TransactionSynchronization() {
-                                  @Override
-                                  public void afterCompletion(int status) {
-                                    apart(() -> deposit(1));
-                                  }
-                                });
-                          });
-                      throw new IllegalStateException("cannot book");
-                    }))
+    assertThatThrownBy(() ->
+            narayana.transact(() -> {
+              call(() -> {
+                entities.find(Account.class, 1L).balance = 10;
+                TransactionSynchronizationManager.registerSynchronization(
+                    new TransactionSynchronization() {
+                      @Override
+                      public void afterCompletion(int status) {
+                        apart(() -> deposit(1));
+                      }
+                    });
+              });
+              throw new IllegalStateException("cannot book");
+            }))
         .hasMessage("cannot book");
 
     assertThat(balance(1)).isOne();
@@ -243,20 +230,17 @@ final class HandWiredJpaTest {
             new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
     legacy.setReadOnly(true);
 
-    narayana.transact(
-        () ->
-            call(
-                () -> {
-                  if (usedBefore) {
-                    deposit(1);
-                  }
-                  legacy.executeWithoutResult(
-                      status -> {
-                        call(() -> entities.persist(new Account(2, "imported")));
-                        call(() -> deposit(1));
-                      });
-                  deposit(1);
-                }));
+    narayana.transact(() ->
+        call(() -> {
+          if (usedBefore) {
+            deposit(1);
+          }
+          legacy.executeWithoutResult(status -> {
+            call(() -> entities.persist(new Account(2, "imported")));
+            call(() -> deposit(1));
+          });
+          deposit(1);
+        }));
 
     assertThat(entities.find(Account.class, 2L)).isNotNull();
     assertThat(balance(1)).isEqualTo(usedBefore ? 3 : 2);
@@ -272,12 +256,10 @@ final class HandWiredJpaTest {
           if (usedBefore) {
             entities.createQuery("update Account set balance = 5").executeUpdate();
           }
-          assertThatThrownBy(
-              () ->
-                  call(
-                      () -> {
-                        throw new IllegalArgumentException("negative");
-                      }));
+          assertThatThrownBy(() ->
+              call(() -> {
+                throw new IllegalArgumentException("negative");
+              }));
           read.add(entities.createQuery(total, Long.class).getSingleResult().intValue());
           jdbc.update("update Account set balance = balance + 1");
           read.add(jdbc.queryForObject(total, Integer.class));

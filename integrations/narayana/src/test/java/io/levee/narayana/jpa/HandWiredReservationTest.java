@@ -53,11 +53,10 @@ final class HandWiredReservationTest {
     narayana = builder().reserveAtBegin(entities, false).reserveAtBegin(plain, true).start();
     startHibernate();
 
-    narayana.transact(
-        () -> {
-          borrowOnAnotherThread(entities).close();
-          assertThat(narayana.poolStatus(plain).active()).isOne();
-        });
+    narayana.transact(() -> {
+      borrowOnAnotherThread(entities).close();
+      assertThat(narayana.poolStatus(plain).active()).isOne();
+    });
   }
 
   @Test

@@ -289,21 +289,19 @@ final class Adoption {
             .transact(() -> table.load(table.owned(earlier, membership.owner())))
             .forEach(row -> rows.put(row.id(), row));
       }
-      byKey.forEach(
-          (key, stray) -> {
-            String id = jobs.get(key);
-            if (stray.knownId().equals(Optional.of(id))) {
-              copies.mark(transaction, id, stray.place());
-              return;
-            }
-            stray.removal().accept(transaction);
-            if (rows.containsKey(id) && copies.findMark(id, stray.place()).isEmpty()) {
-              JobRow row = rows.get(id);
-              boolean moved = !row.destination().equals(stray.place());
-              copies.put(
-                  transaction, row, moved ? OptionalInt.empty() : OptionalInt.of(stray.lane()));
-            }
-          });
+      byKey.forEach((key, stray) -> {
+        String id = jobs.get(key);
+        if (stray.knownId().equals(Optional.of(id))) {
+          copies.mark(transaction, id, stray.place());
+          return;
+        }
+        stray.removal().accept(transaction);
+        if (rows.containsKey(id) && copies.findMark(id, stray.place()).isEmpty()) {
+          JobRow row = rows.get(id);
+          boolean moved = !row.destination().equals(stray.place());
+          copies.put(transaction, row, moved ? OptionalInt.empty() : OptionalInt.of(stray.lane()));
+        }
+      });
       LocalCopies.commit(transaction);
       adopted += strays.size() - earlier.size();
     }
@@ -368,30 +366,28 @@ final class Adoption {
     List<Object[]> issued = new ArrayList<>();
     List<JobRow> rows = new ArrayList<>();
     Map<JobRow, Optional<String>> keyed = new LinkedHashMap<>();
-    strays.forEach(
-        (key, stray) -> {
-          if (!jobs.containsKey(key)) {
-            Optional<String> kept =
-                stray
-                    .knownId()
-                    .filter(id -> existing.contains(id) && audit.relocate(id, stray.place()));
-            if (stray.jobKey().isPresent()) {
-              keyed.put(fresh.get(key), stray.jobKey());
-            } else if (kept.isEmpty()) {
-              rows.add(fresh.get(key));
-            }
-            jobs.put(key, kept.orElse(fresh.get(key).id()));
-            issued.add(new Object[] {key, jobs.get(key), System.currentTimeMillis()});
-          }
-        });
+    strays.forEach((key, stray) -> {
+      if (!jobs.containsKey(key)) {
+        Optional<String> kept =
+            stray
+                .knownId()
+                .filter(id -> existing.contains(id) && audit.relocate(id, stray.place()));
+        if (stray.jobKey().isPresent()) {
+          keyed.put(fresh.get(key), stray.jobKey());
+        } else if (kept.isEmpty()) {
+          rows.add(fresh.get(key));
+        }
+        jobs.put(key, kept.orElse(fresh.get(key).id()));
+        issued.add(new Object[] {key, jobs.get(key), System.currentTimeMillis()});
+      }
+    });
     String insert = "insert into " + receipts + " (id, job, adopted_at) values (?, ?, ?)";
     database.jdbc().batchUpdate(insert, issued);
-    keyed.forEach(
-        (row, jobKey) -> {
-          if (!table.insert(row, membership.owner(), jobKey)) {
-            rows.add(row); // it was accepted, so it runs although another job has its key
-          }
-        });
+    keyed.forEach((row, jobKey) -> {
+      if (!table.insert(row, membership.owner(), jobKey)) {
+        rows.add(row); // it was accepted, so it runs although another job has its key
+      }
+    });
     table.insertAll(rows, membership.owner());
     return jobs;
   }
@@ -487,10 +483,9 @@ final class Adoption {
         store
             .delays()
             .openBody(queue, job.key())
-            .orElseThrow(
-                () ->
-                    new StoreException(
-                        StoreException.Code.MESSAGE_GONE, "The job is no longer delayed."))) {
+            .orElseThrow(() ->
+                new StoreException(
+                    StoreException.Code.MESSAGE_GONE, "The job is no longer delayed."))) {
       return Bytes.wrap(body.readAllBytes());
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot read a delayed job of " + queue, e);

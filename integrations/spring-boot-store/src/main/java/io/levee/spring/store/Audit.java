@@ -167,38 +167,36 @@ final class Audit {
     List<String> ids = edits.keySet().stream().filter(Mark::current).map(Mark::id).toList();
     StoreTransaction moves = store.begin();
     moves.useWholeReserve();
-    database.run(
-        () -> {
-          Set<String> free = table.lock(ids);
-          Set<String> existing = table.existing(ids);
-          StoreTransaction deletions = store.begin();
-          List<String> deleted = new ArrayList<>();
-          edits.forEach(
-              (mark, place) -> {
-                String id = mark.id();
-                if (existing.contains(id) && !free.contains(id)) {
-                  return; // it is running; the next audit finds it again
-                }
-                if (place.isEmpty()) {
-                  copies.unmark(deletions, id, mark.destination());
-                  if (free.contains(id)) {
-                    deleted.add(id);
-                  }
-                } else if (!free.contains(id)) {
-                  copies.unmark(moves, id, mark.destination());
-                  copies.drop(moves, id, place.get());
-                } else if (relocate(id, place.get())) {
-                  // Fails the commit if a worker has ended the job since.
-                  moves.get(copies.marksOf(mark.destination()), Bytes.utf8(id));
-                  copies.unmark(moves, id, mark.destination());
-                  copies.mark(moves, id, place.get());
-                }
-              });
-          table.delete(deleted);
-          if (deletions.size() > 0) {
-            deletions.commit();
+    database.run(() -> {
+      Set<String> free = table.lock(ids);
+      Set<String> existing = table.existing(ids);
+      StoreTransaction deletions = store.begin();
+      List<String> deleted = new ArrayList<>();
+      edits.forEach((mark, place) -> {
+        String id = mark.id();
+        if (existing.contains(id) && !free.contains(id)) {
+          return; // it is running; the next audit finds it again
+        }
+        if (place.isEmpty()) {
+          copies.unmark(deletions, id, mark.destination());
+          if (free.contains(id)) {
+            deleted.add(id);
           }
-        });
+        } else if (!free.contains(id)) {
+          copies.unmark(moves, id, mark.destination());
+          copies.drop(moves, id, place.get());
+        } else if (relocate(id, place.get())) {
+          // Fails the commit if a worker has ended the job since.
+          moves.get(copies.marksOf(mark.destination()), Bytes.utf8(id));
+          copies.unmark(moves, id, mark.destination());
+          copies.mark(moves, id, place.get());
+        }
+      });
+      table.delete(deleted);
+      if (deletions.size() > 0) {
+        deletions.commit();
+      }
+    });
     LocalCopies.commit(moves);
   }
 
@@ -219,11 +217,10 @@ final class Audit {
       return message.isPresent();
     }
     Optional<DeadLetter> letter =
-        position.flatMap(
-            at ->
-                store.deadLetters().list(place.name(), at.sequence() - 1, 1).items().stream()
-                    .filter(it -> it.message().position().equals(at))
-                    .findAny());
+        position.flatMap(at ->
+            store.deadLetters().list(place.name(), at.sequence() - 1, 1).items().stream()
+                .filter(it -> it.message().position().equals(at))
+                .findAny());
     letter.ifPresent(it -> table.bury(id, owner, it.redeliveries(), place.name(), it.reason()));
     return letter.isPresent();
   }

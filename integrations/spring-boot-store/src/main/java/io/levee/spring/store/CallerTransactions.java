@@ -150,12 +150,10 @@ final class CallerTransactions {
   /** Nothing else tells an unwatched transaction that has ended from one that is open. */
   private static boolean isInCallback() {
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames.anyMatch(
-                    frame ->
-                        frame.getClassName().equals(TransactionSynchronizationUtils.class.getName())
-                            && frame.getMethodName().startsWith("invokeAfter")));
+        .walk(frames ->
+            frames.anyMatch(frame ->
+                frame.getClassName().equals(TransactionSynchronizationUtils.class.getName())
+                    && frame.getMethodName().startsWith("invokeAfter")));
   }
 
   /** InnoDB can deadlock on one key, and only Levee knows that this transaction can be repeated. */
@@ -183,13 +181,12 @@ final class CallerTransactions {
 
   private boolean commitBound(Supplier<Boolean> work) {
     boolean result = work.get();
-    return onConnection(
-        connection -> {
-          if (!connection.getAutoCommit()) {
-            connection.commit();
-          }
-          return result;
-        });
+    return onConnection(connection -> {
+      if (!connection.getAutoCommit()) {
+        connection.commit();
+      }
+      return result;
+    });
   }
 
   private boolean onConnection(ConnectionCallback<Boolean> work) {

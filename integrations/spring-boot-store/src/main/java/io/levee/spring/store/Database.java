@@ -106,13 +106,12 @@ final class Database {
     String id = JobIds.random();
     String table = table("levee_adopted");
     for (boolean commit : List.of(false, true)) {
-      transactions.executeWithoutResult(
-          status -> {
-            jdbc.update("insert into " + table + " (id, adopted_at) values (?, 0)", id);
-            if (!commit) {
-              status.setRollbackOnly();
-            }
-          });
+      transactions.executeWithoutResult(status -> {
+        jdbc.update("insert into " + table + " (id, adopted_at) values (?, 0)", id);
+        if (!commit) {
+          status.setRollbackOnly();
+        }
+      });
       boolean stored =
           transact(() -> jdbc.update("delete from " + table + " where id = ?", id)) > 0;
       if (stored != commit) {
@@ -167,14 +166,13 @@ final class Database {
   /** Returns whether the server is unreachable, or has started within {@code time}. */
   boolean wasDownWithin(Supplier<Duration> time) {
     try {
-      return transact(
-          () ->
-              jdbc.query(
-                  dialect.uptime().orElse("select " + Long.MAX_VALUE),
-                  row ->
-                      row.next()
-                          && row.getDouble(row.getMetaData().getColumnCount())
-                              <= time.get().toMillis() / 1e3 + (dialect == Dialect.MYSQL ? 1 : 0)));
+      return transact(() ->
+          jdbc.query(
+              dialect.uptime().orElse("select " + Long.MAX_VALUE),
+              row ->
+                  row.next()
+                      && row.getDouble(row.getMetaData().getColumnCount())
+                          <= time.get().toMillis() / 1e3 + (dialect == Dialect.MYSQL ? 1 : 0)));
     } catch (DataAccessException | TransactionException e) {
       LOG.debug("The database cannot be reached", e);
       return true;
@@ -187,14 +185,13 @@ final class Database {
    */
   boolean isKnownIntact() {
     return driverState.isPresent()
-        && onConnection(
-            connection -> {
-              Class<?> type = driverState.get().getDeclaringClass();
-              return connection.isWrapperFor(type)
-                  && ReflectionUtils.invokeMethod(driverState.get(), connection.unwrap(type))
-                      .toString()
-                      .equals("OPEN");
-            });
+        && onConnection(connection -> {
+          Class<?> type = driverState.get().getDeclaringClass();
+          return connection.isWrapperFor(type)
+              && ReflectionUtils.invokeMethod(driverState.get(), connection.unwrap(type))
+                  .toString()
+                  .equals("OPEN");
+        });
   }
 
   /**
@@ -202,27 +199,26 @@ final class Database {
    * as it is after a JPA transaction.
    */
   <T> T atomically(Supplier<T> statements) {
-    return onConnection(
-        connection -> {
-          if (!connection.getAutoCommit()) {
-            return statements.get();
-          }
-          connection.setAutoCommit(false);
-          T result;
-          try {
-            result = statements.get();
-          } catch (RuntimeException | Error e) {
-            try {
-              connection.rollback();
-              connection.setAutoCommit(true);
-            } catch (SQLException broken) {
-              e.addSuppressed(broken);
-            }
-            throw e;
-          }
-          connection.setAutoCommit(true); // commits
-          return result;
-        });
+    return onConnection(connection -> {
+      if (!connection.getAutoCommit()) {
+        return statements.get();
+      }
+      connection.setAutoCommit(false);
+      T result;
+      try {
+        result = statements.get();
+      } catch (RuntimeException | Error e) {
+        try {
+          connection.rollback();
+          connection.setAutoCommit(true);
+        } catch (SQLException broken) {
+          e.addSuppressed(broken);
+        }
+        throw e;
+      }
+      connection.setAutoCommit(true); // commits
+      return result;
+    });
   }
 
   /** Spares each job the proxy that {@code JdbcTemplate} makes for a callback. */

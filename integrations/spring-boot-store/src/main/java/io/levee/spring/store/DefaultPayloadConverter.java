@@ -131,11 +131,10 @@ final class DefaultPayloadConverter implements PayloadConverter {
   private Mapper mapper(Type type) {
     return mapper
         .get()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "A payload of type %s needs Jackson. Add spring-boot-starter-json, or use String or byte[]."
-                        .formatted(type.getTypeName())));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "A payload of type %s needs Jackson. Add spring-boot-starter-json, or use String or byte[]."
+                    .formatted(type.getTypeName())));
   }
 
   private static final class UnfitPayloadException extends IOException {

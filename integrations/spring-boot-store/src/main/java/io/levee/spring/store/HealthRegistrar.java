@@ -32,13 +32,12 @@ record HealthRegistrar(BeanFactory beans, Environment environment, ClassLoader l
         .find(
             "org.springframework.boot.health.contributor.HealthIndicator",
             "org.springframework.boot.actuate.health.HealthIndicator")
-        .ifPresent(
-            type -> {
-              RootBeanDefinition bean = new RootBeanDefinition(type);
-              bean.setInstanceSupplier(
-                  () -> Proxy.newProxyInstance(loader, new Class<?>[] {type}, indicator()));
-              registry.registerBeanDefinition(NAME, bean);
-            });
+        .ifPresent(type -> {
+          RootBeanDefinition bean = new RootBeanDefinition(type);
+          bean.setInstanceSupplier(
+              () -> Proxy.newProxyInstance(loader, new Class<?>[] {type}, indicator()));
+          registry.registerBeanDefinition(NAME, bean);
+        });
   }
 
   @SuppressWarnings("ReferenceEquality") // a proxy equals only itself

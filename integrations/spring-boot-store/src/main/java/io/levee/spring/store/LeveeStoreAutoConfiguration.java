@@ -101,12 +101,11 @@ public final class LeveeStoreAutoConfiguration {
 
   /** Opens the store at the first call, and has it closed after the bean {@code user}. */
   static Supplier<MessageStore> lazyStore(ConfigurableListableBeanFactory beans, String user) {
-    return SingletonSupplier.of(
-        () -> {
-          NamedBeanHolder<MessageStore> store = beans.resolveNamedBean(MessageStore.class);
-          beans.registerDependentBean(store.getBeanName(), user);
-          return store.getBeanInstance();
-        });
+    return SingletonSupplier.of(() -> {
+      NamedBeanHolder<MessageStore> store = beans.resolveNamedBean(MessageStore.class);
+      beans.registerDependentBean(store.getBeanName(), user);
+      return store.getBeanInstance();
+    });
   }
 
   @Bean

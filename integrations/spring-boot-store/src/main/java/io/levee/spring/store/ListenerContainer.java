@@ -140,12 +140,11 @@ final class ListenerContainer implements SmartInitializingSingleton, SmartLifecy
   @Override
   public synchronized void stop() {
     List<CompletableFuture<Void>> closing = new ArrayList<>();
-    consumers.forEach(
-        (queue, consumer) ->
-            closing.add(
-                CompletableFuture.runAsync(
-                    () -> close(queue, consumer),
-                    work -> new Thread(work, "levee-stop-" + queue).start())));
+    consumers.forEach((queue, consumer) ->
+        closing.add(
+            CompletableFuture.runAsync(
+                () -> close(queue, consumer),
+                work -> new Thread(work, "levee-stop-" + queue).start())));
     consumers.clear();
     running = false;
     closing.forEach(CompletableFuture::join);

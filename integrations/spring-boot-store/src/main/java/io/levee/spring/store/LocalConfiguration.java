@@ -47,15 +47,14 @@ final class LocalConfiguration {
       ConfigurableListableBeanFactory beans,
       ObjectProvider<DataSource> sources,
       List<PlatformTransactionManager> managers) {
-    sources.forEach(
-        source -> {
-          throw new IllegalStateException(
-              ("Levee cannot keep its jobs in the DataSource, a %s: spring-jdbc is missing, or a later"
-                      + " auto-configuration declares it. Add spring-boot-starter-jdbc, and declare the"
-                      + " DataSource in the application's configuration. If the jobs need not commit"
-                      + " with it, declare it with @Bean(defaultCandidate = false).")
-                  .formatted(source.getClass().getName()));
-        });
+    sources.forEach(source -> {
+      throw new IllegalStateException(
+          ("Levee cannot keep its jobs in the DataSource, a %s: spring-jdbc is missing, or a later"
+                  + " auto-configuration declares it. Add spring-boot-starter-jdbc, and declare the"
+                  + " DataSource in the application's configuration. If the jobs need not commit"
+                  + " with it, declare it with @Bean(defaultCandidate = false).")
+              .formatted(source.getClass().getName()));
+    });
     for (PlatformTransactionManager manager : managers) {
       if (!(manager instanceof LocalTransactionManager)) {
         throw new IllegalStateException(

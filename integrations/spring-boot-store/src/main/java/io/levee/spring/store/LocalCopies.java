@@ -129,12 +129,11 @@ final class LocalCopies {
   /** Returns a job's mark, wherever it is. Looks at {@code likely} first. */
   Optional<Mark> findMark(String id, Destination likely) {
     return markAt(id, likely)
-        .or(
-            () ->
-                collections.keySet().stream()
-                    .filter(other -> !other.equals(likely))
-                    .flatMap(other -> markAt(id, other).stream())
-                    .findFirst());
+        .or(() ->
+            collections.keySet().stream()
+                .filter(other -> !other.equals(likely))
+                .flatMap(other -> markAt(id, other).stream())
+                .findFirst());
   }
 
   Optional<Mark> markAt(String id, Destination destination) {

@@ -136,12 +136,11 @@ final class LocalKeys {
       return changed;
     } finally {
       if (first && changed) {
-        work.atEnd(
-            () -> {
-              key.slots().forEach(added::remove);
-              key.slots().forEach(cancelled::remove);
-              locks.unlock(key);
-            });
+        work.atEnd(() -> {
+          key.slots().forEach(added::remove);
+          key.slots().forEach(cancelled::remove);
+          locks.unlock(key);
+        });
       } else if (first) {
         locks.unlock(key);
       }
@@ -202,20 +201,19 @@ final class LocalKeys {
       LocalTransactionManager.commit(nothing, CommitDurability.BUFFERED);
     }
     return key.slots().stream()
-        .map(
-            slot -> {
-              if (added.contains(slot)) {
-                return State.WAITING;
-              }
-              if (cancelled.contains(slot)) {
-                return State.FREE;
-              }
-              Optional<Position> position = messages.locate(key.queue(), slot.identity());
-              if (position.isEmpty()) {
-                return delayed.contains(slot) ? State.WAITING : State.FREE;
-              }
-              return position.equals(running) ? State.RUNNING : State.WAITING;
-            })
+        .map(slot -> {
+          if (added.contains(slot)) {
+            return State.WAITING;
+          }
+          if (cancelled.contains(slot)) {
+            return State.FREE;
+          }
+          Optional<Position> position = messages.locate(key.queue(), slot.identity());
+          if (position.isEmpty()) {
+            return delayed.contains(slot) ? State.WAITING : State.FREE;
+          }
+          return position.equals(running) ? State.RUNNING : State.WAITING;
+        })
         .toList();
   }
 
@@ -223,13 +221,12 @@ final class LocalKeys {
     lastRuns.keySet().removeIf(worker -> !worker.isAlive());
     return lastRuns.values().stream()
         .filter(run -> run.key().equals(key))
-        .filter(
-            run ->
-                store
-                    .get()
-                    .read(run.position())
-                    .filter(now -> now.redeliveries() == run.failures())
-                    .isPresent())
+        .filter(run ->
+            store
+                .get()
+                .read(run.position())
+                .filter(now -> now.redeliveries() == run.failures())
+                .isPresent())
         .map(Run::position)
         .findAny();
   }

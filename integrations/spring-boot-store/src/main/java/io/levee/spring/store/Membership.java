@@ -231,13 +231,12 @@ final class Membership {
     // Not a plain delete, which would wait for an instance that was paused in its heartbeat.
     String where = " from " + table + " where owner = ? and beat = ?";
     Object[] arguments = {instance.owner, instance.beat};
-    database.run(
-        () -> {
-          String lock = "select owner" + where + " for update skip locked";
-          if (!jdbc.queryForList(lock, String.class, arguments).isEmpty()) {
-            jdbc.update("delete" + where, arguments);
-          }
-        });
+    database.run(() -> {
+      String lock = "select owner" + where + " for update skip locked";
+      if (!jdbc.queryForList(lock, String.class, arguments).isEmpty()) {
+        jdbc.update("delete" + where, arguments);
+      }
+    });
     return true;
   }
 
@@ -267,18 +266,17 @@ final class Membership {
   /** A renamed application would otherwise leave its jobs behind without a word. */
   void warnOfAbandonedJobs() {
     String sql = "select holder from " + table + " where application = ? and holder <> ?";
-    database.run(
-        () -> {
-          for (String name : jobs.otherApplications()) {
-            if (jdbc.queryForList(sql, String.class, name, STOPPED).isEmpty()) {
-              LOG.warn(
-                  "The database has jobs of the application '{}', which is not running. This one is"
-                      + " '{}'. If it should run them, set levee.jobs.application to that name.",
-                  PlainText.of(name),
-                  PlainText.of(application));
-            }
-          }
-        });
+    database.run(() -> {
+      for (String name : jobs.otherApplications()) {
+        if (jdbc.queryForList(sql, String.class, name, STOPPED).isEmpty()) {
+          LOG.warn(
+              "The database has jobs of the application '{}', which is not running. This one is"
+                  + " '{}'. If it should run them, set levee.jobs.application to that name.",
+              PlainText.of(name),
+              PlainText.of(application));
+        }
+      }
+    });
   }
 
   /** Lets the others take over at once. Unless it is {@code inStep}, the next start checks all. */

@@ -15,21 +15,19 @@ final class Outages {
   /** Whether no connection could be made or kept. */
   static boolean isUnreachable(Throwable failure) {
     return ListenerMethod.causes(failure)
-        .anyMatch(
-            cause ->
-                cause instanceof SQLTransientConnectionException
-                    || (cause instanceof SQLException sql
-                        && Stream.of("08", "57P0", "53300")
-                            .anyMatch(Objects.toString(sql.getSQLState(), "")::startsWith)));
+        .anyMatch(cause ->
+            cause instanceof SQLTransientConnectionException
+                || (cause instanceof SQLException sql
+                    && Stream.of("08", "57P0", "53300")
+                        .anyMatch(Objects.toString(sql.getSQLState(), "")::startsWith)));
   }
 
   /** Whether a call of the database has failed, for whatever reason. */
   static boolean involvesDatabase(Throwable failure) {
     return ListenerMethod.causes(failure)
-        .anyMatch(
-            cause ->
-                cause instanceof SQLException
-                    || cause instanceof DataAccessException
-                    || cause instanceof TransactionException);
+        .anyMatch(cause ->
+            cause instanceof SQLException
+                || cause instanceof DataAccessException
+                || cause instanceof TransactionException);
   }
 }

@@ -186,11 +186,10 @@ final class PayloadClasses {
 
   private static Set<Object> decimals(List<?> values) {
     return values.stream()
-        .map(
-            value ->
-                value instanceof Number number && Double.isFinite(number.doubleValue())
-                    ? new BigDecimal(number.toString()).stripTrailingZeros()
-                    : value.toString())
+        .map(value ->
+            value instanceof Number number && Double.isFinite(number.doubleValue())
+                ? new BigDecimal(number.toString()).stripTrailingZeros()
+                : value.toString())
         .collect(Collectors.toSet());
   }
 
@@ -280,9 +279,8 @@ final class PayloadClasses {
     }
     Type variable = ResolvableType.forClass(kind).as(owner).getGeneric(index).getType();
     return propertiesOf(kind).stream()
-        .flatMap(
-            property ->
-                read(property, value).flatMap(held -> boundTo(variable, typeOf(property), held)));
+        .flatMap(property ->
+            read(property, value).flatMap(held -> boundTo(variable, typeOf(property), held)));
   }
 
   private Stream<?> boundTo(Type variable, Type type, Object value) {
@@ -342,12 +340,11 @@ final class PayloadClasses {
         bean ->
             propertiesOf(bean).stream()
                 .filter(property -> !isFixed(typeOf(property)))
-                .map(
-                    property ->
-                        new Part(
-                            "." + property.getName(),
-                            holder -> read(property, holder),
-                            owner -> ResolvableType.forType(typeOf(property), owner)))
+                .map(property ->
+                    new Part(
+                        "." + property.getName(),
+                        holder -> read(property, holder),
+                        owner -> ResolvableType.forType(typeOf(property), owner)))
                 .toList());
   }
 

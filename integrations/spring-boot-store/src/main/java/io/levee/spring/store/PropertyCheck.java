@@ -91,9 +91,8 @@ final class PropertyCheck implements BeanFactoryPostProcessor {
     refused.put("datasource.max-wait", pool.formatted("connection-timeout, in milliseconds,"));
     String broker = "Only the broker starter, levee-spring-boot-starter, knows it.";
     BROKER_ONLY.forEach(name -> refused.put(name, broker));
-    BROKER_STORE.forEach(
-        name ->
-            refused.put(name, broker + " Here, declare a StoreOptions bean with that setting."));
+    BROKER_STORE.forEach(name ->
+        refused.put(name, broker + " Here, declare a StoreOptions bean with that setting."));
     return new PropertyNames(
         Stream.concat(Stream.of("enabled"), PropertyNames.ofRecord("", LeveeProperties.class))
             .toList(),
@@ -113,11 +112,9 @@ final class PropertyCheck implements BeanFactoryPostProcessor {
         && types.find("org.springframework.jdbc.core.JdbcTemplate").isPresent()
         && XA_TYPES.stream()
             .flatMap(name -> types.find(name).stream())
-            .allMatch(
-                type ->
-                    BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, type, true, false)
-                            .length
-                        == 0)) {
+            .allMatch(type ->
+                BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, type, true, false).length
+                    == 0)) {
       throw new IllegalStateException(
           ("The spring.datasource.xa properties %s have no effect, because the application does not"
                   + " use XA. Put the database's address into spring.datasource.url, move the"

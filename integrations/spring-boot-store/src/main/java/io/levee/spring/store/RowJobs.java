@@ -148,14 +148,13 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
           open.database().requireSame(queue, open.membership().holder());
           Optional<String> id =
               open.database().atomically(() -> open.table().cancel(queue, key, open.owner()));
-          id.ifPresent(
-              it ->
-                  pending.add(
-                      0,
-                      to -> {
-                        open.copies().drop(to, it, Destination.queue(queue));
-                        return false;
-                      }));
+          id.ifPresent(it ->
+              pending.add(
+                  0,
+                  to -> {
+                    open.copies().drop(to, it, Destination.queue(queue));
+                    return false;
+                  }));
           return id.isPresent();
         });
   }
@@ -392,11 +391,10 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
   public void destroy() {
     stop(); // an enqueue may have connected in a context that never started
     if (settings.temporary() && rows != null) {
-      awaitBriefly(
-          () -> {
-            rows.database().run(rows.table()::deleteAll);
-            rows.membership().remove();
-          });
+      awaitBriefly(() -> {
+        rows.database().run(rows.table()::deleteAll);
+        rows.membership().remove();
+      });
     }
   }
 

@@ -217,11 +217,10 @@ final class RowListener implements QueueHandler, Transactor {
     for (boolean logged = false; ; logged = true) {
       try {
         open.database()
-            .run(
-                () -> {
-                  requireDefaultRoute(open);
-                  open.table().delete(List.of(id));
-                });
+            .run(() -> {
+              requireDefaultRoute(open);
+              open.table().delete(List.of(id));
+            });
         return;
       } catch (DataAccessException | TransactionException e) {
         if (!logged) {

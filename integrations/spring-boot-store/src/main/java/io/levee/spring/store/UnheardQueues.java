@@ -45,18 +45,16 @@ final class UnheardQueues {
     }
     Map<String, Set<String>> before = waiting;
     waiting =
-        database.transact(
-            () ->
-                table.queues().stream()
-                    .filter(queue -> !declared.contains(queue) && !reported.contains(queue))
-                    .collect(Collectors.toMap(queue -> queue, this::firstDue)));
-    waiting.forEach(
-        (queue, jobs) -> {
-          if (!Collections.disjoint(jobs, before.getOrDefault(queue, Set.of()))) {
-            reported.add(queue);
-            warn(queue, declared);
-          }
-        });
+        database.transact(() ->
+            table.queues().stream()
+                .filter(queue -> !declared.contains(queue) && !reported.contains(queue))
+                .collect(Collectors.toMap(queue -> queue, this::firstDue)));
+    waiting.forEach((queue, jobs) -> {
+      if (!Collections.disjoint(jobs, before.getOrDefault(queue, Set.of()))) {
+        reported.add(queue);
+        warn(queue, declared);
+      }
+    });
   }
 
   private Set<String> firstDue(String queue) {

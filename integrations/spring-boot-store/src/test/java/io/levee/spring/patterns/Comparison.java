@@ -139,11 +139,10 @@ final class Comparison {
     String rows = "select count(*) from levee_jobs where queue = '" + Run.QUEUE + "'";
     try {
       Service.soon()
-          .until(
-              () ->
-                  queues.stream().allMatch(starter::isDrained)
-                      && starter.isDrained(Run.QUEUE)
-                      && plain.jdbc.queryForObject(rows, Integer.class) == 0);
+          .until(() ->
+              queues.stream().allMatch(starter::isDrained)
+                  && starter.isDrained(Run.QUEUE)
+                  && plain.jdbc.queryForObject(rows, Integer.class) == 0);
     } catch (ConditionTimeoutException e) {
       softly.fail("Jobs are left behind", e); // the comparison says whose
     }
@@ -199,14 +198,13 @@ final class Comparison {
   private Outcome outcome(Run run) {
     List<Integer> rows =
         Stream.of(plain.jdbc, plain.secondJdbc)
-            .flatMap(
-                jdbc ->
-                    jdbc
-                        .queryForList(
-                            "select id - %1$d from entry where id between %1$d and %1$d + 99"
-                                .formatted(run.id),
-                            Integer.class)
-                        .stream())
+            .flatMap(jdbc ->
+                jdbc
+                    .queryForList(
+                        "select id - %1$d from entry where id between %1$d and %1$d + 99"
+                            .formatted(run.id),
+                        Integer.class)
+                    .stream())
             .sorted()
             .toList();
     int counter =

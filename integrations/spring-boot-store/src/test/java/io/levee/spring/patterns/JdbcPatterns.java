@@ -134,11 +134,10 @@ class JdbcPatterns extends Run {
   @Pattern(commits = {1, 2})
   public void requiresNewIsIsolated() {
     book(1);
-    tx.requiresNew(
-        () -> {
-          book(2);
-          noteRows();
-        });
+    tx.requiresNew(() -> {
+      book(2);
+      noteRows();
+    });
   }
 
   @Pattern(commits = {})
@@ -153,11 +152,10 @@ class JdbcPatterns extends Run {
   @Pattern(commits = VARIES)
   public void notSupportedWritesAndEnqueues() {
     book(1);
-    tx.notSupported(
-        () -> {
-          insert(2);
-          enqueueAlone(3);
-        });
+    tx.notSupported(() -> {
+      insert(2);
+      enqueueAlone(3);
+    });
   }
 
   @Pattern(commits = 2)
@@ -176,11 +174,10 @@ class JdbcPatterns extends Run {
   @Pattern(commits = VARIES, in = "none")
   public void supportsWithoutTransaction() {
     tx.supports(
-        failAfter(
-            () -> {
-              insert(1);
-              enqueueAlone(2);
-            }));
+        failAfter(() -> {
+          insert(1);
+          enqueueAlone(2);
+        }));
   }
 
   @Pattern(commits = 1)
@@ -362,11 +359,10 @@ class JdbcPatterns extends Run {
   @Pattern(commits = 2)
   public void afterTheCommitOfAnInnerTransaction() {
     book(1);
-    tx.requiresNew(
-        () -> {
-          book(2);
-          on(AFTER_COMMIT, () -> enqueueAlone(3));
-        });
+    tx.requiresNew(() -> {
+      book(2);
+      on(AFTER_COMMIT, () -> enqueueAlone(3));
+    });
     book(4);
     fail();
   }
@@ -528,24 +524,21 @@ class JdbcPatterns extends Run {
 
   @Pattern(commits = 2)
   public void secondCommitsAndMainRollsBack() {
-    tx.second(
-        () -> {
-          book(1);
-          insertIntoSecond(2);
-        });
+    tx.second(() -> {
+      book(1);
+      insertIntoSecond(2);
+    });
     fail();
   }
 
   @Pattern(commits = {1, 3})
   public void secondRollsBackAndMainCommits() {
-    catching(
-        () ->
-            tx.second(
-                () -> {
-                  book(1);
-                  insertIntoSecond(2);
-                  fail();
-                }));
+    catching(() ->
+        tx.second(() -> {
+          book(1);
+          insertIntoSecond(2);
+          fail();
+        }));
     book(3);
   }
 
@@ -570,53 +563,48 @@ class JdbcPatterns extends Run {
 
   @Pattern(commits = 2, in = "none")
   public void mainInsideSecond() {
-    tx.second(
-        () -> {
-          insertIntoSecond(1);
-          tx.joining(() -> book(2));
-          fail();
-        });
+    tx.second(() -> {
+      insertIntoSecond(1);
+      tx.joining(() -> book(2));
+      fail();
+    });
   }
 
   @Pattern(commits = 1, in = "none")
   public void onlySecondHasATransaction() {
-    tx.second(
-        () -> {
-          insertIntoSecond(1);
-          enqueueIsRefused(2, "transaction manager");
-        });
+    tx.second(() -> {
+      insertIntoSecond(1);
+      enqueueIsRefused(2, "transaction manager");
+    });
   }
 
   /** The statement binds a connection of the main database, which has no transaction. */
   @Pattern(commits = 1, in = "none")
   public void onlySecondHasATransactionAndMainWasRead() {
-    tx.second(
-        () -> {
-          insertIntoSecond(1);
-          noteRows();
-          enqueueIsRefused(2, "transaction manager");
-        });
+    tx.second(() -> {
+      insertIntoSecond(1);
+      noteRows();
+      enqueueIsRefused(2, "transaction manager");
+    });
   }
 
   @Pattern(commits = 1, in = "none")
   public void afterTheCommitOfSecondAlone() {
-    tx.second(
-        () -> {
-          insertIntoSecond(1);
-          on(AFTER_COMMIT, () -> enqueueAlone(2));
-        });
+    tx.second(() -> {
+      insertIntoSecond(1);
+      on(AFTER_COMMIT, () -> enqueueAlone(2));
+    });
   }
 
   // Another transaction manager on the main database
 
   @Pattern(commits = 1, in = "none")
   public void anotherManager() {
-    tx.other(
-        () -> {
-          book(1);
-          afterCommit(() -> enqueueAlone(2));
-          on(AFTER_COMMIT, () -> tx.other(() -> enqueueAlone(3)));
-        });
+    tx.other(() -> {
+      book(1);
+      afterCommit(() -> enqueueAlone(2));
+      on(AFTER_COMMIT, () -> tx.other(() -> enqueueAlone(3)));
+    });
     tx.other(failAfter(() -> book(4)));
   }
 
@@ -626,12 +614,11 @@ class JdbcPatterns extends Run {
   public void aManagerThatIsNotABean() {
     TransactionTemplate own =
         new TransactionTemplate(new JdbcTransactionManager(service.jdbc.getDataSource()));
-    own.executeWithoutResult(
-        status -> {
-          book(1);
-          book(2);
-          on(AFTER_COMMIT, () -> enqueueAlone(3));
-        });
+    own.executeWithoutResult(status -> {
+      book(1);
+      book(2);
+      on(AFTER_COMMIT, () -> enqueueAlone(3));
+    });
     own.executeWithoutResult(status -> failAfter(() -> book(4)).run());
   }
 
@@ -645,13 +632,12 @@ class JdbcPatterns extends Run {
   }
 
   private void undo(Runnable work) {
-    service.jdbc.execute(
-        (Connection connection) -> {
-          Savepoint savepoint = connection.setSavepoint();
-          work.run();
-          connection.rollback(savepoint);
-          return null;
-        });
+    service.jdbc.execute((Connection connection) -> {
+      Savepoint savepoint = connection.setSavepoint();
+      work.run();
+      connection.rollback(savepoint);
+      return null;
+    });
   }
 
   static void afterCommit(Runnable work) {

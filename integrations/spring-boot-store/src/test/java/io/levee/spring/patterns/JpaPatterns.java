@@ -141,13 +141,12 @@ final class JpaPatterns extends JdbcPatterns {
   public void queriesAfterCaughtInnerFailure() {
     persistAndEnqueue(1);
     catching(() -> tx.joining(Run::fail));
-    tx.reading(
-        () ->
-            note(
-                entities
-                    .createQuery("select count(*) from Entry where id = :id")
-                    .setParameter("id", id + 1)
-                    .getSingleResult()));
+    tx.reading(() ->
+        note(
+            entities
+                .createQuery("select count(*) from Entry where id = :id")
+                .setParameter("id", id + 1)
+                .getSingleResult()));
   }
 
   // The flush

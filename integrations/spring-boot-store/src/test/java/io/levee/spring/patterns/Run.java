@@ -104,17 +104,16 @@ abstract class Run {
 
   /** Expects the enqueue to throw. Its job must not run. */
   final void enqueueIsRefused(int job, String because) {
-    withQueues(
-        queues -> {
-          try {
-            queues.enqueue(QUEUE, payload(job));
-            note("the enqueue was accepted");
-          } catch (RuntimeException e) {
-            if (!e.toString().contains(because)) {
-              note(e);
-            }
-          }
-        });
+    withQueues(queues -> {
+      try {
+        queues.enqueue(QUEUE, payload(job));
+        note("the enqueue was accepted");
+      } catch (RuntimeException e) {
+        if (!e.toString().contains(because)) {
+          note(e);
+        }
+      }
+    });
   }
 
   final void withQueues(Consumer<QueueTemplate> work) {

@@ -46,11 +46,10 @@ final class Instance implements AutoCloseable {
 
   void rollBack(Runnable work) {
     transactions()
-        .executeWithoutResult(
-            status -> {
-              work.run();
-              status.setRollbackOnly();
-            });
+        .executeWithoutResult(status -> {
+          work.run();
+          status.setRollbackOnly();
+        });
   }
 
   /** Enqueues jobs for the queue {@code work} in one transaction. */

@@ -34,11 +34,10 @@ abstract class KeyContract extends RowsCase {
     String waiting = ".*" + verb + " .*|.* for (update|share)|.* on duplicate key .*";
     CompletableFuture<Thread> thread = new CompletableFuture<>();
     CompletableFuture<Boolean> result =
-        inThread(
-            () -> {
-              thread.complete(Thread.currentThread());
-              return instance.transactions().execute(status -> call.get());
-            });
+        inThread(() -> {
+          thread.complete(Thread.currentThread());
+          return instance.transactions().execute(status -> call.get());
+        });
     soon()
         .until(
             () -> result.isDone() || instance.line.lastStatement(thread.join()).matches(waiting));
@@ -49,14 +48,13 @@ abstract class KeyContract extends RowsCase {
   void aDuplicateIsDroppedAndItsTransactionGoesOn() {
     Instance a = instance("a").listeners(Listeners.Work.class, Listeners.Other.class).start();
 
-    a.commit(
-        () -> {
-          assertThat(a.queues.enqueue("work", "first", LATER)).isTrue();
-          assertThat(a.queues.enqueue("work", "second", NOW)).isFalse();
-          assertThat(a.queues.enqueue("work", "upper case", NOW.withKey("KEY"))).isTrue();
-          assertThat(a.queues.enqueue("work", "with a space", NOW.withKey("key "))).isTrue();
-          assertThat(a.queues.enqueue("other", "other queue", NOW)).isTrue();
-        });
+    a.commit(() -> {
+      assertThat(a.queues.enqueue("work", "first", LATER)).isTrue();
+      assertThat(a.queues.enqueue("work", "second", NOW)).isFalse();
+      assertThat(a.queues.enqueue("work", "upper case", NOW.withKey("KEY"))).isTrue();
+      assertThat(a.queues.enqueue("work", "with a space", NOW.withKey("key "))).isTrue();
+      assertThat(a.queues.enqueue("other", "other queue", NOW)).isTrue();
+    });
     assertThat(a.queues.enqueue("work", "third", NOW)).isFalse();
 
     a.runDelayed();
@@ -71,13 +69,12 @@ abstract class KeyContract extends RowsCase {
   void aTransactionReplacesAJobThatIsNewerThanItsFirstRead() {
     Instance a = start("a");
 
-    a.commit(
-        () -> {
-          a.jdbc.queryForList("select job from done");
-          assertThat(inThread(() -> a.queues.enqueue("work", "old", LATER)).join()).isTrue();
-          assertThat(a.queues.cancel("work", "key")).isTrue();
-          assertThat(a.queues.enqueue("work", "new", NOW)).isTrue();
-        });
+    a.commit(() -> {
+      a.jdbc.queryForList("select job from done");
+      assertThat(inThread(() -> a.queues.enqueue("work", "old", LATER)).join()).isTrue();
+      assertThat(a.queues.cancel("work", "key")).isTrue();
+      assertThat(a.queues.enqueue("work", "new", NOW)).isTrue();
+    });
 
     awaitOnly("new");
   }
@@ -109,17 +106,16 @@ abstract class KeyContract extends RowsCase {
     }
     List<CompletableFuture<Boolean>> second = new ArrayList<>();
 
-    a.commit(
-        () -> {
-          assertThat(a.queues.cancel("work", "key")).isEqualTo(existed);
-          second.add(
-              send(
-                  b,
-                  existed ? "delete" : "insert",
-                  () -> b.queues.cancel("work", "key") && b.queues.enqueue("work", "second", NOW)));
-          b.awaitHeartbeats(2); // by then the statement waits in the database
-          assertThat(a.queues.enqueue("work", "first", LATER)).isTrue();
-        });
+    a.commit(() -> {
+      assertThat(a.queues.cancel("work", "key")).isEqualTo(existed);
+      second.add(
+          send(
+              b,
+              existed ? "delete" : "insert",
+              () -> b.queues.cancel("work", "key") && b.queues.enqueue("work", "second", NOW)));
+      b.awaitHeartbeats(2); // by then the statement waits in the database
+      assertThat(a.queues.enqueue("work", "first", LATER)).isTrue();
+    });
 
     assertThat(second.get(0).join()).isTrue();
     awaitOnly("second");
@@ -133,13 +129,11 @@ abstract class KeyContract extends RowsCase {
     TransactionTemplate scope = a.transactions();
     scope.setPropagationBehavior(TransactionDefinition.PROPAGATION_SUPPORTS);
 
-    assertThatThrownBy(
-            () ->
-                scope.executeWithoutResult(
-                    status -> {
-                      a.jdbc.execute("select 1");
-                      a.queues.cancel("work", "key");
-                    }))
+    assertThatThrownBy(() ->
+            scope.executeWithoutResult(status -> {
+              a.jdbc.execute("select 1");
+              a.queues.cancel("work", "key");
+            }))
         .hasRootCauseMessage("The line was cut");
 
     assertThat(rows()).isEmpty();
@@ -163,12 +157,11 @@ abstract class KeyContract extends RowsCase {
   private static boolean replace(Instance instance, String key) {
     return instance
         .transactions()
-        .execute(
-            status -> {
-              boolean cancelled = instance.queues.cancel("work", key);
-              assertThat(instance.queues.enqueue("work", key, LATER.withKey(key))).isTrue();
-              return cancelled;
-            });
+        .execute(status -> {
+          boolean cancelled = instance.queues.cancel("work", key);
+          assertThat(instance.queues.enqueue("work", key, LATER.withKey(key))).isTrue();
+          return cancelled;
+        });
   }
 
   @Test
@@ -179,13 +172,12 @@ abstract class KeyContract extends RowsCase {
     a.queues.enqueue("work", "kept", LATER.withKey("kept"));
 
     b.rollBack(() -> assertThat(b.queues.cancel("work", "kept")).isTrue());
-    b.commit(
-        () -> {
-          assertThat(b.queues.cancel("work", "key")).isTrue();
-          assertThat(b.queues.enqueue("work", "new", NOW)).isTrue();
-          assertThat(b.jdbc.queryForList("select id from levee_jobs where channel is not null"))
-              .isEmpty();
-        });
+    b.commit(() -> {
+      assertThat(b.queues.cancel("work", "key")).isTrue();
+      assertThat(b.queues.enqueue("work", "new", NOW)).isTrue();
+      assertThat(b.jdbc.queryForList("select id from levee_jobs where channel is not null"))
+          .isEmpty();
+    });
 
     a.awaitDelayed(1);
     a.runDelayed();
@@ -202,12 +194,11 @@ abstract class KeyContract extends RowsCase {
     IntFunction<Boolean> replace =
         i ->
             a.transactions()
-                .execute(
-                    status -> {
-                      assertThat(a.queues.cancel("work", keys[i])).isFalse();
-                      cancelled.pass();
-                      return a.queues.enqueue("work", keys[i], NOW.withKey(keys[i]));
-                    });
+                .execute(status -> {
+                  assertThat(a.queues.cancel("work", keys[i])).isFalse();
+                  cancelled.pass();
+                  return a.queues.enqueue("work", keys[i], NOW.withKey(keys[i]));
+                });
     var enqueued = inThread(() -> atOnce(keys.length, replace));
     cancelled.awaitArrivals(keys.length);
 
@@ -222,11 +213,10 @@ abstract class KeyContract extends RowsCase {
     Instance a = start("a");
     List<CompletableFuture<Boolean>> second = new ArrayList<>();
 
-    a.rollBack(
-        () -> {
-          a.queues.enqueue("work", "first", NOW);
-          second.add(send(a, "insert", () -> a.queues.enqueue("work", "second", NOW)));
-        });
+    a.rollBack(() -> {
+      a.queues.enqueue("work", "first", NOW);
+      second.add(send(a, "insert", () -> a.queues.enqueue("work", "second", NOW)));
+    });
 
     assertThat(second.get(0).join()).isTrue();
     awaitOnly("second");
@@ -264,13 +254,12 @@ abstract class KeyContract extends RowsCase {
     on("job", call -> seen.addAll(done()));
     a.queues.enqueue(queue, "job", NOW);
 
-    a.commit(
-        () -> {
-          a.jdbc.update("insert into done values ('change')");
-          assertThat(a.queues.enqueue(queue, "duplicate", NOW)).isFalse();
-          CompletableFuture.runAsync(a.listeners()::start).join();
-          a.awaitHeartbeats(4);
-        });
+    a.commit(() -> {
+      a.jdbc.update("insert into done values ('change')");
+      assertThat(a.queues.enqueue(queue, "duplicate", NOW)).isFalse();
+      CompletableFuture.runAsync(a.listeners()::start).join();
+      a.awaitHeartbeats(4);
+    });
 
     awaitOnly("change", "job");
     assertThat(seen).contains("change");

@@ -34,13 +34,12 @@ final class KeyTest extends KeyContract {
     Instance a = start("a", PATIENT, NOT_LISTENING);
     a.queues.enqueue("work", "waiting", NOW);
 
-    a.commit(
-        () -> {
-          for (String job : List.of("delayed", "due", "last")) {
-            assertThat(a.queues.cancel("work", "key")).isTrue();
-            assertThat(a.queues.enqueue("work", job, job.equals("delayed") ? LATER : NOW)).isTrue();
-          }
-        });
+    a.commit(() -> {
+      for (String job : List.of("delayed", "due", "last")) {
+        assertThat(a.queues.cancel("work", "key")).isTrue();
+        assertThat(a.queues.enqueue("work", job, job.equals("delayed") ? LATER : NOW)).isTrue();
+      }
+    });
 
     assertThat(a.copies()).isOne();
     a.listeners().start();

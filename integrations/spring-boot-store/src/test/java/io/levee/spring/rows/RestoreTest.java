@@ -35,13 +35,12 @@ final class RestoreTest extends RowsCase {
       instance.close();
     }
     new TransactionTemplate(new JdbcTransactionManager(outside.getDataSource()))
-        .executeWithoutResult(
-            status -> {
-              for (String table : TABLES) {
-                outside.update("delete from " + table);
-                outside.update("insert into %1$s select * from old_%1$s".formatted(table));
-              }
-            });
+        .executeWithoutResult(status -> {
+          for (String table : TABLES) {
+            outside.update("delete from " + table);
+            outside.update("insert into %1$s select * from old_%1$s".formatted(table));
+          }
+        });
     instance.line.resume();
     return whileRunning ? instance : start("a");
   }

@@ -78,11 +78,10 @@ abstract class RoutingContract extends RowsCase {
         instance("a").dataSource(line -> routing(line, acme, () -> tenant.get() != null)).start();
     Runnable order =
         () ->
-            a.commit(
-                () -> {
-                  a.jdbc.update("insert into done values ('order')");
-                  a.queues.enqueue("work", "in a transaction");
-                });
+            a.commit(() -> {
+              a.jdbc.update("insert into done values ('order')");
+              a.queues.enqueue("work", "in a transaction");
+            });
     Runnable alone = () -> a.queues.enqueue("work", "alone");
     Runnable cancel = () -> assertThat(a.queues.cancel("work", "key")).isTrue();
 
@@ -136,12 +135,11 @@ abstract class RoutingContract extends RowsCase {
     Instance a =
         instance("a").dataSource(inSchema.apply(() -> tenant.get() == null ? usual : acme)).start();
 
-    asTenant(
-        () -> {
-          a.enqueue("committed");
-          a.rollBack(() -> a.queues.enqueue("work", "rolled back"));
-          a.queues.enqueue("work", "alone");
-        });
+    asTenant(() -> {
+      a.enqueue("committed");
+      a.rollBack(() -> a.queues.enqueue("work", "rolled back"));
+      a.queues.enqueue("work", "alone");
+    });
 
     awaitOnly("committed", "alone");
     if (withTables) {
@@ -158,19 +156,18 @@ abstract class RoutingContract extends RowsCase {
     Instance a =
         instance("a")
             .listeners(Listeners.Work.class, Listeners.Mail.class, Listeners.Report.class)
-            .dataSource(
-                line -> {
-                  if (router) {
-                    return new LazyConnectionDataSourceProxy(
-                        routing(
-                            line,
-                            replica,
-                            TransactionSynchronizationManager::isCurrentTransactionReadOnly));
-                  }
-                  LazyConnectionDataSourceProxy lazy = new LazyConnectionDataSourceProxy(line);
-                  lazy.setReadOnlyDataSource(replica);
-                  return lazy;
-                })
+            .dataSource(line -> {
+              if (router) {
+                return new LazyConnectionDataSourceProxy(
+                    routing(
+                        line,
+                        replica,
+                        TransactionSynchronizationManager::isCurrentTransactionReadOnly));
+              }
+              LazyConnectionDataSourceProxy lazy = new LazyConnectionDataSourceProxy(line);
+              lazy.setReadOnlyDataSource(replica);
+              return lazy;
+            })
             .start();
     List<String> read = new CopyOnWriteArrayList<>();
     on("report", call -> read.addAll(a.jdbc.queryForList("select job from done", String.class)));

@@ -77,11 +77,10 @@ final class RoutingTest extends RoutingContract {
     Consumer<String> inOther =
         name -> {
           other.executeWithoutResult(s -> a.queues.enqueue("work", name + ", inner committed"));
-          other.executeWithoutResult(
-              status -> {
-                a.queues.enqueue("work", name + ", inner rolled back");
-                status.setRollbackOnly();
-              });
+          other.executeWithoutResult(status -> {
+            a.queues.enqueue("work", name + ", inner rolled back");
+            status.setRollbackOnly();
+          });
         };
 
     a.rollBack(() -> inOther.accept("rolled back"));
@@ -95,11 +94,10 @@ final class RoutingTest extends RoutingContract {
     Instance a = start("a");
     var second = new TransactionTemplate(new JdbcTransactionManager(a.jdbc.getDataSource()));
 
-    second.executeWithoutResult(
-        status -> {
-          a.queues.enqueue("work", "rolled back");
-          status.setRollbackOnly();
-        });
+    second.executeWithoutResult(status -> {
+      a.queues.enqueue("work", "rolled back");
+      status.setRollbackOnly();
+    });
     second.executeWithoutResult(status -> a.queues.enqueue("work", "committed"));
 
     awaitOnly("committed");

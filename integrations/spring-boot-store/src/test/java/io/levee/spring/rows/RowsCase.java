@@ -103,11 +103,10 @@ abstract class RowsCase {
     for (int i = 0; i < count; i++) {
       int number = i;
       results.add(
-          inThread(
-              () -> {
-                gate.pass();
-                return work.apply(number);
-              }));
+          inThread(() -> {
+            gate.pass();
+            return work.apply(number);
+          }));
     }
     gate.awaitArrivals(count);
     gate.open();
@@ -224,23 +223,21 @@ abstract class RowsCase {
 
   /** Waits until nothing is left that could run, and checks that just these have, once each. */
   final void awaitOnly(String... jobs) {
-    awaitAsserted(
-        () -> {
-          assertThat(rows()).as("rows").isEmpty();
-          assertThat(instances)
-              .filteredOn(Instance::isRunning)
-              .allSatisfy(instance -> assertThat(instance.copies()).as("copies").isZero());
-        });
+    awaitAsserted(() -> {
+      assertThat(rows()).as("rows").isEmpty();
+      assertThat(instances)
+          .filteredOn(Instance::isRunning)
+          .allSatisfy(instance -> assertThat(instance.copies()).as("copies").isZero());
+    });
     assertThat(done()).containsExactlyInAnyOrder(jobs);
   }
 
   private void awaitAsserted(Runnable assertion) {
     soon()
-        .untilAsserted(
-            () -> {
-              instances.forEach(Instance::keepHastening);
-              assertion.run();
-            });
+        .untilAsserted(() -> {
+          instances.forEach(Instance::keepHastening);
+          assertion.run();
+        });
   }
 
   /** Opens the store of an instance that is not running. */

@@ -42,18 +42,16 @@ final class SlowJobsTest extends RowsCase {
   private void serveAtOnce(Instance instance, int requests) {
     Gate inTransaction = gate();
     var served =
-        inThread(
-            () ->
-                atOnce(
-                    requests,
-                    i ->
-                        instance
-                            .transactions()
-                            .execute(
-                                status -> {
-                                  inTransaction.pass();
-                                  return instance.jdbc.queryForObject("select 1", Integer.class);
-                                })));
+        inThread(() ->
+            atOnce(
+                requests,
+                i ->
+                    instance
+                        .transactions()
+                        .execute(status -> {
+                          inTransaction.pass();
+                          return instance.jdbc.queryForObject("select 1", Integer.class);
+                        })));
     inTransaction.awaitArrivals(requests);
     inTransaction.open();
     assertThat(served.join()).containsOnly(1);

@@ -60,11 +60,10 @@ final class StallTest extends RowsCase {
     line.resume();
 
     CompletableFuture<Object> first =
-        inThread(
-            () -> {
-              a.enqueue("early");
-              return null;
-            });
+        inThread(() -> {
+          a.enqueue("early");
+          return null;
+        });
 
     soon().until(first::isDone);
     assertThat(first).isCompletedExceptionally();
@@ -84,17 +83,16 @@ final class StallTest extends RowsCase {
         instance("a")
             .line(line)
             .beans(context::set)
-            .dataSource(
-                source ->
-                    new DelegatingDataSource(source) {
-                      @Override
-                      public Connection getConnection() throws SQLException {
-                        if (hangs.get()) {
-                          hanging.pass();
-                        }
-                        return super.getConnection();
-                      }
-                    })
+            .dataSource(source ->
+                new DelegatingDataSource(source) {
+                  @Override
+                  public Connection getConnection() throws SQLException {
+                    if (hangs.get()) {
+                      hanging.pass();
+                    }
+                    return super.getConnection();
+                  }
+                })
             .start();
     hangs.set(true);
     hanging.awaitArrivals(1);

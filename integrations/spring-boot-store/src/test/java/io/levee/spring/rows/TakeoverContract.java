@@ -132,10 +132,9 @@ abstract class TakeoverContract extends RowsCase {
 
     Instance b = start("b");
     soon()
-        .until(
-            () ->
-                calls.size() > 1
-                    || (b.store.find(WORK).isPresent() && b.store.delays().retryCount(WORK) == 1));
+        .until(() ->
+            calls.size() > 1
+                || (b.store.find(WORK).isPresent() && b.store.delays().retryCount(WORK) == 1));
     assertThat(attempts("job")).containsExactly(1);
     StoreTransaction transaction = b.store.begin();
     transaction.retryNow(b.store.delays().retries(WORK, 1).items().get(0).message().position());

@@ -28,19 +28,17 @@ abstract class TransactionContract extends RowsCase {
     TransactionTemplate nested = a.transactions();
     nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
 
-    a.commit(
-        () -> {
-          a.enqueue("before");
-          nested.executeWithoutResult(
-              status -> {
-                a.enqueue("undone");
-                nested.executeWithoutResult(inner -> a.delay("undone, inner"));
-                assertThat(a.queues.cancel("work", "key")).isTrue();
-                status.setRollbackOnly();
-              });
-          nested.executeWithoutResult(status -> a.enqueue("kept"));
-          a.enqueue("after");
-        });
+    a.commit(() -> {
+      a.enqueue("before");
+      nested.executeWithoutResult(status -> {
+        a.enqueue("undone");
+        nested.executeWithoutResult(inner -> a.delay("undone, inner"));
+        assertThat(a.queues.cancel("work", "key")).isTrue();
+        status.setRollbackOnly();
+      });
+      nested.executeWithoutResult(status -> a.enqueue("kept"));
+      a.enqueue("after");
+    });
 
     awaitCommitted("before", "kept", "after");
     assertThat(a.delayed("work")).isOne();

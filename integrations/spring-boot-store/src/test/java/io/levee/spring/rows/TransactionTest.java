@@ -32,13 +32,12 @@ final class TransactionTest extends TransactionContract {
   void aSavepointThatSpringDoesNotSeeRemovesTheJobToo() {
     Instance a = start("a");
 
-    a.commit(
-        () -> {
-          a.jdbc.execute("savepoint own");
-          a.enqueue("undone");
-          a.jdbc.execute("rollback to savepoint own");
-          a.enqueue("after");
-        });
+    a.commit(() -> {
+      a.jdbc.execute("savepoint own");
+      a.enqueue("undone");
+      a.jdbc.execute("rollback to savepoint own");
+      a.enqueue("after");
+    });
 
     awaitOnly("after");
   }
@@ -52,21 +51,20 @@ final class TransactionTest extends TransactionContract {
     TransactionTemplate own = new TransactionTemplate(new JdbcTransactionManager(a.line));
     List<Throwable> failures = new ArrayList<>();
 
-    own.executeWithoutResult(
-        status -> {
-          a.queues.enqueue("work", "inside");
-          TransactionSynchronizationManager.registerSynchronization(
-              new TransactionSynchronization() {
-                @Override
-                public void afterCommit() {
-                  failures.add(catchThrowable(() -> a.queues.enqueue("work", "after")));
-                  failures.add(catchThrowable(() -> a.enqueue("joined")));
-                  TransactionTemplate separate = a.transactions();
-                  separate.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
-                  separate.executeWithoutResult(inner -> a.queues.enqueue("work", "separate"));
-                }
-              });
-        });
+    own.executeWithoutResult(status -> {
+      a.queues.enqueue("work", "inside");
+      TransactionSynchronizationManager.registerSynchronization(
+          new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+              failures.add(catchThrowable(() -> a.queues.enqueue("work", "after")));
+              failures.add(catchThrowable(() -> a.enqueue("joined")));
+              TransactionTemplate separate = a.transactions();
+              separate.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+              separate.executeWithoutResult(inner -> a.queues.enqueue("work", "separate"));
+            }
+          });
+    });
 
     if (autoCommit) {
       assertThat(failures).containsOnlyNulls();
@@ -85,13 +83,11 @@ final class TransactionTest extends TransactionContract {
     Instance a = start("a");
     a.line.loseCommitReply(() -> {});
 
-    assertThatThrownBy(
-            () ->
-                a.commit(
-                    () -> {
-                      a.enqueue("due");
-                      a.queues.enqueueAfter("work", "delayed", Duration.ofMillis(100));
-                    }))
+    assertThatThrownBy(() ->
+            a.commit(() -> {
+              a.enqueue("due");
+              a.queues.enqueueAfter("work", "delayed", Duration.ofMillis(100));
+            }))
         .hasStackTraceContaining("reply was lost");
 
     awaitOnly("due", "delayed");
@@ -101,13 +97,11 @@ final class TransactionTest extends TransactionContract {
   void aCommitThatNeverArrivedRunsNothing() {
     Instance a = start("a");
 
-    assertThatThrownBy(
-            () ->
-                a.commit(
-                    () -> {
-                      a.enqueue("lost");
-                      a.line.cut();
-                    }))
+    assertThatThrownBy(() ->
+            a.commit(() -> {
+              a.enqueue("lost");
+              a.line.cut();
+            }))
         .hasStackTraceContaining("line was cut");
 
     a.line.resume();
@@ -139,13 +133,11 @@ final class TransactionTest extends TransactionContract {
   void aCrashBetweenTheCommitAndTheStoreLosesNothing() {
     Instance a = start("a");
     a.line.loseCommitReply(a.line::cut);
-    assertThatThrownBy(
-            () ->
-                a.commit(
-                    () -> {
-                      a.enqueue("due");
-                      a.delay("delayed");
-                    }))
+    assertThatThrownBy(() ->
+            a.commit(() -> {
+              a.enqueue("due");
+              a.delay("delayed");
+            }))
         .isInstanceOf(DataAccessException.class);
     assertThat(a.copies()).isZero();
     a.die();

@@ -119,33 +119,28 @@ final class LeveeStoreAutoConfigurationTest {
   void aLazyListenerRunsUntilItsQueueIsRemoved(boolean database) {
     runner(database)
         .withPropertyValues("levee.listener.backoff=1h")
-        .withInitializer(
-            context ->
-                context.addBeanFactoryPostProcessor(
-                    new LazyInitializationBeanFactoryPostProcessor()))
-        .run(
-            context -> {
-              MessageStore store = context.getBean(MessageStore.class);
-              QueueTemplate queues = context.getBean(QueueTemplate.class);
-              Queues.enqueueUnchecked(store, "numbers", "seven");
-              assertThat(takeDeadLetter(store))
-                  .containsIgnoringCase("Cannot read the payload as java.lang.long")
-                  .contains("seven");
+        .withInitializer(context ->
+            context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+        .run(context -> {
+          MessageStore store = context.getBean(MessageStore.class);
+          QueueTemplate queues = context.getBean(QueueTemplate.class);
+          Queues.enqueueUnchecked(store, "numbers", "seven");
+          assertThat(takeDeadLetter(store))
+              .containsIgnoringCase("Cannot read the payload as java.lang.long")
+              .contains("seven");
 
-              context
-                  .getBean(TransactionTemplate.class)
-                  .executeWithoutResult(status -> queues.enqueue("numbers", 7));
-              soon().until(() -> count(store, "numbers") == 0);
-              assertThat(context.getBean(Numbers.class).received).containsExactly(7L);
+          context
+              .getBean(TransactionTemplate.class)
+              .executeWithoutResult(status -> queues.enqueue("numbers", 7));
+          soon().until(() -> count(store, "numbers") == 0);
+          assertThat(context.getBean(Numbers.class).received).containsExactly(7L);
 
-              assertThat(health(context).getStatus()).hasToString("UP");
-              store.remove(Destination.queue("numbers"));
-              soon()
-                  .untilAsserted(
-                      () ->
-                          assertThat(health(context).toString())
-                              .contains("DOWN", "'numbers' has ended"));
-            });
+          assertThat(health(context).getStatus()).hasToString("UP");
+          store.remove(Destination.queue("numbers"));
+          soon()
+              .untilAsserted(() ->
+                  assertThat(health(context).toString()).contains("DOWN", "'numbers' has ended"));
+        });
   }
 
   @ParameterizedTest
@@ -156,21 +151,20 @@ final class LeveeStoreAutoConfigurationTest {
             "spring.lifecycle.timeout-per-shutdown-phase=600ms",
             "levee.listener.backoff=1h",
             "levee.listener.auto-startup=false")
-        .run(
-            context -> {
-              Numbers numbers = context.getBean(Numbers.class);
-              numbers.blocks = true;
-              context.getBean(QueueTemplate.class).enqueue("numbers", 7);
-              assertThat(context.getBean(ListenerContainer.class).isRunning()).isFalse();
-              context.start();
-              soon().until(() -> numbers.received.size() == 1);
+        .run(context -> {
+          Numbers numbers = context.getBean(Numbers.class);
+          numbers.blocks = true;
+          context.getBean(QueueTemplate.class).enqueue("numbers", 7);
+          assertThat(context.getBean(ListenerContainer.class).isRunning()).isFalse();
+          context.start();
+          soon().until(() -> numbers.received.size() == 1);
 
-              context.stop();
-              numbers.blocks = false;
-              context.start();
+          context.stop();
+          numbers.blocks = false;
+          context.start();
 
-              soon().until(() -> numbers.received.size() == 2);
-            });
+          soon().until(() -> numbers.received.size() == 2);
+        });
   }
 
   @Test
@@ -179,30 +173,27 @@ final class LeveeStoreAutoConfigurationTest {
     withoutDatabase()
         .withPropertyValues(
             "levee.disk-reserve=" + Files.getFileStore(directory).getUsableSpace() * 3 / 2)
-        .run(
-            context -> {
-              QueueTemplate queues = context.getBean(QueueTemplate.class);
-              TransactionTemplate transaction = context.getBean(TransactionTemplate.class);
+        .run(context -> {
+          QueueTemplate queues = context.getBean(QueueTemplate.class);
+          TransactionTemplate transaction = context.getBean(TransactionTemplate.class);
 
-              assertThatThrownBy(() -> queues.enqueue("numbers", 7))
-                  .hasMessageContaining("DISK_RESERVE");
-              assertThatThrownBy(
-                      () ->
-                          transaction.executeWithoutResult(status -> queues.enqueue("numbers", 7)))
-                  .isInstanceOf(UnexpectedRollbackException.class)
-                  .hasMessageContaining("DISK_RESERVE");
-              assertThat(health(context).getStatus()).hasToString("OUT_OF_SERVICE");
-            });
+          assertThatThrownBy(() -> queues.enqueue("numbers", 7))
+              .hasMessageContaining("DISK_RESERVE");
+          assertThatThrownBy(
+                  () -> transaction.executeWithoutResult(status -> queues.enqueue("numbers", 7)))
+              .isInstanceOf(UnexpectedRollbackException.class)
+              .hasMessageContaining("DISK_RESERVE");
+          assertThat(health(context).getStatus()).hasToString("OUT_OF_SERVICE");
+        });
   }
 
   @Test
   void theStoresTransactionManagerTakesSpringBootsSettings() {
     withoutDatabase()
         .withPropertyValues("spring.transaction.default-timeout=90")
-        .run(
-            context ->
-                assertThat(context.getBean("transactionManager"))
-                    .hasFieldOrPropertyWithValue("defaultTimeout", 90));
+        .run(context ->
+            assertThat(context.getBean("transactionManager"))
+                .hasFieldOrPropertyWithValue("defaultTimeout", 90));
     TransactionManagerCustomizer<AbstractPlatformTransactionManager> customizer = new Customizer();
     runner()
         .withConfiguration(
@@ -210,10 +201,9 @@ final class LeveeStoreAutoConfigurationTest {
                 TransactionManagerCustomizationAutoConfiguration.class,
                 TransactionAutoConfiguration.class))
         .withBean(TransactionManagerCustomizer.class, () -> customizer)
-        .run(
-            context ->
-                assertThat(context.getBean(TransactionTemplate.class).getTransactionManager())
-                    .hasFieldOrPropertyWithValue("defaultTimeout", 7));
+        .run(context ->
+            assertThat(context.getBean(TransactionTemplate.class).getTransactionManager())
+                .hasFieldOrPropertyWithValue("defaultTimeout", 7));
   }
 
   static final class Customizer
@@ -239,11 +229,10 @@ final class LeveeStoreAutoConfigurationTest {
   void theApplicationsStoreOptionsCanAddAnArchive(@TempDir Path archive) {
     withoutDatabase()
         .withBean(StoreOptions.class, () -> StoreOptions.DEFAULT.withArchive(archive))
-        .run(
-            context -> {
-              assertRunsAJob(context);
-              soon().untilAsserted(() -> assertThat(archive).isNotEmptyDirectory());
-            });
+        .run(context -> {
+          assertRunsAJob(context);
+          soon().untilAsserted(() -> assertThat(archive).isNotEmptyDirectory());
+        });
   }
 
   @AutoConfiguration(after = LeveeStoreAutoConfiguration.class)
@@ -293,11 +282,10 @@ final class LeveeStoreAutoConfigurationTest {
     withDatabase()
         .run(context -> soon().until(() -> context.getBean(Numbers.class).received.contains(1L)));
     withoutDatabase()
-        .run(
-            context -> {
-              assertRunsAJob(context);
-              assertThat(context.getBean(Numbers.class).received).containsExactly(7L);
-            });
+        .run(context -> {
+          assertRunsAJob(context);
+          assertThat(context.getBean(Numbers.class).received).containsExactly(7L);
+        });
   }
 
   @ParameterizedTest
@@ -328,28 +316,23 @@ final class LeveeStoreAutoConfigurationTest {
   void aDisabledStarterAddsNoBeansAndChecksNothing() {
     runner()
         .withPropertyValues("levee.enabled=false", "levee.colour=red")
-        .run(
-            context ->
-                assertThat(context)
-                    .doesNotHaveBean(QueueTemplate.class)
-                    .doesNotHaveBean(MessageStore.class)
-                    .doesNotHaveBean(PlatformTransactionManager.class));
+        .run(context ->
+            assertThat(context)
+                .doesNotHaveBean(QueueTemplate.class)
+                .doesNotHaveBean(MessageStore.class)
+                .doesNotHaveBean(PlatformTransactionManager.class));
   }
 
   @Test
   void jmsListenersKeepTheirTransactedSessions() {
     runner()
         .withConfiguration(AutoConfigurations.of(JmsAutoConfiguration.class))
-        .withInitializer(
-            context ->
-                context
-                    .getBeanFactory()
-                    .registerSingleton("jms", new DelegatingConnectionFactory()))
-        .run(
-            context ->
-                assertThat(context.getBean("jmsListenerContainerFactory"))
-                    .hasFieldOrPropertyWithValue("sessionTransacted", true)
-                    .hasFieldOrPropertyWithValue("transactionManager", null));
+        .withInitializer(context ->
+            context.getBeanFactory().registerSingleton("jms", new DelegatingConnectionFactory()))
+        .run(context ->
+            assertThat(context.getBean("jmsListenerContainerFactory"))
+                .hasFieldOrPropertyWithValue("sessionTransacted", true)
+                .hasFieldOrPropertyWithValue("transactionManager", null));
   }
 
   @Test

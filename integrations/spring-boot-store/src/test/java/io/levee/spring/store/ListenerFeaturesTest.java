@@ -77,28 +77,24 @@ final class ListenerFeaturesTest {
   void attemptsAreNumberedAndEachListenerHasItsBackoff(boolean database) {
     JobRunners.of(directory, database)
         .withBean(Retries.class, Retries::new)
-        .run(
-            context -> {
-              queues(context).enqueue("three", "x");
-              assertThat(takeDeadLetter(store(context))).contains("never");
-              awaitSeen("three1", "three2", "three3");
+        .run(context -> {
+          queues(context).enqueue("three", "x");
+          assertThat(takeDeadLetter(store(context))).contains("never");
+          awaitSeen("three1", "three2", "three3");
 
-              long start = System.currentTimeMillis();
-              long backoff = Duration.ofHours(7).toMillis();
-              queues(context).enqueue("patient", "x");
-              List<WaitingRetry> waiting =
-                  soon()
-                      .until(
-                          () ->
-                              store(context)
-                                  .delays()
-                                  .retries(Destination.queue("patient"), 1)
-                                  .items(),
-                          all -> all.stream().anyMatch(it -> it.message().redeliveries() == 2));
-              assertThat(waiting.get(0).dueAtMillis() - backoff)
-                  .isBetween(start, System.currentTimeMillis() + 1);
-              awaitSeen(1, 2);
-            });
+          long start = System.currentTimeMillis();
+          long backoff = Duration.ofHours(7).toMillis();
+          queues(context).enqueue("patient", "x");
+          List<WaitingRetry> waiting =
+              soon()
+                  .until(
+                      () ->
+                          store(context).delays().retries(Destination.queue("patient"), 1).items(),
+                      all -> all.stream().anyMatch(it -> it.message().redeliveries() == 2));
+          assertThat(waiting.get(0).dueAtMillis() - backoff)
+              .isBetween(start, System.currentTimeMillis() + 1);
+          awaitSeen(1, 2);
+        });
   }
 
   class Hopeless {
@@ -149,31 +145,30 @@ final class ListenerFeaturesTest {
   void listedExceptionsSkipTheRetriesAlsoAsACause(boolean database) {
     JobRunners.of(directory, database)
         .withBean(Hopeless.class, Hopeless::new)
-        .run(
-            context -> {
-              for (String queue : List.of("writes", "reads", "outside")) {
-                for (String failure : List.of("subclass", "cause")) {
-                  queues(context).enqueue(queue, failure);
-                  assertThat(takeDeadLetter(store(context))).contains(failure);
-                  awaitSeen(failure);
-                }
-                queues(context).enqueue(queue, "other");
-                assertThat(takeDeadLetter(store(context))).contains("other");
-                awaitSeen("other", "other");
-              }
+        .run(context -> {
+          for (String queue : List.of("writes", "reads", "outside")) {
+            for (String failure : List.of("subclass", "cause")) {
+              queues(context).enqueue(queue, failure);
+              assertThat(takeDeadLetter(store(context))).contains(failure);
+              awaitSeen(failure);
+            }
+            queues(context).enqueue(queue, "other");
+            assertThat(takeDeadLetter(store(context))).contains("other");
+            awaitSeen("other", "other");
+          }
 
-              // What wraps a checked exception on its way is none of the listener's exceptions.
-              queues(context).enqueue("bugs", "subclass");
-              assertThat(takeDeadLetter(store(context))).contains("subclass");
-              awaitSeen("subclass", "subclass");
+          // What wraps a checked exception on its way is none of the listener's exceptions.
+          queues(context).enqueue("bugs", "subclass");
+          assertThat(takeDeadLetter(store(context))).contains("subclass");
+          awaitSeen("subclass", "subclass");
 
-              Queues.enqueueUnchecked(store(context), "numbers", "seven");
-              soon().until(() -> count(store(context), "numbers") == 0);
-              assertThat(store(context).deadLetters().list("failed", 0, 9).items())
-                  .singleElement()
-                  .satisfies(letter -> assertThat(letter.reason()).contains("Cannot read"))
-                  .satisfies(letter -> assertThat(letter.redeliveries()).isOne());
-            });
+          Queues.enqueueUnchecked(store(context), "numbers", "seven");
+          soon().until(() -> count(store(context), "numbers") == 0);
+          assertThat(store(context).deadLetters().list("failed", 0, 9).items())
+              .singleElement()
+              .satisfies(letter -> assertThat(letter.reason()).contains("Cannot read"))
+              .satisfies(letter -> assertThat(letter.redeliveries()).isOne());
+        });
   }
 
   final class Headers {
@@ -208,25 +203,24 @@ final class ListenerFeaturesTest {
   void headersArriveWithAnyTextOrAreRefused(boolean database) {
     JobRunners.of(directory, database)
         .withBean(Headers.class, Headers::new)
-        .run(
-            context -> {
-              QueueTemplate queues = queues(context);
-              JobOptions tooLong = JobOptions.DEFAULT.withHeader("a", "x".repeat(70_000));
-              JobOptions halfAPair = JobOptions.DEFAULT.withHeader("a", "😀".substring(0, 1));
-              assertThatIllegalArgumentException()
-                  .isThrownBy(() -> queues.enqueue("headers", "x", tooLong))
-                  .withMessageContaining("Put large values into the payload");
-              assertThatIllegalArgumentException()
-                  .isThrownBy(() -> queues.enqueue("headers", "x", halfAPair))
-                  .withMessageContaining("valid Unicode");
+        .run(context -> {
+          QueueTemplate queues = queues(context);
+          JobOptions tooLong = JobOptions.DEFAULT.withHeader("a", "x".repeat(70_000));
+          JobOptions halfAPair = JobOptions.DEFAULT.withHeader("a", "😀".substring(0, 1));
+          assertThatIllegalArgumentException()
+              .isThrownBy(() -> queues.enqueue("headers", "x", tooLong))
+              .withMessageContaining("Put large values into the payload");
+          assertThatIllegalArgumentException()
+              .isThrownBy(() -> queues.enqueue("headers", "x", halfAPair))
+              .withMessageContaining("valid Unicode");
 
-              queues.enqueue("headers", "x", withHeaders());
-              awaitSeen(HEADERS);
-              queues.enqueue("headers", "x", withHeaders().withDelay(Duration.ofMillis(20)));
-              awaitSeen(HEADERS);
-              queues.enqueue("headers", "x");
-              awaitSeen(Map.of());
-            });
+          queues.enqueue("headers", "x", withHeaders());
+          awaitSeen(HEADERS);
+          queues.enqueue("headers", "x", withHeaders().withDelay(Duration.ofMillis(20)));
+          awaitSeen(HEADERS);
+          queues.enqueue("headers", "x");
+          awaitSeen(Map.of());
+        });
   }
 
   abstract class Typed<T> {
@@ -247,18 +241,17 @@ final class ListenerFeaturesTest {
   void aPayloadIsCheckedAgainstItsListener() {
     JobRunners.onH2(directory)
         .withBean(Payloads.class, Payloads::new)
-        .run(
-            context -> {
-              List<Payment> payments = List.of(new Card("1234"), new Wire("XX00"));
-              queues(context).enqueue("payments", payments);
-              awaitSeen(payments);
+        .run(context -> {
+          List<Payment> payments = List.of(new Card("1234"), new Wire("XX00"));
+          queues(context).enqueue("payments", payments);
+          awaitSeen(payments);
 
-              assertThatIllegalArgumentException()
-                  .isThrownBy(() -> queues(context).enqueue("mail", new Invoice()))
-                  .withMessageContainingAll("to queue 'mail'", "would arrive as", "@JsonTypeInfo");
-              queues(context).enqueue("mail", Map.of("to", "b@example.org"));
-              awaitSeen("b@example.org");
-            });
+          assertThatIllegalArgumentException()
+              .isThrownBy(() -> queues(context).enqueue("mail", new Invoice()))
+              .withMessageContainingAll("to queue 'mail'", "would arrive as", "@JsonTypeInfo");
+          queues(context).enqueue("mail", Map.of("to", "b@example.org"));
+          awaitSeen("b@example.org");
+        });
   }
 
   @Test
@@ -267,21 +260,19 @@ final class ListenerFeaturesTest {
     ApplicationContextRunner instance =
         JobRunners.onH2(directory.resolve("web"))
             .withPropertyValues("levee.jobs.takeover-after=400ms");
-    instance.run(
-        web ->
-            instance
-                .withPropertyValues("levee.directory=" + directory.resolve("worker"))
-                .withBean(Payloads.class, Payloads::new)
-                .withBean(Headers.class, Headers::new)
-                .run(
-                    worker -> {
-                      queues(web).enqueue("payments", payments);
-                      awaitSeen(payments);
-                      queues(web).enqueue("headers", "x", withHeaders());
-                      awaitSeen(HEADERS);
-                      assertThatIllegalArgumentException()
-                          .isThrownBy(() -> queues(web).enqueue("mail", new Invoice()));
-                    }));
+    instance.run(web ->
+        instance
+            .withPropertyValues("levee.directory=" + directory.resolve("worker"))
+            .withBean(Payloads.class, Payloads::new)
+            .withBean(Headers.class, Headers::new)
+            .run(worker -> {
+              queues(web).enqueue("payments", payments);
+              awaitSeen(payments);
+              queues(web).enqueue("headers", "x", withHeaders());
+              awaitSeen(HEADERS);
+              assertThatIllegalArgumentException()
+                  .isThrownBy(() -> queues(web).enqueue("mail", new Invoice()));
+            }));
   }
 
   class Calls {
@@ -310,21 +301,20 @@ final class ListenerFeaturesTest {
     JobRunners.onH2(directory)
         .withPropertyValues("spring.datasource.hikari.maximum-pool-size=2")
         .withBean(Calls.class, () -> calls)
-        .run(
-            context -> {
-              for (int id = 0; id < 6; id++) {
-                queues(context).enqueue("mail", id);
-                queues(context).enqueue("http", id);
-              }
-              soon().until(() -> seen.size() == 12);
-              var pool = context.getBean(HikariDataSource.class).getHikariPoolMXBean();
-              soon().until(() -> pool.getActiveConnections() == 0);
-              assertThat(rows(context)).as("a job is removed after it has run").isEqualTo(12);
+        .run(context -> {
+          for (int id = 0; id < 6; id++) {
+            queues(context).enqueue("mail", id);
+            queues(context).enqueue("http", id);
+          }
+          soon().until(() -> seen.size() == 12);
+          var pool = context.getBean(HikariDataSource.class).getHikariPoolMXBean();
+          soon().until(() -> pool.getActiveConnections() == 0);
+          assertThat(rows(context)).as("a job is removed after it has run").isEqualTo(12);
 
-              calls.answer.countDown();
-              soon().until(() -> rows(context) == 0);
-              assertThat(seen).hasSize(12).containsOnly(false);
-            });
+          calls.answer.countDown();
+          soon().until(() -> rows(context) == 0);
+          assertThat(seen).hasSize(12).containsOnly(false);
+        });
   }
 
   private static long rows(ApplicationContext context) {
@@ -337,11 +327,10 @@ final class ListenerFeaturesTest {
   void aListenerInAPackageOfSpringRuns() {
     JobRunners.onH2(directory)
         .withBean(Visits.class)
-        .run(
-            context -> {
-              queues(context).enqueue("visits", 1);
-              soon().until(() -> context.getBean(Visits.class).received.contains(1L));
-            });
+        .run(context -> {
+          queues(context).enqueue("visits", 1);
+          soon().until(() -> context.getBean(Visits.class).received.contains(1L));
+        });
   }
 
   static final class Returns {
@@ -356,18 +345,16 @@ final class ListenerFeaturesTest {
     ApplicationContextRunner runner = JobRunners.onH2(directory);
     runner
         .withBean(Returns.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContaining("Returns.receive cannot be a @QueueListener. It must"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasMessageContaining("Returns.receive cannot be a @QueueListener. It must"));
     runner
         .withBean("first", Visits.class)
         .withBean("second", Visits.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContaining("Give each listener its own queue"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasMessageContaining("Give each listener its own queue"));
   }
 }

@@ -153,16 +153,15 @@ final class ListenerMethodTest {
 
   private void assertRefused(String name, String remedy) {
     Method method = BeanUtils.findDeclaredMethodWithMinimalParameters(Invalid.class, name);
-    assertThatThrownBy(
-            () ->
-                new ListenerMethod(
-                    beans,
-                    "listener",
-                    method,
-                    new DataSourceTransactionManager(),
-                    new DefaultPayloadConverter(new OptionalTypes(beans)),
-                    new JobObservations(beans),
-                    WorkQueueOptions.DEFAULT))
+    assertThatThrownBy(() ->
+            new ListenerMethod(
+                beans,
+                "listener",
+                method,
+                new DataSourceTransactionManager(),
+                new DefaultPayloadConverter(new OptionalTypes(beans)),
+                new JobObservations(beans),
+                WorkQueueOptions.DEFAULT))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(remedy);
   }

@@ -171,11 +171,10 @@ final class LocalJobsTest {
   }
 
   private void listen(Body then) {
-    service.setBody(
-        (payload, job) -> {
-          ran.add(payload);
-          then.run(payload, job);
-        });
+    service.setBody((payload, job) -> {
+      ran.add(payload);
+      then.run(payload, job);
+    });
     context.getBean("leveeListeners", Lifecycle.class).start();
   }
 
@@ -193,11 +192,10 @@ final class LocalJobsTest {
   private void rolledBack(Runnable work) {
     context
         .getBean(TransactionTemplate.class)
-        .executeWithoutResult(
-            status -> {
-              work.run();
-              status.setRollbackOnly();
-            });
+        .executeWithoutResult(status -> {
+          work.run();
+          status.setRollbackOnly();
+        });
   }
 
   private void send(String payload) {
@@ -255,29 +253,24 @@ final class LocalJobsTest {
         };
     assertThatThrownBy(() -> service.inTransaction(failing))
         .isInstanceOf(ArithmeticException.class);
-    assertThatThrownBy(
-            () ->
-                service.inTransaction(
-                    () -> assertThatThrownBy(() -> service.inTransaction(failing))))
+    assertThatThrownBy(() ->
+            service.inTransaction(() -> assertThatThrownBy(() -> service.inTransaction(failing))))
         .isInstanceOf(UnexpectedRollbackException.class);
-    assertThatThrownBy(
-            () ->
-                service.inTransaction(
-                    () -> {
-                      send("refused");
-                      queues.enqueue("removed", "refused");
-                      store.remove(Destination.queue("removed"));
-                    }))
+    assertThatThrownBy(() ->
+            service.inTransaction(() -> {
+              send("refused");
+              queues.enqueue("removed", "refused");
+              store.remove(Destination.queue("removed"));
+            }))
         .isInstanceOf(UnexpectedRollbackException.class)
         .hasMessageContaining("UNKNOWN_DESTINATION");
 
-    service.inTransaction(
-        () -> {
-          send("a");
-          send("b");
-          assertThat(stored("out")).isEmpty();
-          Thread.currentThread().interrupt();
-        });
+    service.inTransaction(() -> {
+      send("a");
+      send("b");
+      assertThat(stored("out")).isEmpty();
+      Thread.currentThread().interrupt();
+    });
 
     assertThat(Thread.interrupted()).isTrue();
     close();
@@ -287,18 +280,17 @@ final class LocalJobsTest {
 
   @Test
   void propagationsJoinOrSuspend() {
-    rolledBack(
-        () -> {
-          in(PROPAGATION_REQUIRED, () -> send("required"));
-          in(PROPAGATION_SUPPORTS, () -> send("supports"));
-          in(PROPAGATION_MANDATORY, () -> send("mandatory"));
-          in(PROPAGATION_REQUIRES_NEW, () -> send("new"));
-          in(PROPAGATION_NOT_SUPPORTED, () -> send("outside"));
-          assertThatThrownBy(() -> in(PROPAGATION_NESTED, () -> send("nested")))
-              .isInstanceOf(NestedTransactionNotSupportedException.class)
-              .hasMessageContaining("REQUIRES_NEW");
-          send("resumed");
-        });
+    rolledBack(() -> {
+      in(PROPAGATION_REQUIRED, () -> send("required"));
+      in(PROPAGATION_SUPPORTS, () -> send("supports"));
+      in(PROPAGATION_MANDATORY, () -> send("mandatory"));
+      in(PROPAGATION_REQUIRES_NEW, () -> send("new"));
+      in(PROPAGATION_NOT_SUPPORTED, () -> send("outside"));
+      assertThatThrownBy(() -> in(PROPAGATION_NESTED, () -> send("nested")))
+          .isInstanceOf(NestedTransactionNotSupportedException.class)
+          .hasMessageContaining("REQUIRES_NEW");
+      send("resumed");
+    });
     in(PROPAGATION_SUPPORTS, () -> send("alone"));
     in(PROPAGATION_NESTED, () -> send("outermost"));
 
@@ -314,20 +306,17 @@ final class LocalJobsTest {
             new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
 
     Map.of("read-only", readOnly, "another transaction manager", foreign)
-        .forEach(
-            (reason, template) ->
-                template.executeWithoutResult(
-                    status -> {
-                      for (Runnable call :
-                          List.<Runnable>of(() -> send("no"), () -> queues.cancel("out", "k"))) {
-                        assertThatThrownBy(call::run)
-                            .isInstanceOf(IllegalTransactionStateException.class)
-                            .hasMessageContaining(reason);
-                      }
-                      in(PROPAGATION_REQUIRES_NEW, () -> send("new"));
-                      context.publishEvent(
-                          new Event(TransactionPhase.AFTER_COMMIT, () -> send("after")));
-                    }));
+        .forEach((reason, template) ->
+            template.executeWithoutResult(status -> {
+              for (Runnable call :
+                  List.<Runnable>of(() -> send("no"), () -> queues.cancel("out", "k"))) {
+                assertThatThrownBy(call::run)
+                    .isInstanceOf(IllegalTransactionStateException.class)
+                    .hasMessageContaining(reason);
+              }
+              in(PROPAGATION_REQUIRES_NEW, () -> send("new"));
+              context.publishEvent(new Event(TransactionPhase.AFTER_COMMIT, () -> send("after")));
+            }));
 
     assertThat(stored("out")).containsExactly("new", "after", "new", "after");
   }
@@ -346,16 +335,14 @@ final class LocalJobsTest {
         .isInstanceOf(UnexpectedRollbackException.class)
         .hasMessageContaining("timed out");
 
-    service.inTransaction(
-        () -> {
-          queues.enqueue("out", "first", KEY);
-          assertThat(
-                  CompletableFuture.runAsync(
-                      () -> brief.execute(status -> queues.cancel("out", "k"))))
-              .failsWithin(Duration.ofMinutes(1))
-              .withThrowableThat()
-              .withCauseInstanceOf(TransactionTimedOutException.class);
-        });
+    service.inTransaction(() -> {
+      queues.enqueue("out", "first", KEY);
+      assertThat(
+              CompletableFuture.runAsync(() -> brief.execute(status -> queues.cancel("out", "k"))))
+          .failsWithin(Duration.ofMinutes(1))
+          .withThrowableThat()
+          .withCauseInstanceOf(TransactionTimedOutException.class);
+    });
 
     assertThat(stored("other")).isEmpty();
     assertThat(stored("out")).containsExactly("first");
@@ -385,22 +372,20 @@ final class LocalJobsTest {
     List.of("throws", "marks", "callback throws", "returns")
         .forEach(job -> queues.enqueue("jobs", job));
 
-    listen(
-        (payload, job) -> {
-          send(payload);
-          switch (payload) {
-            case "throws" -> throw new Exception("checked");
-            case "marks" ->
-                service.inTransaction(
-                    () -> TransactionAspectSupport.currentTransactionStatus().setRollbackOnly());
-            case "callback throws" ->
-                afterCommit(
-                    () -> {
-                      throw new StoreException(StoreException.Code.DISK_RESERVE, "full");
-                    });
-            default -> {}
-          }
-        });
+    listen((payload, job) -> {
+      send(payload);
+      switch (payload) {
+        case "throws" -> throw new Exception("checked");
+        case "marks" ->
+            service.inTransaction(
+                () -> TransactionAspectSupport.currentTransactionStatus().setRollbackOnly());
+        case "callback throws" ->
+            afterCommit(() -> {
+              throw new StoreException(StoreException.Code.DISK_RESERVE, "full");
+            });
+        default -> {}
+      }
+    });
 
     soon().until(() -> count(store, "jobs") == 2);
     assertThat(stored("jobs")).containsExactly("throws", "marks");
@@ -446,12 +431,10 @@ final class LocalJobsTest {
   void aListenerOutsideATransactionCommitsEachEnqueueAndCountsEveryFailure() {
     queues.enqueue("mails", "mail");
 
-    listen(
-        (payload, job) -> {
-          send(
-              "in a transaction: " + TransactionSynchronizationManager.isActualTransactionActive());
-          throw new StoreException(StoreException.Code.DISK_RESERVE, "full");
-        });
+    listen((payload, job) -> {
+      send("in a transaction: " + TransactionSynchronizationManager.isActualTransactionActive());
+      throw new StoreException(StoreException.Code.DISK_RESERVE, "full");
+    });
 
     assertThat(takeDeadLetter(store)).contains("DISK_RESERVE");
     assertThat(stored("out")).containsExactly("in a transaction: false");
@@ -518,10 +501,9 @@ final class LocalJobsTest {
       assertThat(queues.cancel("jobs", "k")).isTrue();
       assertThat(queues.cancel("jobs", "k")).isFalse();
     }
-    listen(
-        (payload, job) -> {
-          throw new Exception(payload);
-        });
+    listen((payload, job) -> {
+      throw new Exception(payload);
+    });
 
     queues.enqueue("jobs", "retried", KEY);
     awaitRetries("jobs", 1);
@@ -543,15 +525,14 @@ final class LocalJobsTest {
     rolledBack(() -> assertThat(queues.cancel("out", "k")).isTrue());
     assertThat(delayed("out")).isOne();
 
-    service.inTransaction(
-        () -> {
-          assertThat(queues.cancel("out", "k")).isTrue();
-          assertThat(queues.cancel("out", "k")).isFalse();
-          assertThat(queues.enqueue("out", "withdrawn", KEY)).isTrue();
-          assertThat(queues.cancel("out", "k")).isTrue();
-          assertThat(queues.enqueue("out", "replacement", KEY)).isTrue();
-          assertThat(queues.enqueue("out", "duplicate", KEY)).isFalse();
-        });
+    service.inTransaction(() -> {
+      assertThat(queues.cancel("out", "k")).isTrue();
+      assertThat(queues.cancel("out", "k")).isFalse();
+      assertThat(queues.enqueue("out", "withdrawn", KEY)).isTrue();
+      assertThat(queues.cancel("out", "k")).isTrue();
+      assertThat(queues.enqueue("out", "replacement", KEY)).isTrue();
+      assertThat(queues.enqueue("out", "duplicate", KEY)).isFalse();
+    });
 
     assertThat(stored("out")).containsExactly("replacement");
     assertThat(delayed("out")).isZero();
@@ -560,17 +541,15 @@ final class LocalJobsTest {
   @Test
   void anUncommittedKeyMakesOthersWaitForTheOutcome() throws Exception {
     List<Future<Boolean>> others = new CopyOnWriteArrayList<>();
-    rolledBack(
-        () -> {
-          queues.enqueue("out", "rolled back", KEY);
-          others.add(blocked(() -> queues.enqueue("out", "second", KEY)));
-        });
+    rolledBack(() -> {
+      queues.enqueue("out", "rolled back", KEY);
+      others.add(blocked(() -> queues.enqueue("out", "second", KEY)));
+    });
     assertThat(others.get(0).get()).isTrue();
-    service.inTransaction(
-        () -> {
-          queues.enqueue("out", "committed", KEY.withKey("other"));
-          others.add(blocked(() -> queues.enqueue("out", "duplicate", KEY.withKey("other"))));
-        });
+    service.inTransaction(() -> {
+      queues.enqueue("out", "committed", KEY.withKey("other"));
+      others.add(blocked(() -> queues.enqueue("out", "duplicate", KEY.withKey("other"))));
+    });
 
     assertThat(others.get(1).get()).isFalse();
     assertThat(stored("out")).containsExactly("second", "committed");
@@ -580,23 +559,20 @@ final class LocalJobsTest {
   void aDeadlockFailsOneTransaction() throws Exception {
     List<Future<Boolean>> others = new CopyOnWriteArrayList<>();
     queues.enqueue("out", "declares the queue");
-    rolledBack(
-        () -> {
-          queues.enqueue("out", "victim", KEY);
-          assertThatThrownBy(() -> in(PROPAGATION_REQUIRES_NEW, () -> queues.cancel("out", "k")))
-              .isInstanceOf(CannotAcquireLockException.class);
-          others.add(
-              blocked(
-                  () ->
-                      template(PROPAGATION_REQUIRED)
-                          .execute(
-                              status ->
-                                  queues.enqueue("out", "a", KEY.withKey("other"))
-                                      && queues.enqueue("out", "b", KEY))));
-          assertThatThrownBy(() -> queues.cancel("out", "other"))
-              .isInstanceOf(CannotAcquireLockException.class)
-              .hasMessageContaining("Deadlock");
-        });
+    rolledBack(() -> {
+      queues.enqueue("out", "victim", KEY);
+      assertThatThrownBy(() -> in(PROPAGATION_REQUIRES_NEW, () -> queues.cancel("out", "k")))
+          .isInstanceOf(CannotAcquireLockException.class);
+      others.add(
+          blocked(() ->
+              template(PROPAGATION_REQUIRED)
+                  .execute(status ->
+                      queues.enqueue("out", "a", KEY.withKey("other"))
+                          && queues.enqueue("out", "b", KEY))));
+      assertThatThrownBy(() -> queues.cancel("out", "other"))
+          .isInstanceOf(CannotAcquireLockException.class)
+          .hasMessageContaining("Deadlock");
+    });
 
     assertThat(others.get(0).get()).isTrue();
     assertThat(stored("out")).endsWith("a", "b").hasSize(3);
@@ -605,13 +581,12 @@ final class LocalJobsTest {
   @Test
   void aRunningJobLeavesItsKeyToOneSuccessorThatRunsAfterIt() {
     Semaphore finish = new Semaphore(0);
-    listen(
-        (payload, job) -> {
-          finish.acquire();
-          if (payload.equals("second")) {
-            assertThat(queues.enqueue("parallel", "its own successor", KEY)).isTrue();
-          }
-        });
+    listen((payload, job) -> {
+      finish.acquire();
+      if (payload.equals("second")) {
+        assertThat(queues.enqueue("parallel", "its own successor", KEY)).isTrue();
+      }
+    });
     queues.enqueue("parallel", "first", KEY);
     soon().until(() -> ran.size() == 1);
 
@@ -641,22 +616,20 @@ final class LocalJobsTest {
   @Test
   void aJobDoesNotRunWhileItsCancellationIsOpen() {
     queues.enqueue("jobs", "spared", KEY);
-    rolledBack(
-        () -> {
-          assertThat(queues.cancel("jobs", "k")).isTrue();
-          listen((payload, job) -> assertThat(job.attempt()).isOne());
-          awaitRetries("jobs", 1);
-          assertThat(ran).isEmpty();
-        });
+    rolledBack(() -> {
+      assertThat(queues.cancel("jobs", "k")).isTrue();
+      listen((payload, job) -> assertThat(job.attempt()).isOne());
+      awaitRetries("jobs", 1);
+      assertThat(ran).isEmpty();
+    });
     soon().until(() -> count(store, "jobs") == 0);
 
     queues.enqueue("jobs", "cancelled", LATER);
-    service.inTransaction(
-        () -> {
-          assertThat(queues.cancel("jobs", "k")).isTrue();
-          makeDue("jobs").commit();
-          awaitRetries("jobs", 1);
-        });
+    service.inTransaction(() -> {
+      assertThat(queues.cancel("jobs", "k")).isTrue();
+      makeDue("jobs").commit();
+      awaitRetries("jobs", 1);
+    });
 
     assertThat(count(store, "jobs")).isZero();
     assertThat(ran).containsExactly("spared");
@@ -684,18 +657,17 @@ final class LocalJobsTest {
     AtomicInteger left = new AtomicInteger();
     listen((payload, job) -> {});
 
-    race(
-        thread -> {
-          for (int i = 0; i < 200; i++) {
-            String key = "key " + i % 3;
-            if ((i + thread) % 4 == 0) {
-              left.addAndGet(queues.cancel("parallel", key) ? -1 : 0);
-            } else {
-              JobOptions options = KEY.withKey(key).withDelay(Duration.ofMillis(i % 2));
-              left.addAndGet(queues.enqueue("parallel", thread + " " + i, options) ? 1 : 0);
-            }
-          }
-        });
+    race(thread -> {
+      for (int i = 0; i < 200; i++) {
+        String key = "key " + i % 3;
+        if ((i + thread) % 4 == 0) {
+          left.addAndGet(queues.cancel("parallel", key) ? -1 : 0);
+        } else {
+          JobOptions options = KEY.withKey(key).withDelay(Duration.ofMillis(i % 2));
+          left.addAndGet(queues.enqueue("parallel", thread + " " + i, options) ? 1 : 0);
+        }
+      }
+    });
 
     soon().until(() -> delayed("parallel") == 0 && count(store, "parallel") == 0);
     assertThat(ran).doesNotHaveDuplicates().hasSize(left.get());

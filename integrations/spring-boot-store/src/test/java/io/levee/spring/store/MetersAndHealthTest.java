@@ -113,52 +113,48 @@ final class MetersAndHealthTest {
             tracing
                 ? getClass().getClassLoader()
                 : new FilteredClassLoader("io.micrometer.tracing"))
-        .run(
-            context -> {
-              MeterRegistry meters = context.getBean(MeterRegistry.class);
-              QueueTemplate queues = context.getBean(QueueTemplate.class);
-              queues.enqueue("orders", 1);
-              queues.enqueue("orders", -1);
-              queues.enqueueAfter("orders", 2, Duration.ofDays(1));
-              queues.enqueue("later", "a");
-              queues.enqueue("later", "b");
+        .run(context -> {
+          MeterRegistry meters = context.getBean(MeterRegistry.class);
+          QueueTemplate queues = context.getBean(QueueTemplate.class);
+          queues.enqueue("orders", 1);
+          queues.enqueue("orders", -1);
+          queues.enqueueAfter("orders", 2, Duration.ofDays(1));
+          queues.enqueue("later", "a");
+          queues.enqueue("later", "b");
 
-              awaitGauge(meters, "dead.letters", "orders", 1);
-              awaitGauge(meters, "depth", "later", 2);
-              network.callers.clear();
-              assertThat(gauge(meters, "depth", "orders")).isZero();
-              assertThat(gauge(meters, "delayed", "orders")).isOne();
-              assertThat(gauge(meters, "oldest.age", "orders")).isZero();
-              assertThat(gauge(meters, "oldest.age", "later")).isPositive();
-              assertThat(gauge(meters, "dead.letters", "later")).isZero();
-              assertThat(meters.get("levee.disk.used").gauge().value()).isPositive();
-              assertThat(network.callers).doesNotContain(Thread.currentThread());
-              assertThat(meters.get("levee.job").tag("queue", "orders").timers())
-                  .extracting(timer -> timer.getId().getTag("error") + " " + timer.count())
-                  .containsExactlyInAnyOrder("none 1", "IllegalStateException 1");
+          awaitGauge(meters, "dead.letters", "orders", 1);
+          awaitGauge(meters, "depth", "later", 2);
+          network.callers.clear();
+          assertThat(gauge(meters, "depth", "orders")).isZero();
+          assertThat(gauge(meters, "delayed", "orders")).isOne();
+          assertThat(gauge(meters, "oldest.age", "orders")).isZero();
+          assertThat(gauge(meters, "oldest.age", "later")).isPositive();
+          assertThat(gauge(meters, "dead.letters", "later")).isZero();
+          assertThat(meters.get("levee.disk.used").gauge().value()).isPositive();
+          assertThat(network.callers).doesNotContain(Thread.currentThread());
+          assertThat(meters.get("levee.job").tag("queue", "orders").timers())
+              .extracting(timer -> timer.getId().getTag("error") + " " + timer.count())
+              .containsExactlyInAnyOrder("none 1", "IllegalStateException 1");
 
-              context.stop();
-              context.start();
-              assertThat(gauge(meters, "depth", "later")).isEqualTo(2);
-            });
+          context.stop();
+          context.start();
+          assertThat(gauge(meters, "depth", "later")).isEqualTo(2);
+        });
   }
 
   @Test
   void lazyBeansAndTheApplicationsOwnMetersAreRespected() {
     runner(false)
         .withBean(StoreMeters.class, () -> new StoreMeters(Optional::empty, Tags.of("own", "yes")))
-        .withInitializer(
-            context ->
-                context.addBeanFactoryPostProcessor(
-                    new LazyInitializationBeanFactoryPostProcessor()))
-        .run(
-            context -> {
-              MeterRegistry meters = context.getBean(MeterRegistry.class);
-              awaitGauge(meters, "depth", "orders", 0);
-              assertThat(meters.get("levee.failed").gauges())
-                  .extracting(gauge -> gauge.getId().getTag("own"))
-                  .containsExactly("yes");
-            });
+        .withInitializer(context ->
+            context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+        .run(context -> {
+          MeterRegistry meters = context.getBean(MeterRegistry.class);
+          awaitGauge(meters, "depth", "orders", 0);
+          assertThat(meters.get("levee.failed").gauges())
+              .extracting(gauge -> gauge.getId().getTag("own"))
+              .containsExactly("yes");
+        });
   }
 
   /** A training run for class data sharing exits at this point. */
@@ -174,46 +170,42 @@ final class MetersAndHealthTest {
                   @Override
                   public void onRefresh() {}
                 })
-        .run(
-            context -> {
-              assertThat(context).hasSingleBean(HealthIndicator.class);
-              assertThat(directory).isEmptyDirectory();
-            });
+        .run(context -> {
+          assertThat(context).hasSingleBean(HealthIndicator.class);
+          assertThat(directory).isEmptyDirectory();
+        });
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void anEndedConsumerAndAClosedStoreAreDown(boolean database) {
     runner(database)
-        .run(
-            context -> {
-              MessageStore store = context.getBean(MessageStore.class);
-              awaitHealth(context, "UP");
+        .run(context -> {
+          MessageStore store = context.getBean(MessageStore.class);
+          awaitHealth(context, "UP");
 
-              store.remove(Destination.queue("orders"));
-              awaitHealth(context, "DOWN", "'orders' has ended");
-              context.stop();
-              context.start();
-              awaitWork(context, 1);
+          store.remove(Destination.queue("orders"));
+          awaitHealth(context, "DOWN", "'orders' has ended");
+          context.stop();
+          context.start();
+          awaitWork(context, 1);
 
-              store.close();
-              awaitHealth(context, "DOWN", "closed");
-            });
+          store.close();
+          awaitHealth(context, "DOWN", "closed");
+        });
   }
 
   @Test
   void healthNamesTheOwnerOfTheRows() {
     runner(true)
-        .run(
-            context -> {
-              context.getBean(QueueTemplate.class).enqueue("later", "a");
-              String sql = "select owner from levee_jobs";
+        .run(context -> {
+          context.getBean(QueueTemplate.class).enqueue("later", "a");
+          String sql = "select owner from levee_jobs";
 
-              assertThat(context.getBean(HealthIndicator.class).health().getDetails())
-                  .containsEntry(
-                      "owner",
-                      context.getBean(JdbcTemplate.class).queryForObject(sql, String.class));
-            });
+          assertThat(context.getBean(HealthIndicator.class).health().getDetails())
+              .containsEntry(
+                  "owner", context.getBean(JdbcTemplate.class).queryForObject(sql, String.class));
+        });
   }
 
   @Test
@@ -223,18 +215,17 @@ final class MetersAndHealthTest {
         .withBean(
             MessageStore.class,
             () -> LevelDbMessageStore.open(engine, StoreOptions.DEFAULT.withDiskReserveBytes(0)))
-        .run(
-            context -> {
-              MessageStore store = context.getBean(MessageStore.class);
-              awaitHealth(context, "UP");
+        .run(context -> {
+          MessageStore store = context.getBean(MessageStore.class);
+          awaitHealth(context, "UP");
 
-              engine.failBefore(1);
-              assertThatThrownBy(() -> store.declare(Destination.queue("orders")))
-                  .isInstanceOf(StoreException.class);
+          engine.failBefore(1);
+          assertThatThrownBy(() -> store.declare(Destination.queue("orders")))
+              .isInstanceOf(StoreException.class);
 
-              assertThat(store.status().failure()).isNotEmpty();
-              awaitHealth(context, "DOWN", store.status().failure());
-            });
+          assertThat(store.status().failure()).isNotEmpty();
+          awaitHealth(context, "DOWN", store.status().failure());
+        });
   }
 
   @Test
@@ -253,33 +244,32 @@ final class MetersAndHealthTest {
         };
     network.fault = refused;
     runner(true)
-        .run(
-            context -> {
-              awaitHealth(context, "DOWN", "Connection refused");
-              network.fault = healthy;
-              awaitWork(context, 1);
+        .run(context -> {
+          awaitHealth(context, "DOWN", "Connection refused");
+          network.fault = healthy;
+          awaitWork(context, 1);
 
-              network.fault = refused;
-              awaitHealth(context, "DOWN", "Connection refused");
-              network.fault = healthy;
-              awaitWork(context, 2);
+          network.fault = refused;
+          awaitHealth(context, "DOWN", "Connection refused");
+          network.fault = healthy;
+          awaitWork(context, 2);
 
-              CountDownLatch answers = new CountDownLatch(1);
-              network.fault = () -> answers.await(2, TimeUnit.MINUTES);
-              awaitHealth(context, "DOWN", "has not answered");
-              answers.countDown();
-              awaitWork(context, 3);
+          CountDownLatch answers = new CountDownLatch(1);
+          network.fault = () -> answers.await(2, TimeUnit.MINUTES);
+          awaitHealth(context, "DOWN", "has not answered");
+          answers.countDown();
+          awaitWork(context, 3);
 
-              JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
-              jdbc.execute("alter table levee_jobs rename to elsewhere");
-              awaitHealth(context, "DOWN", "LEVEE_JOBS");
-              jdbc.execute("alter table elsewhere rename to levee_jobs");
-              awaitWork(context, 4);
+          JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+          jdbc.execute("alter table levee_jobs rename to elsewhere");
+          awaitHealth(context, "DOWN", "LEVEE_JOBS");
+          jdbc.execute("alter table elsewhere rename to levee_jobs");
+          awaitWork(context, 4);
 
-              network.callers.clear();
-              context.getBean(HealthIndicator.class).health();
-              assertThat(network.callers).doesNotContain(Thread.currentThread());
-            });
+          network.callers.clear();
+          context.getBean(HealthIndicator.class).health();
+          assertThat(network.callers).doesNotContain(Thread.currentThread());
+        });
   }
 
   private static void awaitWork(ApplicationContext context, long id) {

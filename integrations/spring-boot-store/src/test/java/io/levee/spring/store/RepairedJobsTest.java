@@ -71,11 +71,10 @@ class RepairedJobsTest extends LedgerCase {
   /** Returns the entries once only the delayed job is left, in the table and in the store. */
   private static List<String> awaitEnd(ConfigurableApplicationContext service) {
     soon()
-        .until(
-            () ->
-                rows(service) <= 1
-                    && count(store(service), "ledger") == 0
-                    && store(service).find(QUEUE).orElseThrow().delayedCount() == rows(service));
+        .until(() ->
+            rows(service) <= 1
+                && count(store(service), "ledger") == 0
+                && store(service).find(QUEUE).orElseThrow().delayedCount() == rows(service));
     assertThat(rows(service)).isOne();
     return entries(service);
   }

@@ -120,11 +120,10 @@ final class TracingTest {
   /** Returns the trace id of a request that enqueues. */
   private String request(QueueTemplate queues, String queue, String payload) {
     return Observation.createNotStarted("request", registry)
-        .observe(
-            () -> {
-              queues.enqueue(queue, payload);
-              return tracer.currentSpan().context().traceId();
-            });
+        .observe(() -> {
+          queues.enqueue(queue, payload);
+          return tracer.currentSpan().context().traceId();
+        });
   }
 
   private List<MutableSpan> awaitSpans(String name, int count) {
@@ -138,43 +137,39 @@ final class TracingTest {
   @ValueSource(booleans = {true, false})
   void eachAttemptContinuesTheTraceOfItsEnqueue(boolean database) {
     traced(JobRunners.of(directory, database))
-        .run(
-            context -> {
-              QueueTemplate queues = context.getBean(QueueTemplate.class);
-              String first = request(queues, "orders", "fails");
-              List<MutableSpan> attempts = awaitSpans("orders process", 2);
-              MutableSpan send = awaitSpans("orders send", 1).get(0);
+        .run(context -> {
+          QueueTemplate queues = context.getBean(QueueTemplate.class);
+          String first = request(queues, "orders", "fails");
+          List<MutableSpan> attempts = awaitSpans("orders process", 2);
+          MutableSpan send = awaitSpans("orders send", 1).get(0);
 
-              assertThat(send.kind()).isEqualTo(Span.Kind.PRODUCER);
-              assertThat(send.parentId()).isEqualTo(awaitSpans("request", 1).get(0).id());
-              assertThat(attempts).extracting(MutableSpan::parentId).containsOnly(send.id());
-              assertThat(attempts)
-                  .extracting(span -> span.tag("attempt"))
-                  .containsExactly("1", "2");
-              assertThat(attempts.get(0).error()).hasMessage("not yet");
-              assertThat(attempts.get(1).error()).isNull();
+          assertThat(send.kind()).isEqualTo(Span.Kind.PRODUCER);
+          assertThat(send.parentId()).isEqualTo(awaitSpans("request", 1).get(0).id());
+          assertThat(attempts).extracting(MutableSpan::parentId).containsOnly(send.id());
+          assertThat(attempts).extracting(span -> span.tag("attempt")).containsExactly("1", "2");
+          assertThat(attempts.get(0).error()).hasMessage("not yet");
+          assertThat(attempts.get(1).error()).isNull();
 
-              String second = request(queues, "orders", "on the same thread");
-              awaitSpans("orders process", 3);
-              String third = request(queues, "mail", "outside a transaction");
-              awaitSpans("mail process", 1);
-              assertThat(tracesInJobs).containsExactly(first, first, second, third);
-            });
+          String second = request(queues, "orders", "on the same thread");
+          awaitSpans("orders process", 3);
+          String third = request(queues, "mail", "outside a transaction");
+          awaitSpans("mail process", 1);
+          assertThat(tracesInJobs).containsExactly(first, first, second, third);
+        });
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void theSpanOfAnAttemptIncludesItsCommit(boolean database) {
     traced(JobRunners.of(directory, database))
-        .run(
-            context -> {
-              String trace = request(context.getBean(QueueTemplate.class), "late", "x");
+        .run(context -> {
+          String trace = request(context.getBean(QueueTemplate.class), "late", "x");
 
-              List<MutableSpan> attempts = awaitSpans("late process", 2);
-              assertThat(attempts.get(0).error()).hasMessageContaining("has not committed");
-              assertThat(attempts.get(1).error()).isNull();
-              assertThat(tracesInJobs).containsExactly(trace, trace);
-            });
+          List<MutableSpan> attempts = awaitSpans("late process", 2);
+          assertThat(attempts.get(0).error()).hasMessageContaining("has not committed");
+          assertThat(attempts.get(1).error()).isNull();
+          assertThat(tracesInJobs).containsExactly(trace, trace);
+        });
   }
 
   @Test

@@ -68,10 +68,9 @@ final class LogSurvey {
     return stored
         .message()
         .producerSequence()
-        .filter(
-            sequence -> {
-              Run run = lastRuns.get(sequence.producer());
-              return run != null && stored.position() >= run.position();
-            });
+        .filter(sequence -> {
+          Run run = lastRuns.get(sequence.producer());
+          return run != null && stored.position() >= run.position();
+        });
   }
 }

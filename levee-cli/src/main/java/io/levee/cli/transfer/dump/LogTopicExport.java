@@ -113,11 +113,10 @@ final class LogTopicExport {
                 .put("appendedAt", stored.appendedAtMillis());
         survey
             .flatMap(whole -> whole.sequenceToKeep(stored))
-            .ifPresent(
-                sequence ->
-                    record
-                        .put("producer", sequence.producer())
-                        .put("producerSequence", sequence.sequence()));
+            .ifPresent(sequence ->
+                record
+                    .put("producer", sequence.producer())
+                    .put("producerSequence", sequence.sequence()));
         message(record, info.name(), stored.message());
       }
     }

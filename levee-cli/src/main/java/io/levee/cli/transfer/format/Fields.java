@@ -81,11 +81,8 @@ public final class Fields {
       throw new IllegalArgumentException("A record cannot have both \"body\" and \"rawBody\".");
     }
     return optional(RecordReader.STREAMED)
-        .map(
-            value ->
-                value.json() instanceof RawBody body
-                    ? body
-                    : RawBody.of(Bytes.wrap(value.base64())));
+        .map(value ->
+            value.json() instanceof RawBody body ? body : RawBody.of(Bytes.wrap(value.base64())));
   }
 
   public void requireAllRead() {

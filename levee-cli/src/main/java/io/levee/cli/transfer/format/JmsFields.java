@@ -186,9 +186,8 @@ public final class JmsFields {
     message.setMessageId(id);
     message.setProducerId(id.getProducerId());
     in.optional("producerId")
-        .ifPresent(
-            value ->
-                message.setProducerId(value.text().isEmpty() ? null : JmsNames.producer(value)));
+        .ifPresent(value ->
+            message.setProducerId(value.text().isEmpty() ? null : JmsNames.producer(value)));
   }
 
   /** Gives the message that was read last a new id, and keeps its old one as a property. */

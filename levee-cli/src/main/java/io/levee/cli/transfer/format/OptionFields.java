@@ -38,22 +38,20 @@ public final class OptionFields {
             .number("deduplicateMillis", options.deduplicateMillis());
     options
         .publicRate()
-        .ifPresent(
-            rate ->
-                out.put(
-                    "publicRate",
-                    new JsonObject()
-                        .put("messages", rate.messages())
-                        .put("perMillis", rate.perMillis())));
+        .ifPresent(rate ->
+            out.put(
+                "publicRate",
+                new JsonObject()
+                    .put("messages", rate.messages())
+                    .put("perMillis", rate.perMillis())));
     options
         .compaction()
-        .ifPresent(
-            how ->
-                out.put(
-                    "compaction",
-                    new JsonObject()
-                        .put("minLagMillis", how.minLagMillis())
-                        .put("tombstoneMillis", how.tombstoneMillis())));
+        .ifPresent(how ->
+            out.put(
+                "compaction",
+                new JsonObject()
+                    .put("minLagMillis", how.minLagMillis())
+                    .put("tombstoneMillis", how.tombstoneMillis())));
     return out;
   }
 

@@ -91,12 +91,11 @@ public final class KahaDbExport {
           requireComplete();
         }
       }
-      source.forEachJob(
-          (scheduler, job, message) -> {
-            kahaDb.schedule(scheduler, job);
-            totals.add(Unit.JOBS);
-            progress.progress("Scheduled jobs", totals.of(Unit.JOBS), 0);
-          });
+      source.forEachJob((scheduler, job, message) -> {
+        kahaDb.schedule(scheduler, job);
+        totals.add(Unit.JOBS);
+        progress.progress("Scheduled jobs", totals.of(Unit.JOBS), 0);
+      });
       kahaDb.awaitWrites();
     } catch (IOException e) {
       throw KahaDbWriter.explain(e, directory);
@@ -128,10 +127,8 @@ public final class KahaDbExport {
     }
     source
         .logTopics()
-        .forEach(
-            log ->
-                leftOut(
-                    "log topic " + log.name(), log.count() + log.delayed().messages(), "message"));
+        .forEach(log ->
+            leftOut("log topic " + log.name(), log.count() + log.delayed().messages(), "message"));
     source
         .collections()
         .forEach(

@@ -109,16 +109,15 @@ final class SubscriptionCopy {
     for (SubscriptionScan scan : all.keySet()) {
       start(scan);
     }
-    gaps.forEach(
-        (subscription, count) ->
-            totals.warn(
-                ("Subscription %s:%s of %s has acknowledged %s out of order, which KahaDB can deliver again after a restart."
-                        + " To rule that out, let it consume its backlog on Levee, and export again.")
-                    .formatted(
-                        subscription.getClientId(),
-                        subscription.getSubscriptionName(),
-                        to.getDestination(),
-                        Plural.of(count, "message"))));
+    gaps.forEach((subscription, count) ->
+        totals.warn(
+            ("Subscription %s:%s of %s has acknowledged %s out of order, which KahaDB can deliver again after a restart."
+                    + " To rule that out, let it consume its backlog on Levee, and export again.")
+                .formatted(
+                    subscription.getClientId(),
+                    subscription.getSubscriptionName(),
+                    to.getDestination(),
+                    Plural.of(count, "message"))));
     if (unsubscribed > 0) {
       totals.warn(
           "KahaDB cannot hold messages of %s without a durable subscription: left out %s."

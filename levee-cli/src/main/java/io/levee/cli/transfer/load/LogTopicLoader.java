@@ -212,10 +212,8 @@ final class LogTopicLoader {
         in.optional("deduplicationKey").map(Value::bytes),
         in.optional("eventAt").stream().mapToLong(Value::time).findFirst(),
         in.optional("producer")
-            .map(
-                producer ->
-                    new ProducerSequence(
-                        producer.text(), in.required("producerSequence").count())));
+            .map(producer ->
+                new ProducerSequence(producer.text(), in.required("producerSequence").count())));
   }
 
   void reader(Fields in) throws IOException {

@@ -221,20 +221,18 @@ final class MessageLoader {
     return letter
         .identity()
         .flatMap(identity -> store.locate(channel, identity))
-        .filter(
-            at ->
-                store.deadLetters().list(channel.name(), at.sequence() - 1, 1).items().stream()
-                    .anyMatch(stored -> stored.origin().equals(origin)))
+        .filter(at ->
+            store.deadLetters().list(channel.name(), at.sequence() - 1, 1).items().stream()
+                .anyMatch(stored -> stored.origin().equals(origin)))
         .isPresent();
   }
 
   private boolean isStored(Destination destination, Message message) {
     return message
         .identity()
-        .filter(
-            identity ->
-                store.locate(destination, identity).isPresent()
-                    || store.delayedJobs().reserves(destination, identity))
+        .filter(identity ->
+            store.locate(destination, identity).isPresent()
+                || store.delayedJobs().reserves(destination, identity))
         .isPresent();
   }
 
@@ -275,9 +273,8 @@ final class MessageLoader {
   private static Message read(Fields in, Message.Body body) {
     Optional<MessageIdentity> identity =
         in.optional("producer")
-            .map(
-                producer ->
-                    new MessageIdentity(producer.bytes(), in.required("producerSequence").count()));
+            .map(producer ->
+                new MessageIdentity(producer.bytes(), in.required("producerSequence").count()));
     return new Message(
         in.bytes("header"),
         body,

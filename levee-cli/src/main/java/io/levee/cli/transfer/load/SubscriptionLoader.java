@@ -129,11 +129,10 @@ final class SubscriptionLoader {
     info.setSelector(in.text("selector"));
     info.setNoLocal(in.flag("noLocal"));
     in.optional("subscribedDestination")
-        .ifPresent(
-            value ->
-                info.setSubscribedDestination(
-                    ActiveMQDestination.createDestination(
-                        value.text(), ActiveMQDestination.TOPIC_TYPE)));
+        .ifPresent(value ->
+            info.setSubscribedDestination(
+                ActiveMQDestination.createDestination(
+                    value.text(), ActiveMQDestination.TOPIC_TYPE)));
     try {
       if (info.getSelector() != null && !info.getSelector().isBlank()) {
         SelectorParser.parse(info.getSelector());

@@ -168,9 +168,8 @@ final class UndoLog {
       case REMOVE_DELAYED ->
           store
               .find(address.toDestination())
-              .ifPresent(
-                  info ->
-                      store.delayedJobs().removeAfter(info.destination(), entry.count("after")));
+              .ifPresent(info ->
+                  store.delayedJobs().removeAfter(info.destination(), entry.count("after")));
     }
   }
 

@@ -154,12 +154,11 @@ public final class CommitRange {
     NetChanges net = new NetChanges(changes, base.file().timeMillis());
     long total = before - base.file().first();
     try {
-      base.forEachPiece(
-          piece -> {
-            piece.forEachEntry(changes);
-            bytes[0] += piece.id().length();
-            progress.progress("Reading the base backup", bytes[0], base.manifest().bytes());
-          });
+      base.forEachPiece(piece -> {
+        piece.forEachEntry(changes);
+        bytes[0] += piece.id().length();
+        progress.progress("Reading the base backup", bytes[0], base.manifest().bytes());
+      });
       commits.read(
           before,
           net,

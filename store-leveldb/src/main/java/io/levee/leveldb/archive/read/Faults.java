@@ -40,10 +40,8 @@ final class Faults {
     }
     return hole.cause()
         .map(file -> of(file.path()))
-        .orElseGet(
-            () ->
-                "%s is missing: no file holds %s."
-                    .formatted(timeline.fileOf(hole.first()), commits));
+        .orElseGet(() ->
+            "%s is missing: no file holds %s.".formatted(timeline.fileOf(hole.first()), commits));
   }
 
   /** Says what the timeline can restore around {@code commit}, which it cannot. */
@@ -53,20 +51,17 @@ final class Faults {
             .map(Timeline.Range::last)
             .filter(last -> last.last() < commit)
             .reduce((earlier, later) -> later)
-            .map(
-                last ->
-                    "The last commit that can be reached is %d, of %s."
-                        .formatted(last.last(), last.time()))
+            .map(last ->
+                "The last commit that can be reached is %d, of %s."
+                    .formatted(last.last(), last.time()))
             .orElse("No earlier commit can be reached.");
     return before
         + timeline.ranges().stream()
             .map(Timeline.Range::first)
             .filter(base -> base.last() >= commit)
             .findFirst()
-            .map(
-                base ->
-                    " A base backup starts at commit %d, of %s."
-                        .formatted(base.last(), base.time()))
+            .map(base ->
+                " A base backup starts at commit %d, of %s.".formatted(base.last(), base.time()))
             .orElse("");
   }
 }

@@ -114,16 +114,13 @@ public final class Replay {
     long millis = TimelineChoice.millisOf(point);
     return point
         .time()
-        .filter(
-            time ->
-                timeline.spans().stream()
-                    .anyMatch(
-                        span -> span.first() > commit + 1 && span.firstTimeMillis() <= millis))
-        .map(
-            time ->
-                ("The store's clock was set back: commit %d is later than %s, but some after it are not."
-                        + " To include those, restore by commit number.")
-                    .formatted(commit + 1, time));
+        .filter(time ->
+            timeline.spans().stream()
+                .anyMatch(span -> span.first() > commit + 1 && span.firstTimeMillis() <= millis))
+        .map(time ->
+            ("The store's clock was set back: commit %d is later than %s, but some after it are not."
+                    + " To include those, restore by commit number.")
+                .formatted(commit + 1, time));
   }
 
   static long commitOf(Timeline timeline, RestorePoint point, Faults faults) throws IOException {
@@ -228,12 +225,11 @@ public final class Replay {
   public void forEachChange(BiConsumer<byte[], byte[]> changes) {
     bytesRead = 0;
     try {
-      base.forEachPiece(
-          piece -> {
-            piece.forEachEntry(changes);
-            bytesRead += piece.id().length();
-            progress.progress("Restoring the base backup", bytesRead, base.manifest().bytes());
-          });
+      base.forEachPiece(piece -> {
+        piece.forEachEntry(changes);
+        bytesRead += piece.id().length();
+        progress.progress("Restoring the base backup", bytesRead, base.manifest().bytes());
+      });
       long first = base.file().first();
       NetChanges net = new NetChanges(changes, base.file().timeMillis());
       new CommitReader(timeline, base.file(), faults.unusable())

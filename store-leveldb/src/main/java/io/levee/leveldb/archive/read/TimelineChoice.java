@@ -42,11 +42,10 @@ public final class TimelineChoice {
     long millis = millisOf(since);
     List<Timeline> fitting =
         all.stream()
-            .filter(
-                line ->
-                    line.equals(chosen)
-                        || (line.lastTimeMillis() >= millis
-                            && line.firstTimeMillis() < chosen.firstTimeMillis()))
+            .filter(line ->
+                line.equals(chosen)
+                    || (line.lastTimeMillis() >= millis
+                        && line.firstTimeMillis() < chosen.firstTimeMillis()))
             .toList();
     if (fitting.size() > 1) {
       throw refusal(archive, all, fitting);
@@ -57,11 +56,10 @@ public final class TimelineChoice {
   static List<String> warnings(List<Timeline> all, Timeline chosen, RestorePoint point) {
     return all.stream()
         .filter(line -> point.timeline().isEmpty() && !line.equals(chosen))
-        .map(
-            line ->
-                "Timeline %s, which ends with commit %d at %s, was not read. To read it, use --timeline %1$s."
-                    .formatted(
-                        line.id(), line.lastCommit(), Instant.ofEpochMilli(line.lastTimeMillis())))
+        .map(line ->
+            "Timeline %s, which ends with commit %d at %s, was not read. To read it, use --timeline %1$s."
+                .formatted(
+                    line.id(), line.lastCommit(), Instant.ofEpochMilli(line.lastTimeMillis())))
         .toList();
   }
 
@@ -102,30 +100,26 @@ public final class TimelineChoice {
     List<Timeline> begun = all.stream().filter(line -> line.firstTimeMillis() <= millis).toList();
     return begun.stream()
         .max(Comparator.comparingLong(Timeline::firstTimeMillis))
-        .map(
-            newest ->
-                begun.stream()
-                    .filter(
-                        line ->
-                            line.lastTimeMillis() >= newest.firstTimeMillis()
-                                || line.equals(newest)
-                                || (millis == Long.MAX_VALUE
-                                    && !line.storeId().equals(newest.storeId())))
-                    .toList())
+        .map(newest ->
+            begun.stream()
+                .filter(line ->
+                    line.lastTimeMillis() >= newest.firstTimeMillis()
+                        || line.equals(newest)
+                        || (millis == Long.MAX_VALUE && !line.storeId().equals(newest.storeId())))
+                .toList())
         .orElse(List.of());
   }
 
   private static String describe(List<Timeline> timelines) {
     return timelines.stream()
-        .map(
-            line ->
-                "%s (store %s, commits %d to %d, until %s)"
-                    .formatted(
-                        line.id(),
-                        line.storeId(),
-                        line.firstCommit(),
-                        line.lastCommit(),
-                        Instant.ofEpochMilli(line.lastTimeMillis())))
+        .map(line ->
+            "%s (store %s, commits %d to %d, until %s)"
+                .formatted(
+                    line.id(),
+                    line.storeId(),
+                    line.firstCommit(),
+                    line.lastCommit(),
+                    Instant.ofEpochMilli(line.lastTimeMillis())))
         .collect(Collectors.joining(" and "));
   }
 }

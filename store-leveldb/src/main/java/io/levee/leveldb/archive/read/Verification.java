@@ -105,13 +105,12 @@ public final class Verification {
     for (Timeline timeline : timelines) {
       List<ArchiveReport.Range> ranges =
           timeline.ranges().stream()
-              .map(
-                  range ->
-                      new ArchiveReport.Range(
-                          range.first().last(),
-                          range.first().time(),
-                          range.last().last(),
-                          range.last().time()))
+              .map(range ->
+                  new ArchiveReport.Range(
+                      range.first().last(),
+                      range.first().time(),
+                      range.last().last(),
+                      range.last().time()))
               .toList();
       List<ArchiveReport.Gap> gaps =
           timeline.holes().stream()

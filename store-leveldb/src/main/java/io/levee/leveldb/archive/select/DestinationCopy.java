@@ -77,17 +77,14 @@ final class DestinationCopy {
                   .filter(any -> !copy.edited.wasSettled(from.sequence()))
               : RemovalMarks.get(copy.source, key)
                   .or(() -> history.purgedAt(from))
-                  .filter(
-                      any ->
-                          !copy.edited.isFound()
-                              || copy.edited.removedAt(copy.source, key).isEmpty());
-      removedAt.ifPresent(
-          millis -> {
-            RemovalMarks.put(copy.target, Keys.entry(to), millis);
-            RemovalMarks.putSubscriptions(
-                copy.target, Keys.entry(to), copy.edited.subscriptionsOf(from.sequence()));
-            add(history, entry, from, to);
-          });
+                  .filter(any ->
+                      !copy.edited.isFound() || copy.edited.removedAt(copy.source, key).isEmpty());
+      removedAt.ifPresent(millis -> {
+        RemovalMarks.put(copy.target, Keys.entry(to), millis);
+        RemovalMarks.putSubscriptions(
+            copy.target, Keys.entry(to), copy.edited.subscriptionsOf(from.sequence()));
+        add(history, entry, from, to);
+      });
     } else if (history.arrivedInRange(from) || copy.takesOlder(arrival(entry, from))) {
       add(history, entry, from, to);
     }
@@ -130,13 +127,12 @@ final class DestinationCopy {
 
   private void addJob(byte[] from, byte[] value) {
     DelayedEntryRecord.jobOf(from, value)
-        .ifPresent(
-            job -> {
-              byte[] to = DelayedEntryKeys.key(id, schedule.generation(), Keys.dueOf(from));
-              copy.target.accept(to, job.toBytes(to));
-              copy.needBody(job.entry());
-              schedule = schedule.withJob(Keys.dueOf(from), job.entry().countedBytes());
-            });
+        .ifPresent(job -> {
+          byte[] to = DelayedEntryKeys.key(id, schedule.generation(), Keys.dueOf(from));
+          copy.target.accept(to, job.toBytes(to));
+          copy.needBody(job.entry());
+          schedule = schedule.withJob(Keys.dueOf(from), job.entry().countedBytes());
+        });
   }
 
   /** Only the count: a wait for a retry means nothing here. */

@@ -56,13 +56,12 @@ final class EditedKeys {
   /** The ids of the subscriptions that lost this message. An edit changes only one topic. */
   List<Integer> subscriptionsOf(long sequence) {
     List<Integer> ids = new ArrayList<>();
-    lost.forEach(
-        (id, pages) -> {
-          BitSet page = pages.get(sequence / PAGE);
-          if (page != null && page.get((int) (sequence % PAGE))) {
-            ids.add(id);
-          }
-        });
+    lost.forEach((id, pages) -> {
+      BitSet page = pages.get(sequence / PAGE);
+      if (page != null && page.get((int) (sequence % PAGE))) {
+        ids.add(id);
+      }
+    });
     return ids;
   }
 

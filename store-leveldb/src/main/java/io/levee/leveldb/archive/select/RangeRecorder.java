@@ -65,10 +65,9 @@ final class RangeRecorder {
   void writeTo(BiConsumer<byte[], byte[]> changes) {
     target = changes;
     range.forEachEarlierChange(this::earlierChange);
-    declared.forEach(
-        (name, record) ->
-            destinations.put(
-                record.id(), new DestinationHistory(name, record, counters.get(record.id()))));
+    declared.forEach((name, record) ->
+        destinations.put(
+            record.id(), new DestinationHistory(name, record, counters.get(record.id()))));
     topics.values().removeIf(TopicRecord::removed);
     topics.forEach((id, topic) -> logs.put(id, new LogTopicHistory(topic, topic)));
     clearMetadata();
@@ -193,24 +192,21 @@ final class RangeRecorder {
 
   private void endCommit() {
     edited.endCommit();
-    declared.forEach(
-        (name, record) ->
-            destinations.putIfAbsent(
-                record.id(), new DestinationHistory(name, record, CountersRecord.NONE)));
-    counters.forEach(
-        (id, now) -> {
-          if (destinations.containsKey(id)) {
-            destinations.get(id).commit(now, timeMillis);
-          }
-        });
-    topics.forEach(
-        (id, now) -> {
-          if (logs.containsKey(id)) {
-            logs.put(id, new LogTopicHistory(logs.get(id).first(), now));
-          } else if (!now.removed()) {
-            logs.put(id, new LogTopicHistory(TopicRecord.empty(now.name(), now.options(), 0), now));
-          }
-        });
+    declared.forEach((name, record) ->
+        destinations.putIfAbsent(
+            record.id(), new DestinationHistory(name, record, CountersRecord.NONE)));
+    counters.forEach((id, now) -> {
+      if (destinations.containsKey(id)) {
+        destinations.get(id).commit(now, timeMillis);
+      }
+    });
+    topics.forEach((id, now) -> {
+      if (logs.containsKey(id)) {
+        logs.put(id, new LogTopicHistory(logs.get(id).first(), now));
+      } else if (!now.removed()) {
+        logs.put(id, new LogTopicHistory(TopicRecord.empty(now.name(), now.options(), 0), now));
+      }
+    });
     clearMetadata();
   }
 

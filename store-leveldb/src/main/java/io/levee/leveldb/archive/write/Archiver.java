@@ -64,10 +64,9 @@ public final class Archiver {
     history =
         engine
             .service(LogHistory.class)
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "An archive needs Levee's own engine, opened with the engineOptions() of the same store options."));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "An archive needs Levee's own engine, opened with the engineOptions() of the same store options."));
     stamper = new Stamper(TimelineKey.read(engine), commitNumber, clock);
     byte[] key = Keys.store(FormatRecord.NAME);
     storeId = FormatRecord.fromBytes(key, engine.get(key).orElseThrow()).storeId();

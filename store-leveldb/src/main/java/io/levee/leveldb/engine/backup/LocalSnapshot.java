@@ -40,14 +40,13 @@ public record LocalSnapshot(
     long usableAtStart = usableBytes.getAsLong();
     receiver.begin(expectedBytes.getAsLong());
     PieceCutter cutter =
-        new PieceCutter(
-            piece -> {
-              if (known.contains(piece.name())) {
-                receiver.unchanged(piece.id());
-              } else {
-                receiver.changed(piece);
-              }
-            });
+        new PieceCutter(piece -> {
+          if (known.contains(piece.name())) {
+            receiver.unchanged(piece.id());
+          } else {
+            receiver.changed(piece);
+          }
+        });
     forEachEntry(cutter::add, usableAtStart);
     cutter.cut();
   }
@@ -59,16 +58,15 @@ public record LocalSnapshot(
 
   private void forEachEntry(BiConsumer<byte[], byte[]> visitor, long usableAtStart) {
     long[] unchecked = {0};
-    scan.accept(
-        (key, value) -> {
-          unchecked[0] += key.length + value.length;
-          if (unchecked[0] >= CHECK_BYTES) {
-            unchecked[0] = 0;
-            requireRoom(usableAtStart);
-          }
-          visitor.accept(key, value);
-          return true;
-        });
+    scan.accept((key, value) -> {
+      unchecked[0] += key.length + value.length;
+      if (unchecked[0] >= CHECK_BYTES) {
+        unchecked[0] = 0;
+        requireRoom(usableAtStart);
+      }
+      visitor.accept(key, value);
+      return true;
+    });
   }
 
   long reserveBytes() {

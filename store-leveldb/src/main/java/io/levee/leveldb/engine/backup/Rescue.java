@@ -102,10 +102,9 @@ public record Rescue(Optional<Instant> caughtUpAt) {
   public String warning(Instant takenAt) {
     return "This is a rescue from a cluster's node, and may lack confirmed commits. "
         + caughtUpAt
-            .map(
-                time ->
-                    "Its state is that of about %s, when the node was last up to date: %s before the rescue."
-                        .formatted(time, words(Duration.between(time, takenAt))))
+            .map(time ->
+                "Its state is that of about %s, when the node was last up to date: %s before the rescue."
+                    .formatted(time, words(Duration.between(time, takenAt))))
             .orElse("Its age is unknown: the node has no record of when it was last up to date.");
   }
 

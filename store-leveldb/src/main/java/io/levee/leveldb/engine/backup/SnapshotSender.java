@@ -130,20 +130,18 @@ final class SnapshotSender implements Snapshot.Receiver {
 
   @Override
   public void begin(long expectedBytes) {
-    send(
-        () -> {
-          frames.writeByte(Spool.BEGIN);
-          frames.writeLong(expectedBytes);
-        });
+    send(() -> {
+      frames.writeByte(Spool.BEGIN);
+      frames.writeLong(expectedBytes);
+    });
   }
 
   @Override
   public void changed(ContentAddressedPiece piece) {
-    send(
-        () -> {
-          writeId(Spool.CHANGED, piece.id());
-          frames.write(piece.bytes());
-        });
+    send(() -> {
+      writeId(Spool.CHANGED, piece.id());
+      frames.write(piece.bytes());
+    });
   }
 
   @Override

@@ -124,9 +124,8 @@ public record Mount(String type, List<String> options) {
   private static String unescape(String field) {
     return ESCAPE
         .matcher(field)
-        .replaceAll(
-            octal ->
-                Matcher.quoteReplacement(Character.toString(Integer.parseInt(octal.group(1), 8))));
+        .replaceAll(octal ->
+            Matcher.quoteReplacement(Character.toString(Integer.parseInt(octal.group(1), 8))));
   }
 
   /** Whether other hosts may share it, while each caches its names and contents. */

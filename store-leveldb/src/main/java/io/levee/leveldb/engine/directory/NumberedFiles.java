@@ -45,13 +45,12 @@ public final class NumberedFiles {
   public static SortedMap<Long, Path> in(Path directory, Pattern name) throws IOException {
     SortedMap<Long, Path> byNumber = new TreeMap<>();
     try (Stream<Path> files = Files.list(directory)) {
-      files.forEach(
-          file -> {
-            Matcher matcher = name.matcher(file.getFileName().toString());
-            if (matcher.matches()) {
-              byNumber.put(Long.valueOf(matcher.group(1)), file);
-            }
-          });
+      files.forEach(file -> {
+        Matcher matcher = name.matcher(file.getFileName().toString());
+        if (matcher.matches()) {
+          byNumber.put(Long.valueOf(matcher.group(1)), file);
+        }
+      });
     }
     return byNumber;
   }

@@ -111,15 +111,14 @@ final class Reconstruction {
     boolean anyKey =
         survey.hasIncompleteLog()
             && isSegmentMissingFrom(checkpoints.positionBefore(survey.firstLostSequence()));
-    log.findRemains(
-        (key, value) -> {
-          if (anyKey) {
-            lostRanges.add(KeyRange.closed(key, key)); // so that the log is searched for a delete
-          }
-          if (lostRanges.contains(key)) {
-            sorter.add(new IndexEntry(key, LogExtractor.order(0, 0), StoredValues.inline(value)));
-          }
-        });
+    log.findRemains((key, value) -> {
+      if (anyKey) {
+        lostRanges.add(KeyRange.closed(key, key)); // so that the log is searched for a delete
+      }
+      if (lostRanges.contains(key)) {
+        sorter.add(new IndexEntry(key, LogExtractor.order(0, 0), StoredValues.inline(value)));
+      }
+    });
   }
 
   List<KeyRange> uncertainRanges() {

@@ -89,10 +89,9 @@ public final class Draft implements WriteSet {
   public DestinationImage require(Destination destination) {
     return image
         .destination(destination)
-        .orElseThrow(
-            () ->
-                UnknownNames.destination(
-                    destination, image.topics().find(destination.name()).isPresent()));
+        .orElseThrow(() ->
+            UnknownNames.destination(
+                destination, image.topics().find(destination.name()).isPresent()));
   }
 
   /** Returns the sealed value of a key, including the writes of this and earlier transactions. */
@@ -133,10 +132,9 @@ public final class Draft implements WriteSet {
     image
         .branches()
         .holderOf(position)
-        .ifPresent(
-            holder -> {
-              throw held("the message at " + position, holder);
-            });
+        .ifPresent(holder -> {
+          throw held("the message at " + position, holder);
+        });
   }
 
   /** Throws if a prepared branch will write the key, or has read it. */
@@ -144,10 +142,9 @@ public final class Draft implements WriteSet {
     image
         .branches()
         .holderOf(key)
-        .ifPresent(
-            holder -> {
-              throw held(what, holder);
-            });
+        .ifPresent(holder -> {
+          throw held(what, holder);
+        });
   }
 
   /**
@@ -157,10 +154,9 @@ public final class Draft implements WriteSet {
     image
         .branches()
         .writerOf(key)
-        .ifPresent(
-            holder -> {
-              throw held(what, holder);
-            });
+        .ifPresent(holder -> {
+          throw held(what, holder);
+        });
   }
 
   /**
@@ -170,14 +166,13 @@ public final class Draft implements WriteSet {
     image
         .branches()
         .needing(collection, placeId)
-        .ifPresent(
-            branch -> {
-              throw new StoreException(
-                  StoreException.Code.BRANCH_IN_DOUBT,
-                  ("Cannot remove %s: the prepared XA branch %s uses it. Retry after the branch"
-                          + " is committed or rolled back.")
-                      .formatted(what, branch.record().id()));
-            });
+        .ifPresent(branch -> {
+          throw new StoreException(
+              StoreException.Code.BRANCH_IN_DOUBT,
+              ("Cannot remove %s: the prepared XA branch %s uses it. Retry after the branch"
+                      + " is committed or rolled back.")
+                  .formatted(what, branch.record().id()));
+        });
   }
 
   /** Returns the error for something that {@code holder} has locked. */

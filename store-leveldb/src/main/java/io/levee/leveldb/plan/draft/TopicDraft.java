@@ -61,12 +61,11 @@ public final class TopicDraft {
   public GroupImage group(int topicId, String name) {
     return topics
         .group(topicId, name)
-        .orElseThrow(
-            () ->
-                new StoreException(
-                    Code.NOT_A_GROUP,
-                    "Topic %s has no group %s. Create it first."
-                        .formatted(require(topicId).name(), name)));
+        .orElseThrow(() ->
+            new StoreException(
+                Code.NOT_A_GROUP,
+                "Topic %s has no group %s. Create it first."
+                    .formatted(require(topicId).name(), name)));
   }
 
   /** Returns a group's position and counters, including this transaction's changes so far. */

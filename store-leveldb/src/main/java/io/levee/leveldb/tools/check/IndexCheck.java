@@ -131,13 +131,12 @@ final class IndexCheck {
       findings.add("the fence of the expiry index is missing");
     }
     if (expected.differ()) {
-      entries.forEachStored(
-          (position, entry) -> {
-            long group = group(position.destinationId(), position.lane(), position.sequence());
-            if (expected.differ(group) && entries.isLive(position)) {
-              checkFrom(position, entry);
-            }
-          });
+      entries.forEachStored((position, entry) -> {
+        long group = group(position.destinationId(), position.lane(), position.sequence());
+        if (expected.differ(group) && entries.isLive(position)) {
+          checkFrom(position, entry);
+        }
+      });
       forEachSuspect(KeyFamily.IDENTITY, this::checkIdentity);
       forEachSuspect(KeyFamily.EXPIRY, (key, value) -> checkExpiry(key));
       forEachSuspect(KeyFamily.DEAD_LETTER, (key, value) -> checkDeadLetter(key));
@@ -180,15 +179,14 @@ final class IndexCheck {
           checkRedelivery(key);
           return true;
         });
-    destinations.forEachCounters(
-        (id, record) -> {
-          long found = redelivered.getOrDefault(id, 0L);
-          if (record.redelivered() != found) {
-            findings.add(
-                "%s records %d redelivered messages but contains %d",
-                destinationName(id), record.redelivered(), found);
-          }
-        });
+    destinations.forEachCounters((id, record) -> {
+      long found = redelivered.getOrDefault(id, 0L);
+      if (record.redelivered() != found) {
+        findings.add(
+            "%s records %d redelivered messages but contains %d",
+            destinationName(id), record.redelivered(), found);
+      }
+    });
   }
 
   private void checkRedelivery(byte[] key) {

@@ -209,14 +209,13 @@ final class QueueScheduleCheck {
   private void checkTarget(KeyFamily family, byte[] from, byte[] value) {
     target(family, from, value)
         .filter(key -> pointers.differ(group(key)))
-        .ifPresent(
-            key -> {
-              if (family == KeyFamily.IDENTITY) {
-                checkReservation(from, key);
-              } else if (records.isMissing(key)) {
-                findings.add("%s is missing from the schedule, so the wait never ends", key);
-              }
-            });
+        .ifPresent(key -> {
+          if (family == KeyFamily.IDENTITY) {
+            checkReservation(from, key);
+          } else if (records.isMissing(key)) {
+            findings.add("%s is missing from the schedule, so the wait never ends", key);
+          }
+        });
   }
 
   private void checkReservation(byte[] identityKey, byte[] key) {

@@ -43,11 +43,10 @@ public final class StoreScan {
     Optional<Comparison> comparison =
         records.find(headKey).map(head -> new Comparison(HeadRecord.fromBytes(headKey, head)));
     new SealCheck(records, damage)
-        .run(
-            (family, key, value) -> {
-              report(key, value);
-              comparison.ifPresent(each -> each.note(family, key, value));
-            });
+        .run((family, key, value) -> {
+          report(key, value);
+          comparison.ifPresent(each -> each.note(family, key, value));
+        });
     if (comparison.isPresent() && damage.canCompare() && !damage.isFull()) {
       damage.addAll(comparison.get().finish());
     }

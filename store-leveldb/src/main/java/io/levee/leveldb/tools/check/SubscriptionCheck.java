@@ -97,17 +97,14 @@ final class SubscriptionCheck {
 
   /** Compares the totals with the stored counters. */
   void checkTotals(DestinationCheck destinations) {
-    subscriptions.forEach(
-        (topic, ofTopic) ->
-            ofTopic.forEach(
-                each ->
-                    destinations
-                        .counters(topic)
-                        .ifPresentOrElse(
-                            record -> checkTotals(topic, each, record),
-                            () ->
-                                findings.add(
-                                    "%s belongs to no topic", subscriptionName(topic, each.id)))));
+    subscriptions.forEach((topic, ofTopic) ->
+        ofTopic.forEach(each ->
+            destinations
+                .counters(topic)
+                .ifPresentOrElse(
+                    record -> checkTotals(topic, each, record),
+                    () ->
+                        findings.add("%s belongs to no topic", subscriptionName(topic, each.id)))));
   }
 
   private void checkTotals(int topic, CheckedSubscription each, CountersRecord record) {

@@ -116,12 +116,11 @@ final class CollectionRebuilder {
     rebuild.report().add(outcome);
     if (LossListing.isNeeded(outcome)) {
       new LossListing(rebuild, outcome, OptionalInt.empty())
-          .withPositions(
-              key ->
-                  rebuild
-                      .names()
-                      .positionOf(name, Keys.userKeyOf(key))
-                      .orElse(Keys.userKeyOf(key).toHex()))
+          .withPositions(key ->
+              rebuild
+                  .names()
+                  .positionOf(name, Keys.userKeyOf(key))
+                  .orElse(Keys.userKeyOf(key).toHex()))
           .listSparse(items, recorded.map(losses::countAgainst));
     }
   }

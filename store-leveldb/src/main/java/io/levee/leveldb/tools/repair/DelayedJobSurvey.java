@@ -150,11 +150,10 @@ final class DelayedJobSurvey {
     return job.identity()
         .map(identity -> Keys.identity(identity, queue.id))
         .filter(index -> !source.isUncertain(index))
-        .flatMap(
-            index ->
-                source.contains(index)
-                    ? source.find(index, IdentityRecord::fromBytes).map(here::equals)
-                    : Optional.of(false));
+        .flatMap(index ->
+            source.contains(index)
+                ? source.find(index, IdentityRecord::fromBytes).map(here::equals)
+                : Optional.of(false));
   }
 
   private boolean isBodyDeleted(EntryRecord job) {

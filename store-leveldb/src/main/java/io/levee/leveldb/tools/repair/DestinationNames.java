@@ -151,13 +151,12 @@ final class DestinationNames {
     }
     Optional<Declaration> best =
         LostAndFound.mostFrequent(answers.stream().filter(answer -> fits(state, answer)));
-    best.ifPresent(
-        answer -> {
-          state.options = answer.options();
-          state.optionsGuessed = false;
-          state.provenKind = Optional.of(answer.destination().kind());
-          claim(state, answer.destination(), "its messages or subscriptions");
-        });
+    best.ifPresent(answer -> {
+      state.options = answer.options();
+      state.optionsGuessed = false;
+      state.provenKind = Optional.of(answer.destination().kind());
+      claim(state, answer.destination(), "its messages or subscriptions");
+    });
   }
 
   /** A subscription knows its topic, while a message may have been moved, so it is asked first. */

@@ -166,10 +166,8 @@ final class MessageCopier {
     Optional<DeadLetterRecord> found = source.find(key, DeadLetterRecord::fromBytes);
     lostReasons += found.isEmpty() ? 1 : 0;
     DeadLetterRecord letter =
-        found.orElseGet(
-            () ->
-                new DeadLetterRecord(
-                    origin(entry.originId()), 0, rebuild.nowMillis(), 0, LOST_REASON));
+        found.orElseGet(() ->
+            new DeadLetterRecord(origin(entry.originId()), 0, rebuild.nowMillis(), 0, LOST_REASON));
     target.put(key, letter::toBytes);
     target.mark(Keys.deadLetter(position.destinationId(), entry.originId(), Keys.FENCE));
   }

@@ -44,14 +44,13 @@ final class PromiseFilter {
     }
     return target
         .find(Keys.topic(id), TopicRecord::fromBytes)
-        .flatMap(
-            topic ->
-                switch (promise.kind()) {
-                  case READ -> Optional.of(promise).filter(read -> read.number() <= topic.last());
-                  case APPEND -> Optional.of(append(promise));
-                  case APPEND_LATER, CANCEL_DELAYED -> delayed(promise);
-                  default -> Optional.of(promise);
-                });
+        .flatMap(topic ->
+            switch (promise.kind()) {
+              case READ -> Optional.of(promise).filter(read -> read.number() <= topic.last());
+              case APPEND -> Optional.of(append(promise));
+              case APPEND_LATER, CANCEL_DELAYED -> delayed(promise);
+              default -> Optional.of(promise);
+            });
   }
 
   private PromiseRecord append(PromiseRecord promise) {
@@ -70,11 +69,10 @@ final class PromiseFilter {
   private boolean wasAppended(int id, TopicMessage message) {
     return message
         .producerSequence()
-        .flatMap(
-            own ->
-                target
-                    .find(Keys.topicProducer(id, own.producer()), TopicProducerRecord::fromBytes)
-                    .filter(known -> known.lastSequence() >= own.sequence()))
+        .flatMap(own ->
+            target
+                .find(Keys.topicProducer(id, own.producer()), TopicProducerRecord::fromBytes)
+                .filter(known -> known.lastSequence() >= own.sequence()))
         .isPresent();
   }
 

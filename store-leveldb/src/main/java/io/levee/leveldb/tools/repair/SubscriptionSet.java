@@ -162,11 +162,10 @@ final class SubscriptionSet {
           state
               .old
               .map(record -> new Subscriber(record.name(), record.data()))
-              .orElseGet(
-                  () ->
-                      placeholder.apply(
-                          LostAndFound.name(
-                              state.id, name -> taken.contains(placeholder.apply(name).name()))));
+              .orElseGet(() ->
+                  placeholder.apply(
+                      LostAndFound.name(
+                          state.id, name -> taken.contains(placeholder.apply(name).name()))));
       state.write(topicId, who, counters, rebuild.target());
       String name = who.name().toUtf8() + " on " + topic.name;
       rebuild.report().add(state.outcome(name, outcome, topic.currentCounters()));

@@ -85,9 +85,8 @@ final class SubscriptionState {
             topic.addedCount() - pending.saved(),
             topic.addedBytes() - pendingBytes);
     target.put(Keys.subscription(topicId, id), record::toBytes);
-    ranges.forEach(
-        (first, last) ->
-            target.put(Keys.settled(topicId, id, first), new SettledRecord(last)::toBytes));
+    ranges.forEach((first, last) ->
+        target.put(Keys.settled(topicId, id, first), new SettledRecord(last)::toBytes));
   }
 
   /** The outcome, given that of the topic and its counters if they are current. */

@@ -135,15 +135,14 @@ final class CompactionPass {
     engine
         .get(key)
         .filter(stored -> Seal.isIntact(key, stored))
-        .ifPresent(
-            stored ->
-                MessagePack.fromBytes(key, stored)
-                    .read(
-                        position,
-                        message -> {
-                          found[0] = message;
-                          return false;
-                        }));
+        .ifPresent(stored ->
+            MessagePack.fromBytes(key, stored)
+                .read(
+                    position,
+                    message -> {
+                      found[0] = message;
+                      return false;
+                    }));
     return Optional.ofNullable(found[0]);
   }
 

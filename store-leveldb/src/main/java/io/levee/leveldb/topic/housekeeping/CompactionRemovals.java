@@ -52,9 +52,8 @@ final class CompactionRemovals {
 
   List<ErasedPack> packs() {
     List<ErasedPack> erased = new ArrayList<>(packs.size());
-    packs.forEach(
-        (last, pack) ->
-            erased.add(new ErasedPack(last, pack.identities, pack.repetitions, pack.keys)));
+    packs.forEach((last, pack) ->
+        erased.add(new ErasedPack(last, pack.identities, pack.repetitions, pack.keys)));
     return erased;
   }
 

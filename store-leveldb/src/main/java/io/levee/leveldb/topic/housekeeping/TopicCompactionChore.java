@@ -62,12 +62,11 @@ public final class TopicCompactionChore implements Housekeeper.Chore {
         && System.nanoTime() - begin < MAX_WORK_NANOS) {
       int id = waiting.remove();
       lastServed = id;
-      failure.keep(
-          () -> {
-            if (topics.find(id).filter(this::doStep).isPresent()) {
-              waiting.add(id);
-            }
-          });
+      failure.keep(() -> {
+        if (topics.find(id).filter(this::doStep).isPresent()) {
+          waiting.add(id);
+        }
+      });
     }
     failure.rethrow();
   }

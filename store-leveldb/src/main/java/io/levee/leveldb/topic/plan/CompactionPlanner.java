@@ -31,24 +31,21 @@ public final class CompactionPlanner {
     Optional<TopicRecord> found =
         compacting(intent.topicId(), draft).filter(topic -> topic.indexedFrom() == intent.until());
     draft.keepPromise(); // no size limit: these messages are already stored
-    found.ifPresent(
-        topic ->
-            draft.add(
-                new KeysIndexed(
-                    intent.topicId(), topic.indexedDownTo(intent.from()), intent.keys())));
+    found.ifPresent(topic ->
+        draft.add(
+            new KeysIndexed(intent.topicId(), topic.indexedDownTo(intent.from()), intent.keys())));
     draft.outcome(found.isPresent() ? Status.APPLIED : Status.ABSENT, null);
   }
 
   public static void compact(Intent.CompactTopic intent, Draft draft) {
     Optional<TopicRecord> found = compacting(intent.topicId(), draft);
     draft.keepPromise();
-    found.ifPresent(
-        topic -> {
-          intent.packs().forEach(pack -> TopicPlanner.erase(intent.topicId(), pack, draft));
-          draft.add(
-              new TopicCompacted(
-                  intent.topicId(), compacted(topic, intent), intent.kept(), intent.later()));
-        });
+    found.ifPresent(topic -> {
+      intent.packs().forEach(pack -> TopicPlanner.erase(intent.topicId(), pack, draft));
+      draft.add(
+          new TopicCompacted(
+              intent.topicId(), compacted(topic, intent), intent.kept(), intent.later()));
+    });
     draft.outcome(found.isPresent() ? Status.APPLIED : Status.ABSENT, null);
   }
 
@@ -70,9 +67,8 @@ public final class CompactionPlanner {
     List<Bytes> over =
         intent.removals().stream()
             .filter(each -> !each.deduplicationKey().isEmpty())
-            .filter(
-                each ->
-                    TopicPlanner.isStanding(id, each.deduplicationKey(), each.position(), draft))
+            .filter(each ->
+                TopicPlanner.isStanding(id, each.deduplicationKey(), each.position(), draft))
             .map(Removal::deduplicationKey)
             .toList();
     draft.add(new RemovalsEnded(id, intent.removals(), over));

@@ -56,13 +56,12 @@ public final class DelayPlanner {
   public static void appendNow(Intent.AppendNow intent, Draft draft) {
     int id = draft.topics().require(intent.topic());
     Optional<TopicMessage> taken = take(id, intent.due(), draft);
-    taken.ifPresent(
-        message ->
-            place(
-                id,
-                List.of(new DueMessage(intent.due(), message)),
-                PackedMessages.of(List.of(message)),
-                draft));
+    taken.ifPresent(message ->
+        place(
+            id,
+            List.of(new DueMessage(intent.due(), message)),
+            PackedMessages.of(List.of(message)),
+            draft));
     draft.outcome(taken.isPresent() ? Status.APPLIED : Status.ABSENT, null);
   }
 
@@ -78,12 +77,11 @@ public final class DelayPlanner {
     byte[] key = Keys.delayed(id, due);
     Optional<TopicMessage> message =
         draft.get(key).map(stored -> DelayedRecord.fromBytes(key, stored).message());
-    message.ifPresent(
-        taken -> {
-          ScheduleRecord schedule = draft.topics().schedule(id);
-          draft.add(new DelayEnded(id, due, taken.identity()));
-          change(id, schedule.without(1, taken.size(), schedule.from()), draft);
-        });
+    message.ifPresent(taken -> {
+      ScheduleRecord schedule = draft.topics().schedule(id);
+      draft.add(new DelayEnded(id, due, taken.identity()));
+      change(id, schedule.without(1, taken.size(), schedule.from()), draft);
+    });
     return message;
   }
 

@@ -22,15 +22,14 @@ final class GroupDeadLetterPlanner {
     String target = record.options().deadLetterTopic().orElseThrow();
     TopicRecord topic = draft.topics().require(id);
     find(id, topic, position, draft)
-        .ifPresent(
-            message -> {
-              TopicMessage letter = letter(message, topic.name(), group, position, deliveries);
-              TopicPlanner.appendLetter(
-                  draft.topics().require(target),
-                  PackedMessages.of(List.of(letter)).get(0),
-                  message.size(),
-                  draft);
-            });
+        .ifPresent(message -> {
+          TopicMessage letter = letter(message, topic.name(), group, position, deliveries);
+          TopicPlanner.appendLetter(
+              draft.topics().require(target),
+              PackedMessages.of(List.of(letter)).get(0),
+              message.size(),
+              draft);
+        });
   }
 
   /**

@@ -49,17 +49,16 @@ public final class GroupPlanner {
   private static void checkDeadLetter(String topic, GroupOptions options, Draft draft) {
     options
         .deadLetterTopic()
-        .ifPresent(
-            target -> {
-              if (target.equals(topic)) {
-                throw new StoreException(
-                    Code.DEAD_LETTER_IS_THE_TOPIC,
-                    ("A group of topic %s cannot use the same topic for its dead letters. Choose"
-                            + " another topic.")
-                        .formatted(topic));
-              }
-              draft.topics().require(target);
-            });
+        .ifPresent(target -> {
+          if (target.equals(topic)) {
+            throw new StoreException(
+                Code.DEAD_LETTER_IS_THE_TOPIC,
+                ("A group of topic %s cannot use the same topic for its dead letters. Choose"
+                        + " another topic.")
+                    .formatted(topic));
+          }
+          draft.topics().require(target);
+        });
   }
 
   private static void takeOverReader(int id, Intent.CreateGroup intent, Draft draft) {
@@ -107,13 +106,12 @@ public final class GroupPlanner {
   public static void drop(Intent.DropGroup intent, Draft draft) {
     int id = draft.topics().require(intent.topic());
     Optional<GroupImage> found = draft.image().topics().group(id, intent.name());
-    found.ifPresent(
-        group -> {
-          OptionalLong committed = OptionalLong.of(group.committed());
-          drop(id, intent.name(), group, draft);
-          draft.topics().move(id, intent.name(), committed);
-          draft.add(new ReaderMoved(id, intent.name(), committed));
-        });
+    found.ifPresent(group -> {
+      OptionalLong committed = OptionalLong.of(group.committed());
+      drop(id, intent.name(), group, draft);
+      draft.topics().move(id, intent.name(), committed);
+      draft.add(new ReaderMoved(id, intent.name(), committed));
+    });
     draft.outcome(found.isPresent() ? Status.APPLIED : Status.ABSENT, null);
   }
 

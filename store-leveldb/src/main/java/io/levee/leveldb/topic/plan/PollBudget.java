@@ -56,14 +56,13 @@ final class PollBudget {
       lookedAt = packs.at(position, last);
     }
     int[] size = new int[1];
-    lookedAt.ifPresent(
-        pack ->
-            pack.read(
-                position,
-                message -> {
-                  size[0] = message.message().size();
-                  return false;
-                }));
+    lookedAt.ifPresent(pack ->
+        pack.read(
+            position,
+            message -> {
+              size[0] = message.message().size();
+              return false;
+            }));
     return size[0];
   }
 

@@ -68,12 +68,11 @@ public final class SequencePlanner {
       int id, PackedMessages messages, long firstPosition, Draft draft) {
     return messages
         .firstSequence()
-        .map(
-            first -> {
-              TopicProducerRecord record = advanced(id, first, messages, firstPosition, draft);
-              draft.topics().advance(id, first.producer(), record);
-              return new SequenceAppended(id, first.producer(), record);
-            });
+        .map(first -> {
+          TopicProducerRecord record = advanced(id, first, messages, firstPosition, draft);
+          draft.topics().advance(id, first.producer(), record);
+          return new SequenceAppended(id, first.producer(), record);
+        });
   }
 
   private static TopicProducerRecord advanced(
@@ -83,9 +82,8 @@ public final class SequencePlanner {
         .topics()
         .producer(id, first.producer())
         .map(known -> known.appended(commitNumber, position, messages.count()))
-        .orElseGet(
-            () ->
-                TopicProducerRecord.begin(
-                    commitNumber, new Run(first.sequence(), position), messages.count()));
+        .orElseGet(() ->
+            TopicProducerRecord.begin(
+                commitNumber, new Run(first.sequence(), position), messages.count()));
   }
 }

@@ -75,18 +75,17 @@ public final class TopicPlanner {
 
   public static void drop(Intent.DropTopic intent, Draft draft) {
     Optional<Integer> found = draft.image().topics().find(intent.name());
-    found.ifPresent(
-        id -> {
-          draft.requireUnneeded(false, id, "topic " + intent.name());
-          draft.keepPromise(); // no size limit, however many readers there are
-          for (String reader : List.copyOf(draft.image().topics().readersOf(id).keySet())) {
-            draft.add(new ReaderMoved(id, reader, OptionalLong.empty()));
-          }
-          Map.copyOf(draft.image().topics().groupsOf(id))
-              .forEach((name, group) -> GroupPlanner.drop(id, name, group, draft));
-          draft.add(new ScheduleChanged(id, ScheduleRecord.NONE));
-          replace(id, draft.topics().require(id).asRemoved(), draft);
-        });
+    found.ifPresent(id -> {
+      draft.requireUnneeded(false, id, "topic " + intent.name());
+      draft.keepPromise(); // no size limit, however many readers there are
+      for (String reader : List.copyOf(draft.image().topics().readersOf(id).keySet())) {
+        draft.add(new ReaderMoved(id, reader, OptionalLong.empty()));
+      }
+      Map.copyOf(draft.image().topics().groupsOf(id))
+          .forEach((name, group) -> GroupPlanner.drop(id, name, group, draft));
+      draft.add(new ScheduleChanged(id, ScheduleRecord.NONE));
+      replace(id, draft.topics().require(id).asRemoved(), draft);
+    });
     draft.outcome(found.isPresent() ? Status.APPLIED : Status.ABSENT, null);
   }
 
@@ -99,11 +98,10 @@ public final class TopicPlanner {
   static void append(int id, PackedMessages messages, AppendListener appended, Draft draft) {
     SequencePlanner.leaveOutRepeated(id, messages, appended, draft)
         .filter(left -> !isRepeated(id, left, appended, draft))
-        .ifPresent(
-            left -> {
-              check(id, left, draft);
-              place(id, left, appended, draft);
-            });
+        .ifPresent(left -> {
+          check(id, left, draft);
+          place(id, left, appended, draft);
+        });
   }
 
   /** Whether the messages are dropped as duplicates. If so, notifies {@code appended}. */
@@ -298,16 +296,13 @@ public final class TopicPlanner {
   public static void erase(Intent.ErasePacks intent, Draft draft) {
     int id = intent.topicId();
     Optional<TopicRecord> found = draft.image().topics().find(id);
-    found.ifPresent(
-        topic -> {
-          intent.packs().forEach(pack -> erase(id, pack, draft));
-          // A topic dropped since the scan still has delayed messages and compaction records.
-          boolean last = intent.dropped() && intent.from() > topic.last();
-          draft.add(
-              last
-                  ? new TopicForgotten(id)
-                  : new TopicChanged(id, topic.erasedBelow(intent.from())));
-        });
+    found.ifPresent(topic -> {
+      intent.packs().forEach(pack -> erase(id, pack, draft));
+      // A topic dropped since the scan still has delayed messages and compaction records.
+      boolean last = intent.dropped() && intent.from() > topic.last();
+      draft.add(
+          last ? new TopicForgotten(id) : new TopicChanged(id, topic.erasedBelow(intent.from())));
+    });
     draft.outcome(found.isPresent() ? Status.APPLIED : Status.ABSENT, null);
   }
 
@@ -318,20 +313,18 @@ public final class TopicPlanner {
   static void erase(int id, Intent.ErasedPack pack, Draft draft) {
     List<String> free =
         pack.identities().entrySet().stream()
-            .filter(
-                each ->
-                    CorruptionErrors.readUnlessCorrupt(() -> identity(id, each.getKey(), draft))
-                        .filter(position(each)::equals)
-                        .isPresent())
+            .filter(each ->
+                CorruptionErrors.readUnlessCorrupt(() -> identity(id, each.getKey(), draft))
+                    .filter(position(each)::equals)
+                    .isPresent())
             .map(Map.Entry::getKey)
             .toList();
     List<Bytes> over =
         pack.repetitions().entrySet().stream()
-            .filter(
-                each ->
-                    CorruptionErrors.readUnlessCorrupt(
-                            () -> isStanding(id, each.getKey(), each.getValue(), draft))
-                        .orElse(false))
+            .filter(each ->
+                CorruptionErrors.readUnlessCorrupt(
+                        () -> isStanding(id, each.getKey(), each.getValue(), draft))
+                    .orElse(false))
             .map(Map.Entry::getKey)
             .toList();
     draft.add(new PackErased(id, pack.last(), free, over, pack.keys()));

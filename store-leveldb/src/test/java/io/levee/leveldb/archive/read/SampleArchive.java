@@ -154,10 +154,9 @@ final class SampleArchive {
     Replay.Target target =
         replay -> {
           state.clear();
-          replay.forEachChange(
-              (key, value) ->
-                  state.compute(
-                      Bytes.wrap(key), (same, old) -> value == null ? null : Bytes.wrap(value)));
+          replay.forEachChange((key, value) ->
+              state.compute(
+                  Bytes.wrap(key), (same, old) -> value == null ? null : Bytes.wrap(value)));
           return List.of();
         };
     try {

@@ -216,12 +216,11 @@ final class SessionTest {
   void anEditIsNoLongerWantedOnceItsClientHasEnded() {
     CompletableFuture<BooleanSupplier> begun = new CompletableFuture<>();
     CompletableFuture<Void> finish = new CompletableFuture<>();
-    edits.attach(
-        (edit, wanted) -> {
-          begun.complete(wanted);
-          finish.join();
-          return edit;
-        });
+    edits.attach((edit, wanted) -> {
+      begun.complete(wanted);
+      finish.join();
+      return edit;
+    });
     serve(true);
     RemoteSession session = RemoteSession.open(directory, Purpose.EDIT, NEVER).orElseThrow();
     CompletableFuture<byte[]> result = CompletableFuture.supplyAsync(() -> session.edit(EDIT));

@@ -43,17 +43,16 @@ public final class SpoolAnswerFuzzer {
       return;
     }
     byte[] content = Arrays.copyOfRange(input, 1, input.length);
-    Outcomes.allowNoError(
-        () -> {
-          switch ((input[0] & 0xFF) % (PAGE + 1)) {
-            case PART -> readSnapshot(content);
-            case PIECE -> readSnapshot(partWith(Spool.CHANGED, content));
-            default ->
-                check(
-                    scan(content).filter(e -> e.code() == Code.CLOSED).isEmpty(),
-                    "the client would ask for the same page for ever");
-          }
-        });
+    Outcomes.allowNoError(() -> {
+      switch ((input[0] & 0xFF) % (PAGE + 1)) {
+        case PART -> readSnapshot(content);
+        case PIECE -> readSnapshot(partWith(Spool.CHANGED, content));
+        default ->
+            check(
+                scan(content).filter(e -> e.code() == Code.CLOSED).isEmpty(),
+                "the client would ask for the same page for ever");
+      }
+    });
   }
 
   /** Returns a whole snapshot of one piece. */

@@ -45,14 +45,13 @@ public final class SpoolRequestFuzzer {
       return;
     }
     byte[] file = Arrays.copyOfRange(input, 1, input.length);
-    Outcomes.allowNoError(
-        () -> {
-          switch ((input[0] & 0xFF) % (CHECKED_CALL + 1)) {
-            case REQUEST -> check(answerTo(file).get(0)[0] != Spool.FAILURE, "a refused request");
-            case CALL -> call(file);
-            default -> call(SessionFrame.of(file[0], out -> out.write(file, 1, file.length - 1)));
-          }
-        });
+    Outcomes.allowNoError(() -> {
+      switch ((input[0] & 0xFF) % (CHECKED_CALL + 1)) {
+        case REQUEST -> check(answerTo(file).get(0)[0] != Spool.FAILURE, "a refused request");
+        case CALL -> call(file);
+        default -> call(SessionFrame.of(file[0], out -> out.write(file, 1, file.length - 1)));
+      }
+    });
   }
 
   /** Returns the parts that answer a request for a snapshot. */

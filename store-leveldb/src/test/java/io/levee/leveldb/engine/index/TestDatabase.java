@@ -79,11 +79,9 @@ public record TestDatabase(Path directory, boolean snappy, IndexType type) {
     List<Table> tables = new ArrayList<>();
     manifest
         .tables()
-        .forEach(
-            (number, span) ->
-                tables.add(
-                    new Table(
-                        files.get(number), manifest.level(number), span.bytes(), span.keys())));
+        .forEach((number, span) ->
+            tables.add(
+                new Table(files.get(number), manifest.level(number), span.bytes(), span.keys())));
     return tables;
   }
 

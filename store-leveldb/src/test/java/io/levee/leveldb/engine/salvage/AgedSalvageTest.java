@@ -206,31 +206,29 @@ class AgedSalvageTest {
   /** A copy needs its key, which a table stores relative to the earlier keys of the block. */
   private static List<String> copies(byte[] value, Map<String, String> files, Damage damage) {
     List<String> places = new ArrayList<>();
-    files.forEach(
-        (name, text) -> {
-          int at = text.indexOf(new String(value, ISO_8859_1));
-          int keyBytes = name.matches(TABLE) ? 5000 : 30;
-          if (at >= 0
-              && !damage.touches(name, at - keyBytes, at + value.length + 4)
-              && (!name.matches(SEGMENT) || text.substring(at - 13, at).matches(PUT))) {
-            places.add(name + " at " + at);
-          }
-        });
+    files.forEach((name, text) -> {
+      int at = text.indexOf(new String(value, ISO_8859_1));
+      int keyBytes = name.matches(TABLE) ? 5000 : 30;
+      if (at >= 0
+          && !damage.touches(name, at - keyBytes, at + value.length + 4)
+          && (!name.matches(SEGMENT) || text.substring(at - 13, at).matches(PUT))) {
+        places.add(name + " at " + at);
+      }
+    });
     return places;
   }
 
   /** A delete has no checksum of its own, so it is lost with its record or its log block. */
   private static List<String> deletes(String key, Map<String, String> files, Damage damage) {
     List<String> places = new ArrayList<>();
-    files.forEach(
-        (name, text) -> {
-          int at = text.indexOf((name.endsWith(".log") ? "\0\t" : "D\t") + key);
-          if (at >= 0
-              && !damage.touches(name, at - (32 << 10), at + (32 << 10))
-              && (name.endsWith(".log") || (name.matches(SEGMENT) && at < recordsEnd(text)))) {
-            places.add(name + " at " + at);
-          }
-        });
+    files.forEach((name, text) -> {
+      int at = text.indexOf((name.endsWith(".log") ? "\0\t" : "D\t") + key);
+      if (at >= 0
+          && !damage.touches(name, at - (32 << 10), at + (32 << 10))
+          && (name.endsWith(".log") || (name.matches(SEGMENT) && at < recordsEnd(text)))) {
+        places.add(name + " at " + at);
+      }
+    });
     return places;
   }
 

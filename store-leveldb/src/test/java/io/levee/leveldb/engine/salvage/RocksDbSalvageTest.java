@@ -102,33 +102,31 @@ final class RocksDbSalvageTest {
 
   @Test
   void aValueInTheLastLevelWinsOverAnOlderOneInTheLog() throws IOException {
-    assertItemSurvivesTheLossOfANewerTable(
-        work -> {
-          work.put("item", 20);
-          send(work, "kept");
-          putInFreedSegment(work, "item");
-          send(work, "later");
-          work.compact();
-        });
+    assertItemSurvivesTheLossOfANewerTable(work -> {
+      work.put("item", 20);
+      send(work, "kept");
+      putInFreedSegment(work, "item");
+      send(work, "later");
+      work.compact();
+    });
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aValueInTheLastLevelLosesToALaterOperationInTheLog(boolean deleted) throws IOException {
-    assertItemSurvivesTheLossOfANewerTable(
-        work -> {
-          putInFreedSegment(work, "item");
-          work.put("pointer into the next operation's segment", 1000);
-          work.commit();
-          work.compact();
-          if (deleted) {
-            work.delete("item");
-          } else {
-            work.put("item", 20);
-          }
-          send(work, "kept");
-          putInFreedSegment(work, "other");
-        });
+    assertItemSurvivesTheLossOfANewerTable(work -> {
+      putInFreedSegment(work, "item");
+      work.put("pointer into the next operation's segment", 1000);
+      work.commit();
+      work.compact();
+      if (deleted) {
+        work.delete("item");
+      } else {
+        work.put("item", 20);
+      }
+      send(work, "kept");
+      putInFreedSegment(work, "other");
+    });
   }
 
   private void assertItemSurvivesTheLossOfANewerTable(Consumer<SalvageSample> history)
@@ -144,14 +142,13 @@ final class RocksDbSalvageTest {
             directory,
             options,
             true,
-            history.andThen(
-                work -> {
-                  work.put("h", 20);
-                  work.put("j", 20);
-                  work.commit();
-                  work.reopen(() -> SteppedEngine.open(directory, options));
-                  work.reopen(() -> SteppedEngine.open(directory, options));
-                }));
+            history.andThen(work -> {
+              work.put("h", 20);
+              work.put("j", 20);
+              work.commit();
+              work.reopen(() -> SteppedEngine.open(directory, options));
+              work.reopen(() -> SteppedEngine.open(directory, options));
+            }));
 
     List<String> tables = sample.names(".*\\.sst");
     assertThat(tables).hasSizeGreaterThan(1);

@@ -588,13 +588,12 @@ class SalvageTest {
   private List<Integer> offsets(int length) {
     int edge = Math.min(length, 80);
     return IntStream.range(0, SAMPLES)
-        .map(
-            i ->
-                switch (i % 4) {
-                  case 0 -> random.nextInt(edge);
-                  case 1 -> length - 1 - random.nextInt(edge);
-                  default -> random.nextInt(length);
-                })
+        .map(i ->
+            switch (i % 4) {
+              case 0 -> random.nextInt(edge);
+              case 1 -> length - 1 - random.nextInt(edge);
+              default -> random.nextInt(length);
+            })
         .boxed()
         .toList();
   }

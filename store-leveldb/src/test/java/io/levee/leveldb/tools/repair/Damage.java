@@ -60,11 +60,10 @@ final class Damage {
     store
         .history
         .subMap(Bytes.wrap(keys.first()), Bytes.wrap(keys.end()))
-        .forEach(
-            (key, versions) ->
-                Optional.ofNullable(versions.floorEntry(writes.get()))
-                    .flatMap(Map.Entry::getValue)
-                    .ifPresentOrElse(value -> records.put(key, value), () -> records.remove(key)));
+        .forEach((key, versions) ->
+            Optional.ofNullable(versions.floorEntry(writes.get()))
+                .flatMap(Map.Entry::getValue)
+                .ifPresentOrElse(value -> records.put(key, value), () -> records.remove(key)));
     uncertain.add(keys);
     done.add(what + " " + keys);
     return this;
@@ -108,12 +107,11 @@ final class Damage {
     store
         .history
         .subMap(Bytes.wrap(keys.first()), Bytes.wrap(keys.end()))
-        .forEach(
-            (key, versions) ->
-                versions.descendingMap().values().stream()
-                    .flatMap(Optional::stream)
-                    .findFirst()
-                    .ifPresent(value -> records.putIfAbsent(key, value)));
+        .forEach((key, versions) ->
+            versions.descendingMap().values().stream()
+                .flatMap(Optional::stream)
+                .findFirst()
+                .ifPresent(value -> records.putIfAbsent(key, value)));
     uncertain.add(keys);
     done.add("undelete " + keys);
     return this;

@@ -111,12 +111,11 @@ class DelayedJobRepairTest {
   void cancelledPurgedAndAdmittedJobsDoNotComeBack() {
     commit(tx -> tx.enqueueAt(JOBS, job("purged"), LATER));
     given(store -> store.purge(JOBS));
-    commit(
-        tx -> {
-          tx.enqueueAt(JOBS, job("admitted"), SOON);
-          tx.enqueueAt(JOBS, job("cancelled", 1), LATER);
-          tx.enqueueAt(JOBS, job("live", 2), LATER);
-        });
+    commit(tx -> {
+      tx.enqueueAt(JOBS, job("admitted"), SOON);
+      tx.enqueueAt(JOBS, job("cancelled", 1), LATER);
+      tx.enqueueAt(JOBS, job("live", 2), LATER);
+    });
     commit(tx -> tx.cancelDelayed(JOBS, MessageIdentity.of("app", 1)));
     admitWhatIsDueSoon();
 
@@ -140,11 +139,10 @@ class DelayedJobRepairTest {
 
   @Test
   void anAdmittedJobDoesNotComeBackAfterALostCommit() {
-    commit(
-        tx -> {
-          tx.enqueueAt(JOBS, job("anonymous"), SOON);
-          tx.enqueueAt(JOBS, job("live"), LATER);
-        });
+    commit(tx -> {
+      tx.enqueueAt(JOBS, job("anonymous"), SOON);
+      tx.enqueueAt(JOBS, job("live"), LATER);
+    });
     admitWhatIsDueSoon();
 
     repair(damage -> damage.undelete(Damage.EVERYTHING));
@@ -158,11 +156,10 @@ class DelayedJobRepairTest {
     given(store -> store.purge(JOBS));
     commit(tx -> tx.enqueueAt(JOBS, job("admitted", 1), SOON));
     commit(tx -> tx.enqueueAt(JOBS, job("cancelled", 2), LATER + 1));
-    commit(
-        tx -> {
-          tx.cancelDelayed(JOBS, MessageIdentity.of("app", 2));
-          tx.enqueueAt(JOBS, job("rescheduled", 2), LATER);
-        });
+    commit(tx -> {
+      tx.cancelDelayed(JOBS, MessageIdentity.of("app", 2));
+      tx.enqueueAt(JOBS, job("rescheduled", 2), LATER);
+    });
     admitWhatIsDueSoon();
 
     repair(damage -> damage.undelete(SCHEDULE).drop(IDENTITIES).drop(Keys.counters(1)));
@@ -174,11 +171,10 @@ class DelayedJobRepairTest {
   @Test
   void aRecurringJobKeepsItsIdentityIfItsLastRunComesBack() {
     commit(tx -> tx.enqueue(JOBS, job("last run", 1)));
-    commit(
-        tx -> {
-          tx.acknowledge(FIRST);
-          tx.enqueueAt(JOBS, job("next run", 1), LATER);
-        });
+    commit(tx -> {
+      tx.acknowledge(FIRST);
+      tx.enqueueAt(JOBS, job("next run", 1), LATER);
+    });
 
     repair(damage -> damage.undelete(Damage.EVERYTHING).drop(Keys.counters(1)));
 
@@ -194,11 +190,10 @@ class DelayedJobRepairTest {
     commit(tx -> tx.enqueueAt(JOBS, job("urgent", 1).inLane(1), LATER));
     Destination found = Destination.queue("lost+found-1");
 
-    repair(
-        damage ->
-            damage
-                .drop(KeyRange.closedOpen(new byte[] {0}, SCHEDULE.first()))
-                .drop(Keys.family(KeyFamily.PRODUCER)));
+    repair(damage ->
+        damage
+            .drop(KeyRange.closedOpen(new byte[] {0}, SCHEDULE.first()))
+            .drop(Keys.family(KeyFamily.PRODUCER)));
 
     try (MessageStore store = repaired.open()) {
       Receipt again =
@@ -213,12 +208,11 @@ class DelayedJobRepairTest {
 
   @Test
   void jobsWhoseKeysAreLostAreCountedAndNamedByTheirReservations() {
-    commit(
-        tx -> {
-          tx.enqueueAt(JOBS, job("named", 1), SOON);
-          tx.enqueueAt(JOBS, job("anonymous"), SOON);
-          tx.enqueueAt(JOBS, job("saved", 2), LATER);
-        });
+    commit(tx -> {
+      tx.enqueueAt(JOBS, job("named", 1), SOON);
+      tx.enqueueAt(JOBS, job("anonymous"), SOON);
+      tx.enqueueAt(JOBS, job("saved", 2), LATER);
+    });
     byte[] saved = DelayedEntryKeys.key(1, 0, new Due(LATER, 0));
 
     repair(damage -> damage.drop(KeyRange.closedOpen(SCHEDULE.first(), saved)));
@@ -237,11 +231,10 @@ class DelayedJobRepairTest {
   @Test
   void eitherRecordOfARetryKeepsItsTimeAndTheLossOfBothIsReported() {
     commit(tx -> tx.enqueue(JOBS, job("failed")));
-    given(
-        store -> {
-          WorkQueue queue = store.workQueue(JOBS);
-          queue.retry(queue.receive(0).orElseThrow(), "failed", 1000);
-        });
+    given(store -> {
+      WorkQueue queue = store.workQueue(JOBS);
+      queue.retry(queue.receive(0).orElseThrow(), "failed", 1000);
+    });
 
     for (KeyRange lost : List.of(SCHEDULE, Keys.family(KeyFamily.REDELIVERY))) {
       repair(damage -> damage.drop(lost));
@@ -261,11 +254,10 @@ class DelayedJobRepairTest {
 
   @Test
   void aDamagedGenerationInAKeyProvesNoPurge() {
-    commit(
-        tx -> {
-          tx.enqueueAt(JOBS, job("damaged", 1), SOON);
-          tx.enqueueAt(JOBS, job("intact", 2), LATER);
-        });
+    commit(tx -> {
+      tx.enqueueAt(JOBS, job("damaged", 1), SOON);
+      tx.enqueueAt(JOBS, job("intact", 2), LATER);
+    });
     Due due = new Due(SOON, 1);
 
     for (int generation : new int[] {1, Integer.MAX_VALUE}) {
@@ -285,11 +277,10 @@ class DelayedJobRepairTest {
   @Test
   void aDamagedRetryKeyCountsOnlyIfTheRetryStateIsLost() {
     commit(tx -> tx.enqueue(JOBS, job("failed")));
-    given(
-        store -> {
-          WorkQueue queue = store.workQueue(JOBS);
-          queue.retry(queue.receive(0).orElseThrow(), "failed", 1000);
-        });
+    given(store -> {
+      WorkQueue queue = store.workQueue(JOBS);
+      queue.retry(queue.receive(0).orElseThrow(), "failed", 1000);
+    });
     byte[] key = DelayedEntryKeys.key(1, 0, DelayedEntryKeys.retryDue(FIRST, SOON));
     byte[] damaged = DelayedEntryKeys.key(1, 0, DelayedEntryKeys.retryDue(FIRST, LATER));
 
@@ -323,12 +314,11 @@ class DelayedJobRepairTest {
   @Test
   void aPreparedJobKeepsItsTime() {
     BranchId xid = new BranchId(7, Bytes.utf8("g"), Bytes.utf8("b"));
-    given(
-        store -> {
-          StoreTransaction work = store.begin();
-          work.enqueueAt(JOBS, job("prepared"), LATER);
-          store.dtx().prepare(xid, work);
-        });
+    given(store -> {
+      StoreTransaction work = store.begin();
+      work.enqueueAt(JOBS, job("prepared"), LATER);
+      store.dtx().prepare(xid, work);
+    });
 
     repair(damage -> damage.drop(Keys.counters(1)));
 

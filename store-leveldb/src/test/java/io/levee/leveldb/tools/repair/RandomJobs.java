@@ -48,14 +48,13 @@ final class RandomJobs {
   private static void consume(WorkQueue queue, Random random) {
     queue
         .receive(0)
-        .ifPresent(
-            delivery -> {
-              switch (random.nextInt(3)) {
-                case 0 -> queue.acknowledge(delivery);
-                case 1 -> queue.release(delivery, delayMillis(random));
-                default -> queue.retry(delivery, "failed");
-              }
-            });
+        .ifPresent(delivery -> {
+          switch (random.nextInt(3)) {
+            case 0 -> queue.acknowledge(delivery);
+            case 1 -> queue.release(delivery, delayMillis(random));
+            default -> queue.retry(delivery, "failed");
+          }
+        });
   }
 
   private static void prepare(LevelDbMessageStore store, Destination queue, Random random) {

@@ -139,24 +139,22 @@ class RepairCasesTest {
                 .repair()
                 .lost())
         .singleElement()
-        .satisfies(
-            loss ->
-                assertThat(loss.fields())
-                    .containsEntry("sequence", 8L)
-                    .containsEntry("lastSequence", null));
+        .satisfies(loss ->
+            assertThat(loss.fields())
+                .containsEntry("sequence", 8L)
+                .containsEntry("lastSequence", null));
   }
 
   @Test
   void theIdentityIndexNamesMessagesWhoseKeysAreLost() {
-    given(
-        store -> {
-          store.declare(ORDERS, DestinationOptions.DEFAULT);
-          for (int i = 1; i <= 6; i++) {
-            Message message = message(10).withIdentity(MessageIdentity.of("till", 40 + i));
-            commit(store, tx -> tx.enqueue(ORDERS, message));
-          }
-          commit(store, tx -> tx.acknowledge(new Position(1, 0, 3)));
-        });
+    given(store -> {
+      store.declare(ORDERS, DestinationOptions.DEFAULT);
+      for (int i = 1; i <= 6; i++) {
+        Message message = message(10).withIdentity(MessageIdentity.of("till", 40 + i));
+        commit(store, tx -> tx.enqueue(ORDERS, message));
+      }
+      commit(store, tx -> tx.acknowledge(new Position(1, 0, 3)));
+    });
 
     assertThat(new Damage(original).drop(Keys.entries(1, 0, 2, 4)).repair().lost())
         .allMatch(LostMessage::certain)
@@ -166,13 +164,12 @@ class RepairCasesTest {
 
   @Test
   void messagesBelowTheWatermarkDoNotComeBack() {
-    given(
-        store -> {
-          send(store, ORDERS, 3, 10);
-          store.purge(ORDERS);
-          send(store, ORDERS, 3, 10);
-          commit(store, tx -> tx.acknowledge(new Position(1, 0, 4)));
-        });
+    given(store -> {
+      send(store, ORDERS, 3, 10);
+      store.purge(ORDERS);
+      send(store, ORDERS, 3, 10);
+      commit(store, tx -> tx.acknowledge(new Position(1, 0, 4)));
+    });
 
     try (MessageStore store = repair(damage -> damage.undelete(Keys.family(KeyFamily.ENTRY)))) {
       assertThat(sequences(store, ORDERS)).containsExactly(5L, 6L);
@@ -183,12 +180,11 @@ class RepairCasesTest {
   @Test
   void aMovedMessageThatCameBackGetsItsOwnBody() throws IOException {
     Destination archive = Destination.queue("archive");
-    given(
-        store -> {
-          send(store, ORDERS, 3, 3000);
-          store.declare(archive, DestinationOptions.DEFAULT);
-          commit(store, tx -> tx.move(new Position(1, 0, 2), archive));
-        });
+    given(store -> {
+      send(store, ORDERS, 3, 3000);
+      store.declare(archive, DestinationOptions.DEFAULT);
+      commit(store, tx -> tx.move(new Position(1, 0, 2), archive));
+    });
 
     try (MessageStore store = repair(damage -> damage.undelete(Keys.entries(1, 0, 2, 2)))) {
       commit(store, tx -> tx.acknowledge(new Position(1, 0, 2)));
@@ -201,11 +197,10 @@ class RepairCasesTest {
 
   @Test
   void aQueueWithoutNameAndCountersKeepsItsMessagesAndSkipsAhead() {
-    given(
-        store -> {
-          send(store, ORDERS, 3, 10);
-          commit(store, tx -> tx.acknowledge(new Position(1, 0, 3)));
-        });
+    given(store -> {
+      send(store, ORDERS, 3, 10);
+      commit(store, tx -> tx.acknowledge(new Position(1, 0, 3)));
+    });
 
     Destination found = Destination.queue("lost+found-1");
     try (MessageStore store =
@@ -220,13 +215,12 @@ class RepairCasesTest {
   @Test
   void aNameIsRecoveredFromADamagedKeyOrADeadLetter() {
     Destination other = Destination.queue("other");
-    given(
-        store -> {
-          send(store, ORDERS, 2, 10);
-          send(store, other, 1, 10);
-          store.declare(Destination.deadLetterChannel("dead"), DestinationOptions.DEFAULT);
-          commit(store, tx -> tx.deadLetter(new Position(1, 0, 1), "dead", "bad"));
-        });
+    given(store -> {
+      send(store, ORDERS, 2, 10);
+      send(store, other, 1, 10);
+      store.declare(Destination.deadLetterChannel("dead"), DestinationOptions.DEFAULT);
+      commit(store, tx -> tx.deadLetter(new Position(1, 0, 1), "dead", "bad"));
+    });
 
     try (MessageStore store =
         repair(damage -> damage.drop(Keys.destination(ORDERS)).corrupt(Keys.destination(other)))) {
@@ -238,16 +232,15 @@ class RepairCasesTest {
   @Test
   void aPlaceholderKeepsTheMessagesOfALostSubscription() {
     Bytes ann = Bytes.utf8("ann");
-    given(
-        store -> {
-          store.declare(NEWS, DestinationOptions.DEFAULT);
-          store.subscriptions().subscribe(NEWS, ann, Bytes.EMPTY, Subscriptions.Start.AT_FIRST);
-          store
-              .subscriptions()
-              .subscribe(NEWS, Bytes.utf8("bob"), Bytes.EMPTY, Subscriptions.Start.AT_FIRST);
-          send(store, NEWS, 2, 10);
-          commit(store, tx -> tx.settle(NEWS, ann, 1));
-        });
+    given(store -> {
+      store.declare(NEWS, DestinationOptions.DEFAULT);
+      store.subscriptions().subscribe(NEWS, ann, Bytes.EMPTY, Subscriptions.Start.AT_FIRST);
+      store
+          .subscriptions()
+          .subscribe(NEWS, Bytes.utf8("bob"), Bytes.EMPTY, Subscriptions.Start.AT_FIRST);
+      send(store, NEWS, 2, 10);
+      commit(store, tx -> tx.settle(NEWS, ann, 1));
+    });
 
     try (LevelDbMessageStore store = repair(damage -> damage.drop(Keys.subscription(1, 2)))) {
       commit(store, tx -> tx.settle(NEWS, ann, 2));
@@ -262,13 +255,12 @@ class RepairCasesTest {
   @Test
   void aLogTopicKeepsItsPositionsAndEveryReaderPassesTheGap() {
     TopicMessage message = TopicMessage.of(Bytes.utf8("v")).withKey(Bytes.utf8("same"));
-    given(
-        store -> {
-          Topic topic = store.topics().create("events", TopicOptions.KEEP_ALL);
-          for (int pack = 0; pack < 4; pack++) {
-            topic.append(List.of(message, message), CommitDurability.SYNC);
-          }
-        });
+    given(store -> {
+      Topic topic = store.topics().create("events", TopicOptions.KEEP_ALL);
+      for (int pack = 0; pack < 4; pack++) {
+        topic.append(List.of(message, message), CommitDurability.SYNC);
+      }
+    });
 
     try (LevelDbMessageStore store =
         repair(damage -> damage.corrupt(Keys.pack(1, 4)).drop(Keys.pack(1, 8)))) {
@@ -298,14 +290,13 @@ class RepairCasesTest {
   }
 
   private void givenABranchThatSendsAndAcknowledges() {
-    given(
-        store -> {
-          send(store, ORDERS, 2, 10);
-          StoreTransaction work = store.begin();
-          work.enqueue(ORDERS, message(10));
-          work.acknowledge(new Position(1, 0, 1));
-          store.dtx().prepare(XID, work, "orders");
-        });
+    given(store -> {
+      send(store, ORDERS, 2, 10);
+      StoreTransaction work = store.begin();
+      work.enqueue(ORDERS, message(10));
+      work.acknowledge(new Position(1, 0, 1));
+      store.dtx().prepare(XID, work, "orders");
+    });
   }
 
   @Test
@@ -366,26 +357,23 @@ class RepairCasesTest {
   void aPackOfADroppedTopicDoesNotReplaceAnIntactMessageOfTheNextTopicWithItsId() {
     List<TopicMessage> intact =
         List.of(TopicMessage.of(Bytes.utf8("a")), TopicMessage.of(Bytes.utf8("b")));
-    given(
-        store -> {
-          store.topics().create("dropped", TopicOptions.KEEP_ALL);
-          commit(store, tx -> tx.append("dropped", List.of(TopicMessage.of(Bytes.utf8("old")))));
-          store.topics().drop("dropped");
-          store.runHousekeeping();
-        });
+    given(store -> {
+      store.topics().create("dropped", TopicOptions.KEEP_ALL);
+      commit(store, tx -> tx.append("dropped", List.of(TopicMessage.of(Bytes.utf8("old")))));
+      store.topics().drop("dropped");
+      store.runHousekeeping();
+    });
     original.clock.advance(Duration.ofSeconds(1));
-    given(
-        store -> {
-          store.topics().create("next", TopicOptions.KEEP_ALL);
-          commit(store, tx -> tx.append("next", intact));
-        });
+    given(store -> {
+      store.topics().create("next", TopicOptions.KEEP_ALL);
+      commit(store, tx -> tx.append("next", intact));
+    });
 
     try (MessageStore store =
-        repair(
-            damage ->
-                damage
-                    .undelete(Keys.packs(1, 1, Long.MAX_VALUE))
-                    .undelete(Keys.family(KeyFamily.TOPIC)))) {
+        repair(damage ->
+            damage
+                .undelete(Keys.packs(1, 1, Long.MAX_VALUE))
+                .undelete(Keys.family(KeyFamily.TOPIC)))) {
       assertThat(store.topics().get("next").read(Seek.beginning(), 10).messages())
           .extracting(StoredTopicMessage::message)
           .isEqualTo(intact);
@@ -396,9 +384,8 @@ class RepairCasesTest {
   void aBranchWithOnlyDamagedOperationsLeftIsReported() {
     givenABranchThatSendsAndAcknowledges();
 
-    repair(
-            damage ->
-                damage.drop(Keys.branch(1)).corrupt(Keys.prepared(1, 0)).corrupt(Keys.hold(1, 1)))
+    repair(damage ->
+            damage.drop(Keys.branch(1)).corrupt(Keys.prepared(1, 0)).corrupt(Keys.hold(1, 1)))
         .close();
 
     assertThat(report.losses())
@@ -419,11 +406,10 @@ class RepairCasesTest {
   @Test
   @Tag("slow")
   void theReportIsBoundedListsLossesFirstAndEscapesNames() {
-    given(
-        store -> {
-          IntStream.range(0, 2100).forEach(i -> send(store, Destination.queue("q" + i), 1, 1));
-          send(store, Destination.queue("z\n"), 1, 1);
-        });
+    given(store -> {
+      IntStream.range(0, 2100).forEach(i -> send(store, Destination.queue("q" + i), 1, 1));
+      send(store, Destination.queue("z\n"), 1, 1);
+    });
 
     repair(damage -> damage.corrupt(Keys.entry(2101, 0, 1))).close();
 
@@ -442,20 +428,18 @@ class RepairCasesTest {
   void recordsFromBeforeThePriorityLanesHideNoMessage(String outdated) {
     given(store -> send(store, ORDERS, 1, 10));
     int before = original.writes();
-    given(
-        store -> {
-          store.addPriorityLanes(ORDERS);
-          commit(store, tx -> tx.enqueue(ORDERS, message(10).inLane(PriorityLanes.HIGH)));
-        });
+    given(store -> {
+      store.addPriorityLanes(ORDERS);
+      commit(store, tx -> tx.enqueue(ORDERS, message(10).inLane(PriorityLanes.HIGH)));
+    });
 
     try (MessageStore store =
-        repair(
-            damage -> {
-              for (String family : outdated.split(" ", -1)) {
-                damage.revert(Keys.family(KeyFamily.valueOf(family)), () -> before, "revert");
-              }
-              return damage;
-            })) {
+        repair(damage -> {
+          for (String family : outdated.split(" ", -1)) {
+            damage.revert(Keys.family(KeyFamily.valueOf(family)), () -> before, "revert");
+          }
+          return damage;
+        })) {
       assertThat(store.declare(ORDERS).messageCount()).isEqualTo(2);
       assertThat(store.workQueue(ORDERS).receive(0).orElseThrow().position().lane())
           .isEqualTo(PriorityLanes.HIGH);
@@ -468,21 +452,20 @@ class RepairCasesTest {
 
   /** Job 1 waits, job 2 is delayed, and job 3 was imported, so it has no mark. */
   private void givenJobsOfTheSpringStarter() {
-    given(
-        store -> {
-          store.declare(ORDERS);
-          store.collections().declare("levee.jobs");
-          store.collections().declare(MARKS);
-          commit(
-              store,
-              tx -> {
-                tx.put("levee.jobs", OWNER, Bytes.utf8("me 1 app"));
-                tx.enqueue(ORDERS, job(1));
-                tx.enqueueAfter(ORDERS, job(2), 86_400_000);
-                tx.enqueue(ORDERS, job(3));
-                List.of(1, 2).forEach(number -> tx.put(MARKS, mark(number), Bytes.utf8("me")));
-              });
-        });
+    given(store -> {
+      store.declare(ORDERS);
+      store.collections().declare("levee.jobs");
+      store.collections().declare(MARKS);
+      commit(
+          store,
+          tx -> {
+            tx.put("levee.jobs", OWNER, Bytes.utf8("me 1 app"));
+            tx.enqueue(ORDERS, job(1));
+            tx.enqueueAfter(ORDERS, job(2), 86_400_000);
+            tx.enqueue(ORDERS, job(3));
+            List.of(1, 2).forEach(number -> tx.put(MARKS, mark(number), Bytes.utf8("me")));
+          });
+    });
   }
 
   private static Message job(int number) {
@@ -526,14 +509,13 @@ class RepairCasesTest {
   void aFinishedJobThatComesBackGetsItsMarkBack() {
     givenJobsOfTheSpringStarter();
     int before = original.writes();
-    given(
-        store ->
-            commit(
-                store,
-                tx -> {
-                  tx.acknowledge(new Position(1, 0, 1));
-                  tx.delete(MARKS, mark(1));
-                }));
+    given(store ->
+        commit(
+            store,
+            tx -> {
+              tx.acknowledge(new Position(1, 0, 1));
+              tx.delete(MARKS, mark(1));
+            }));
 
     UnaryOperator<Damage> comesBack =
         damage ->

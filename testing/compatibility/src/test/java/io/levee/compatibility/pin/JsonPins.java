@@ -41,13 +41,12 @@ final class JsonPins {
 
   static List<String> fields(String source, String json) throws IOException {
     return leaves(json).entrySet().stream()
-        .map(
-            leaf ->
-                "%s %s: %s"
-                    .formatted(
-                        source,
-                        leaf.getKey().replaceAll("\\[\\d+]", "[]"),
-                        leaf.getValue().getNodeType()))
+        .map(leaf ->
+            "%s %s: %s"
+                .formatted(
+                    source,
+                    leaf.getKey().replaceAll("\\[\\d+]", "[]"),
+                    leaf.getValue().getNodeType()))
         .toList();
   }
 

@@ -45,14 +45,13 @@ final class ShellPins {
     }
     List<String> facts = new ArrayList<>();
     JsonPins.leaves(answer)
-        .forEach(
-            (path, value) -> {
-              boolean varies =
-                  path.endsWith(".due")
-                      || path.endsWith(".stopped")
-                      || GENERATED_IDENTITY.matcher(value.asText()).matches();
-              facts.add(path + (varies ? ": " + value.getNodeType() : " = " + value));
-            });
+        .forEach((path, value) -> {
+          boolean varies =
+              path.endsWith(".due")
+                  || path.endsWith(".stopped")
+                  || GENERATED_IDENTITY.matcher(value.asText()).matches();
+          facts.add(path + (varies ? ": " + value.getNodeType() : " = " + value));
+        });
     return List.copyOf(facts);
   }
 }

@@ -25,11 +25,10 @@ final class Await {
 
   static Future<Void> inBackground(Action action) {
     FutureTask<Void> task =
-        new FutureTask<>(
-            () -> {
-              action.run();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          action.run();
+          return null;
+        });
     daemon(task);
     return task;
   }

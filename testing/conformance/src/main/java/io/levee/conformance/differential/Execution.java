@@ -159,11 +159,10 @@ final class Execution {
     Link link = client(index).link();
     link.relay().dropReplies(true);
     Future<Void> call =
-        Await.inBackground(
-            () -> {
-              apply(request);
-              link.roundTrip(); // an asynchronous request has no reply of its own
-            });
+        Await.inBackground(() -> {
+          apply(request);
+          link.roundTrip(); // an asynchronous request has no reply of its own
+        });
     Await.until(link.relay()::hasDropped);
     link.cut();
     if (restart) {

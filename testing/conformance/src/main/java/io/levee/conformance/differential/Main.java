@@ -103,13 +103,12 @@ final class Main implements Callable<Integer> {
     }
     result
         .intended()
-        .ifPresent(
-            kind -> {
-              intended.incrementAndGet();
-              System.out.printf(
-                  "Intended difference in seed %d at step %d: %s%n",
-                  seed, result.firstDifference(), kind);
-            });
+        .ifPresent(kind -> {
+          intended.incrementAndGet();
+          System.out.printf(
+              "Intended difference in seed %d at step %d: %s%n",
+              seed, result.firstDifference(), kind);
+        });
     return result.differs();
   }
 }

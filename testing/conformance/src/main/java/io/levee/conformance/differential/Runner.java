@@ -55,11 +55,10 @@ record Runner(Path directory, StoreSetup candidate) {
         new Execution(
             scenario, new ScenarioBroker(data, store, scenario.settings()), trace, timeScale);
     FutureTask<Void> task =
-        new FutureTask<>(
-            () -> {
-              execution.run();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          execution.run();
+          return null;
+        });
     try {
       watch(Await.daemon(task), trace);
       task.get(STEP_LIMIT_SECONDS, TimeUnit.SECONDS);

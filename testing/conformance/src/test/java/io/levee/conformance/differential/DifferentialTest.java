@@ -69,9 +69,8 @@ class DifferentialTest {
         .contains("prefetch 0", "prefetch 1", "prefetch 4", "prefetch 500");
     // Dead letters are checked among the observations.
     assertThat(EnumSet.complementOf(EnumSet.of(Address.DEAD_LETTERS)))
-        .allMatch(
-            address ->
-                covered.contains("send " + address) || covered.contains("receive " + address));
+        .allMatch(address ->
+            covered.contains("send " + address) || covered.contains("receive " + address));
     assertThat(comparedToTheEnd().flatMap(result -> result.scenario().settings().stream()))
         .contains(Scenario.Setting.values());
   }

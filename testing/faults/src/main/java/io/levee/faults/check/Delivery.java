@@ -87,14 +87,13 @@ public final class Delivery {
     Map<Finding, List<Violation>> byKind = new EnumMap<>(Finding.class);
     violations.forEach(
         each -> byKind.computeIfAbsent(each.finding(), kind -> new ArrayList<>()).add(each));
-    byKind.forEach(
-        (kind, all) -> {
-          history.report(kind, all.get(0).reason(), all.stream().map(Violation::item).toList());
-          for (Violation each : all.subList(0, Math.min(TRACED, all.size()))) {
-            history.note("trace of " + each.item() + ": " + each.reason());
-            history.trace(each.item()).forEach(line -> history.note("  " + line));
-          }
-        });
+    byKind.forEach((kind, all) -> {
+      history.report(kind, all.get(0).reason(), all.stream().map(Violation::item).toList());
+      for (Violation each : all.subList(0, Math.min(TRACED, all.size()))) {
+        history.note("trace of " + each.item() + ": " + each.reason());
+        history.trace(each.item()).forEach(line -> history.note("  " + line));
+      }
+    });
   }
 
   /** Returns the violations that no later entry can undo. */
@@ -160,10 +159,9 @@ public final class Delivery {
       boolean consumed =
           items.stream()
               .filter(item -> !mayVanish.contains(item.queue()) && isConsumedBy(receipt, item))
-              .anyMatch(
-                  item ->
-                      ordered.contains(item.queue())
-                          || receipts.get(item).stream().filter(this::isOpen).count() == 1);
+              .anyMatch(item ->
+                  ordered.contains(item.queue())
+                      || receipts.get(item).stream().filter(this::isOpen).count() == 1);
       if (consumed && !again.isEmpty()) {
         found.add(
             new Violation(
@@ -229,11 +227,10 @@ public final class Delivery {
           1);
     }
     tally.add("messages", "received", receipts.size());
-    receipts.forEach(
-        (item, all) ->
-            tally.add(
-                "messages",
-                "consumed-again",
-                Math.max(0, all.stream().filter(this::tookEffect).count() - 1)));
+    receipts.forEach((item, all) ->
+        tally.add(
+            "messages",
+            "consumed-again",
+            Math.max(0, all.stream().filter(this::tookEffect).count() - 1)));
   }
 }

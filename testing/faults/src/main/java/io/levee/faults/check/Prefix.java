@@ -314,16 +314,15 @@ public final class Prefix {
       }
     }
     expected.keySet().forEach(name -> found.putIfAbsent(name, ABSENT));
-    found.forEach(
-        (name, value) -> {
-          String wanted = expected.getOrDefault(name, ABSENT);
-          if (!value.equals(wanted)) {
-            Cell cell = new Cell(name, value);
-            Finding finding = classify(cell, wanted);
-            boolean torn = finding != Finding.ALTERED && optional.contains(name);
-            violations.add(new Violation(torn ? Finding.TORN : finding, cell));
-          }
-        });
+    found.forEach((name, value) -> {
+      String wanted = expected.getOrDefault(name, ABSENT);
+      if (!value.equals(wanted)) {
+        Cell cell = new Cell(name, value);
+        Finding finding = classify(cell, wanted);
+        boolean torn = finding != Finding.ALTERED && optional.contains(name);
+        violations.add(new Violation(torn ? Finding.TORN : finding, cell));
+      }
+    });
     violations.addAll(checkOrder(survived, content));
     return violations;
   }
@@ -502,9 +501,8 @@ public final class Prefix {
     }
     return Optional.of(fewest)
         .filter(violations -> !violations.isEmpty())
-        .map(
-            wrong ->
-                "with " + wrong.size() + " wrong cell(s): " + wrong.stream().limit(5).toList());
+        .map(wrong ->
+            "with " + wrong.size() + " wrong cell(s): " + wrong.stream().limit(5).toList());
   }
 
   private static Map<String, String> map(List<Cell> cells) {

@@ -55,11 +55,10 @@ final class Census {
       List<String> parts = keysOf(copy);
       Optional<String> name =
           Names.find(copy.value())
-              .or(
-                  () ->
-                      copy.key().startsWith(BRANCH)
-                          ? Names.findBranch(copy.value())
-                          : Names.find(HEX.parseHex(copy.key())))
+              .or(() ->
+                  copy.key().startsWith(BRANCH)
+                      ? Names.findBranch(copy.value())
+                      : Names.find(HEX.parseHex(copy.key())))
               .or(() -> parts.size() > 1 ? findName(parts.get(1)) : Optional.empty());
       if (name.isPresent()) {
         related.computeIfAbsent(name.get(), first -> new HashSet<>()).addAll(parts);
@@ -159,11 +158,8 @@ final class Census {
         ? indexIntact
         : forms.stream()
             .map(key -> deletions(key, name, damage))
-            .allMatch(
-                all ->
-                    all.isEmpty()
-                        ? indexIntact
-                        : !all.stream().allMatch(copy -> copy.isHitBy(damage)));
+            .allMatch(all ->
+                all.isEmpty() ? indexIntact : !all.stream().allMatch(copy -> copy.isHitBy(damage)));
   }
 
   /** Branches share keys, so an intact deletion in the commit log must follow this one's record. */
@@ -174,13 +170,10 @@ final class Census {
             .filter(copy -> Names.findBranch(copy.value()).equals(Optional.of(name)))
             .min(LOG_ORDER);
     return copies(key, Copy.Type.DELETION).stream()
-        .filter(
-            copy ->
-                !key.startsWith(BRANCH)
-                    || !(Kind.SEGMENT.matches(copy.file()) || Kind.SPARE.matches(copy.file()))
-                    || record
-                        .map(own -> LOG_ORDER.compare(own, copy) < 0)
-                        .orElse(copy.isHitBy(damage)))
+        .filter(copy ->
+            !key.startsWith(BRANCH)
+                || !(Kind.SEGMENT.matches(copy.file()) || Kind.SPARE.matches(copy.file()))
+                || record.map(own -> LOG_ORDER.compare(own, copy) < 0).orElse(copy.isHitBy(damage)))
         .toList();
   }
 

@@ -44,10 +44,8 @@ final class DamagedCopies {
     String judge(Prefix prefix, Set<String> usual, String context) {
       List<Violation> altered =
           violations.stream()
-              .filter(
-                  each ->
-                      each.finding() == Finding.ALTERED
-                          && RepairOracle.isAltered(prefix, each.cell()))
+              .filter(each ->
+                  each.finding() == Finding.ALTERED && RepairOracle.isAltered(prefix, each.cell()))
               .toList();
       Finding.ALTERED.unless(altered.isEmpty(), context + ": " + altered);
       if (refused || !usual.containsAll(warnings)) {
@@ -171,10 +169,8 @@ final class DamagedCopies {
       Map<String, String> before, Map<String, String> after, String context) {
     Set<String> changed = new TreeSet<>(before.keySet());
     changed.addAll(after.keySet());
-    changed.removeIf(
-        name ->
-            MAY_CHANGE.matcher(name).matches()
-                || Objects.equals(before.get(name), after.get(name)));
+    changed.removeIf(name ->
+        MAY_CHANGE.matcher(name).matches() || Objects.equals(before.get(name), after.get(name)));
     Finding.DESTROYED_EVIDENCE.unless(
         changed.isEmpty(), context + ": the refused open changed " + changed);
   }

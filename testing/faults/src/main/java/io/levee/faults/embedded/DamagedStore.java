@@ -88,11 +88,10 @@ final class DamagedStore {
             Finding.LOST,
             "the files before the damage lack",
             stored.stream()
-                .filter(
-                    name ->
-                        Names.isPlainMessage(name)
-                            ? !census.isComplete(name, copy -> true)
-                            : census.copiesOf(name).isEmpty())
+                .filter(name ->
+                    Names.isPlainMessage(name)
+                        ? !census.isComplete(name, copy -> true)
+                        : census.copiesOf(name).isEmpty())
                 .toList());
     // An item has many dead versions.
     List<Copy> targets =
@@ -210,10 +209,9 @@ final class DamagedStore {
 
   private boolean hasNewNames() throws IOException {
     return RawFiles.names(directory).stream()
-        .anyMatch(
-            name ->
-                name.startsWith("levee.repair")
-                    || (Kind.SEGMENT.matches(name) && !files.containsKey(name)));
+        .anyMatch(name ->
+            name.startsWith("levee.repair")
+                || (Kind.SEGMENT.matches(name) && !files.containsKey(name)));
   }
 
   /** Starts on the damaged store, which may be refused, and uses it for a while. */

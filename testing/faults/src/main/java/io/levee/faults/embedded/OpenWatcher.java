@@ -74,11 +74,8 @@ final class OpenWatcher {
     Finding.FAILED.unless(
         opened.status() != StoreChild.Status.FAILED, "a start without damage: " + opened.text());
     int seen = changes;
-    expectedChanges.updateAndGet(
-        expected ->
-            opened.isDone()
-                ? Math.max(2, (expected + seen) / 2 - 1)
-                : expected + 1 + expected / 16);
+    expectedChanges.updateAndGet(expected ->
+        opened.isDone() ? Math.max(2, (expected + seen) / 2 - 1) : expected + 1 + expected / 16);
     return !opened.isDone();
   }
 }

@@ -75,16 +75,15 @@ final class RawFiles {
 
   private RawFiles(SortedMap<String, byte[]> files) {
     this.files = files;
-    files.forEach(
-        (name, bytes) -> {
-          if (Kind.SEGMENT.matches(name) || Kind.SPARE.matches(name)) {
-            parseSegment(name, bytes);
-          } else if (Kind.INDEX_LOG.matches(name)) {
-            parseIndexLog(name, bytes);
-          } else if (Kind.TABLE.matches(name)) {
-            parseTable(name, bytes);
-          }
-        });
+    files.forEach((name, bytes) -> {
+      if (Kind.SEGMENT.matches(name) || Kind.SPARE.matches(name)) {
+        parseSegment(name, bytes);
+      } else if (Kind.INDEX_LOG.matches(name)) {
+        parseIndexLog(name, bytes);
+      } else if (Kind.TABLE.matches(name)) {
+        parseTable(name, bytes);
+      }
+    });
   }
 
   static RawFiles parse(Path store) throws IOException {

@@ -32,9 +32,8 @@ public final class Tally {
   /** Writes the counts for {@link #addAll} in another process. */
   public synchronized void write(Path file) throws IOException {
     List<String> lines = new ArrayList<>();
-    groups.forEach(
-        (group, counts) ->
-            counts.forEach((what, count) -> lines.add(group + "\t" + what + "\t" + count)));
+    groups.forEach((group, counts) ->
+        counts.forEach((what, count) -> lines.add(group + "\t" + what + "\t" + count)));
     Files.write(file, lines);
   }
 
@@ -49,9 +48,8 @@ public final class Tally {
   @Override
   public synchronized String toString() {
     StringBuilder text = new StringBuilder();
-    groups.forEach(
-        (group, counts) ->
-            text.append("  " + group + ": " + counts.toString().replaceAll("[{},]", "") + "\n"));
+    groups.forEach((group, counts) ->
+        text.append("  " + group + ": " + counts.toString().replaceAll("[{},]", "") + "\n"));
     return text.toString();
   }
 }

@@ -30,11 +30,10 @@ final class RemainingCopies {
       throws IOException {
     Set<Long> wanted = new HashSet<>();
     messages.stream()
-        .forEach(
-            number -> {
-              wanted.add(sample.headerMark(number));
-              wanted.add(sample.bodyMark(number));
-            });
+        .forEach(number -> {
+          wanted.add(sample.headerMark(number));
+          wanted.add(sample.bodyMark(number));
+        });
     BitSet filter = new BitSet();
     wanted.forEach(mark -> filter.set(mark.intValue() & FILTER_MASK));
     Set<Long> found = new HashSet<>();

@@ -31,11 +31,10 @@ public final class InProcessRestarts {
     this.out = out;
     broker =
         new TestBroker(store, directory)
-            .with(
-                service -> {
-                  service.setBrokerName("restarts");
-                  service.setUseShutdownHook(false);
-                });
+            .with(service -> {
+              service.setBrokerName("restarts");
+              service.setUseShutdownHook(false);
+            });
   }
 
   /** With {@code clientAudit}, the clients filter duplicates, as they do by default. */

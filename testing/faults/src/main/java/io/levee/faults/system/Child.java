@@ -56,13 +56,12 @@ public final class Child implements AutoCloseable {
     process = launcher.start();
     output =
         process
-            .readInBackground(
-                line -> {
-                  if (!listener.test(line)) {
-                    note(line);
-                    unread.add(Optional.of(line));
-                  }
-                })
+            .readInBackground(line -> {
+              if (!listener.test(line)) {
+                note(line);
+                unread.add(Optional.of(line));
+              }
+            })
             .whenComplete((nothing, failure) -> unread.add(Optional.empty()));
   }
 

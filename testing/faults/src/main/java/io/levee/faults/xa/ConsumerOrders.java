@@ -65,12 +65,11 @@ final class ConsumerOrders extends XaOrders {
         database.server().get().createUser(user, newPassword(user));
       }
     }
-    run.watch(
-        () -> {
-          if (running) {
-            process.requireAlive();
-          }
-        });
+    run.watch(() -> {
+      if (running) {
+        process.requireAlive();
+      }
+    });
     launch();
     awaitUpdates(UPDATES_TO_RESUME);
   }

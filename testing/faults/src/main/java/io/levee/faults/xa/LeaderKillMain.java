@@ -98,14 +98,13 @@ final class LeaderKillMain {
   public static void main(String[] arguments) throws Exception {
     BlockingQueue<String> commands = new LinkedBlockingQueue<>();
     AtomicReference<LeaderKillMain> round = new AtomicReference<>();
-    Child.serve(
-        line -> {
-          switch (line) {
-            case KILLED -> round.get().killed.complete(null);
-            case ELECTED -> round.get().elected.complete(null);
-            default -> commands.add(line);
-          }
-        });
+    Child.serve(line -> {
+      switch (line) {
+        case KILLED -> round.get().killed.complete(null);
+        case ELECTED -> round.get().elected.complete(null);
+        default -> commands.add(line);
+      }
+    });
     Coordinator.open(Path.of(arguments[1]));
     XAResource database = Coordinator.recoveryResource(arguments[2]);
     AtomicReference<XAResource[]> resources = new AtomicReference<>(new XAResource[0]);

@@ -219,14 +219,13 @@ final class WorkerMain {
     public void transact(int timeoutSeconds, Child.Task task) {
       TransactionTemplate template = new TransactionTemplate(manager);
       template.setTimeout(timeoutSeconds);
-      template.executeWithoutResult(
-          status -> {
-            try {
-              task.run();
-            } catch (Exception e) {
-              throw new UndeclaredThrowableException(e);
-            }
-          });
+      template.executeWithoutResult(status -> {
+        try {
+          task.run();
+        } catch (Exception e) {
+          throw new UndeclaredThrowableException(e);
+        }
+      });
     }
 
     @Override

@@ -88,11 +88,10 @@ public final class XaCrashCampaign {
     AtomicInteger failed = new AtomicInteger();
     Files.createDirectories(work);
     new Runner<>(campaign, new Options(campaign, words), work, silent)
-        .run(
-            result -> {
-              print(plans.apply(result.series()), result);
-              failed.addAndGet(result.findings().isEmpty() ? 0 : 1);
-            });
+        .run(result -> {
+          print(plans.apply(result.series()), result);
+          failed.addAndGet(result.findings().isEmpty() ? 0 : 1);
+        });
     return failed.get();
   }
 

@@ -34,7 +34,8 @@ final class Campaign implements AutoCloseable {
       select s.product from stock s left join (
           select o.product, sum(o.quantity) taken from orders o join bookings b on b.order_id = o.id
           group by o.product) t on t.product = s.product
-      where s.quantity + coalesce(t.taken, 0) <> 1000""";
+      where s.quantity + coalesce(t.taken, 0) <> 1000\
+      """;
 
   /** The orders that an instance had confirmed and not booked when it was struck. */
   private record Stranded(Set<Long> orders, long since) {}
@@ -222,17 +223,16 @@ final class Campaign implements AutoCloseable {
   }
 
   private void restartDatabase(Restart restart, AdminSession.Restart meanwhile) throws Exception {
-    session.reconnectAfter(
-        () -> {
-          if (restart == Restart.CRASH) {
-            relays.values().forEach(Relay::loseRepliesOnOpenConnections);
-            server.crash();
-          } else {
-            server.stop();
-          }
-          meanwhile.run();
-          server.start();
-        });
+    session.reconnectAfter(() -> {
+      if (restart == Restart.CRASH) {
+        relays.values().forEach(Relay::loseRepliesOnOpenConnections);
+        server.crash();
+      } else {
+        server.stop();
+      }
+      meanwhile.run();
+      server.start();
+    });
     availableSince = System.nanoTime();
   }
 

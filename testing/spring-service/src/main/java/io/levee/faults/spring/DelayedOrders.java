@@ -23,11 +23,10 @@ final class DelayedOrders {
 
   @PostMapping("/delayed")
   public void enqueue(@RequestBody Request request) {
-    transactions.executeWithoutResult(
-        status -> {
-          for (long id = request.first(); id < request.first() + request.count(); id++) {
-            queues.enqueueAfter("orders", id, Duration.ofSeconds(request.seconds()));
-          }
-        });
+    transactions.executeWithoutResult(status -> {
+      for (long id = request.first(); id < request.first() + request.count(); id++) {
+        queues.enqueueAfter("orders", id, Duration.ofSeconds(request.seconds()));
+      }
+    });
   }
 }

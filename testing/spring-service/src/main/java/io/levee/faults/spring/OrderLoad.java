@@ -60,7 +60,8 @@ final class OrderLoad implements AutoCloseable {
         """
         create index bookings_by_order on bookings (order_id);
         insert into stock select 3 + seq, 1000 from %s;
-        insert into orders select 0 - cast(seq as integer), 1, 1 from %s"""
+        insert into orders select 0 - cast(seq as integer), 1, 1 from %s\
+        """
             .formatted(database.series(PRODUCTS - 3), database.series(TAKEN_IDS)));
   }
 

@@ -24,14 +24,10 @@ final class FlowControl {
   }
 
   static CompletableFuture<Void> freeWhen(Callable<Boolean> condition, MemoryUsage memory) {
-    return CompletableFuture.runAsync(
-        () -> {
-          await()
-              .dontCatchUncaughtExceptions()
-              .pollInterval(Duration.ofMillis(20))
-              .until(condition);
-          memory.decreaseUsage(memory.getLimit());
-        });
+    return CompletableFuture.runAsync(() -> {
+      await().dontCatchUncaughtExceptions().pollInterval(Duration.ofMillis(20)).until(condition);
+      memory.decreaseUsage(memory.getLimit());
+    });
   }
 
   private static boolean isWait(StackTraceElement frame) {

@@ -231,14 +231,9 @@ final class PostponedSendTest extends ReplayCase {
       broker.getSystemUsage().getStoreUsage().setLimit(1);
       free(memory);
       await()
-          .until(
-              () ->
-                  broker
-                          .getDestination(FULL)
-                          .getDestinationStatistics()
-                          .getBlockedSends()
-                          .getCount()
-                      == 2); // once for memory, once for the store
+          .until(() ->
+              broker.getDestination(FULL).getDestinationStatistics().getBlockedSends().getCount()
+                  == 2); // once for memory, once for the store
       client.rollback();
       broker.getSystemUsage().getStoreUsage().setLimit(1L << 30);
 

@@ -68,12 +68,11 @@ final class BrokerSequenceTest extends FaultCase {
   }
 
   private void publish(ActiveMQDestination to, int count) throws Exception {
-    inSession(
-        session -> {
-          for (int i = 0; i < count; i++) {
-            session.createProducer(to).send(session.createTextMessage("new"));
-          }
-        });
+    inSession(session -> {
+      for (int i = 0; i < count; i++) {
+        session.createProducer(to).send(session.createTextMessage("new"));
+      }
+    });
   }
 
   /** Each consumer prefetches all that is left, takes one message and closes. */

@@ -104,13 +104,12 @@ final class DeadLetterCopiesTest extends PowerCutCase {
       }
       case EXPIRED_AT_DISPATCH, EXPIRED_IN_CLIENT -> {
         List<MessageConsumer> late = fate == Fate.EXPIRED_IN_CLIENT ? consumers : consumers();
-        until(
-            () -> {
-              for (MessageConsumer consumer : late) {
-                assertThat(consumer.receiveNoWait()).isNull();
-              }
-              return size(DLQ) == 15;
-            });
+        until(() -> {
+          for (MessageConsumer consumer : late) {
+            assertThat(consumer.receiveNoWait()).isNull();
+          }
+          return size(DLQ) == 15;
+        });
       }
       case EXPIRED_IN_SCAN -> {}
     }
@@ -211,9 +210,8 @@ final class DeadLetterCopiesTest extends PowerCutCase {
     restartSession();
     try (MessageConsumer consumer = session.createConsumer(DLQ)) {
       reject(consumer, 1);
-      until(
-          () ->
-              broker.getDestination(DLQ).getDestinationStatistics().getEnqueues().getCount() == 3);
+      until(() ->
+          broker.getDestination(DLQ).getDestinationStatistics().getEnqueues().getCount() == 3);
     }
     session.close();
 
@@ -603,14 +601,13 @@ final class DeadLetterCopiesTest extends PowerCutCase {
     store
         .topics()
         .list()
-        .forEach(
-            log ->
-                store
-                    .topics()
-                    .get(log.name())
-                    .read(Seek.beginning(), 1_000)
-                    .messages()
-                    .forEach(each -> texts.add(text(each.message().value()))));
+        .forEach(log ->
+            store
+                .topics()
+                .get(log.name())
+                .read(Seek.beginning(), 1_000)
+                .messages()
+                .forEach(each -> texts.add(text(each.message().value()))));
     return texts;
   }
 

@@ -274,12 +274,11 @@ final class RedeliveryMarkTest {
   void aSubscriptionToALoggedTopicIsMarkedToo() throws Exception {
     TopicLogPolicy policy = new TopicLogPolicy();
     policy.setTopic(TOPIC.getPhysicalName());
-    broker.with(
-        service -> {
-          TopicLogPlugin log = new TopicLogPlugin();
-          log.setPolicies(List.of(policy));
-          service.setPlugins(new BrokerPlugin[] {log});
-        });
+    broker.with(service -> {
+      TopicLogPlugin log = new TopicLogPlugin();
+      log.setPolicies(List.of(policy));
+      service.setPlugins(new BrokerPlugin[] {log});
+    });
     broker.start();
     subscribe("reader");
     send(TOPIC, 0, 5);

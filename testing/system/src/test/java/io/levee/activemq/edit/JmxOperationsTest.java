@@ -161,17 +161,16 @@ final class JmxOperationsTest extends FaultCase {
   @EnumSource(names = {"CACHED", "STORED", "MIXED"})
   void aMoveNeitherDispatchesNorFillsTheMemory(Backlog kind) throws Exception {
     QueueViewMBean queue = fill(kind);
-    inSession(
-        session -> {
-          session.createConsumer(QUEUE, "n >= 800"); // it waits for the messages before those
-          await().until(() -> queue.cursorSize() < COUNT);
-          long before = queue.getMemoryUsageByteCount();
+    inSession(session -> {
+      session.createConsumer(QUEUE, "n >= 800"); // it waits for the messages before those
+      await().until(() -> queue.cursorSize() < COUNT);
+      long before = queue.getMemoryUsageByteCount();
 
-          assertThat(queue.moveMatchingMessagesTo("n >= 800", "target")).isEqualTo(100);
+      assertThat(queue.moveMatchingMessagesTo("n >= 800", "target")).isEqualTo(100);
 
-          assertThat(queue.getDispatchCount()).isZero();
-          assertThat(queue.getMemoryUsageByteCount()).isLessThan(before + 10_000);
-        });
+      assertThat(queue.getDispatchCount()).isZero();
+      assertThat(queue.getMemoryUsageByteCount()).isLessThan(before + 10_000);
+    });
     assertDelivers(TARGET, n -> n >= 800);
     assertDelivers(QUEUE, n -> n < 800);
     assertNothingIsLeft();
@@ -271,12 +270,11 @@ final class JmxOperationsTest extends FaultCase {
     assertThat(queue.moveMatchingMessagesTo("n < 20", "topic://unheard")).isZero();
     assertThat(queue.moveMatchingMessagesTo("n < 20", "topic://VirtualTopic.unread")).isZero();
     assertThat(queue.moveMatchingMessagesTo("n < 10", "target")).isEqualTo(9);
-    inSession(
-        session -> {
-          MessageConsumer waiting = session.createConsumer(session.createTopic("heard"), "n > 10");
-          assertThat(queue.moveMatchingMessagesTo("n < 12", "topic://heard")).isOne();
-          assertThat(waiting.receive(30_000).getIntProperty("n")).isEqualTo(11);
-        });
+    inSession(session -> {
+      MessageConsumer waiting = session.createConsumer(session.createTopic("heard"), "n > 10");
+      assertThat(queue.moveMatchingMessagesTo("n < 12", "topic://heard")).isOne();
+      assertThat(waiting.receive(30_000).getIntProperty("n")).isEqualTo(11);
+    });
 
     assertDelivers(TARGET, n -> n < 10 && n != 5);
     assertDelivers(QUEUE, n -> n == 5 || n == 10 || n > 11);
@@ -285,14 +283,13 @@ final class JmxOperationsTest extends FaultCase {
   @Test
   void aMoveLeavesWhatAConsumerCanStillProcess() throws Exception {
     QueueViewMBean queue = fill(Backlog.CACHED);
-    inSession(
-        session -> {
-          session.createConsumer(new ActiveMQQueue("orders?consumer.prefetchSize=10"));
-          await().until(() -> queue.getInFlightCount() == 10);
+    inSession(session -> {
+      session.createConsumer(new ActiveMQQueue("orders?consumer.prefetchSize=10"));
+      await().until(() -> queue.getInFlightCount() == 10);
 
-          assertThat(queue.moveMessageTo(ids.get(0), "target")).isFalse();
-          assertThat(queue.moveMatchingMessagesTo("", "target")).isEqualTo(COUNT - 10);
-        });
+      assertThat(queue.moveMessageTo(ids.get(0), "target")).isFalse();
+      assertThat(queue.moveMatchingMessagesTo("", "target")).isEqualTo(COUNT - 10);
+    });
     assertDelivers(TARGET, n -> n >= 10);
     assertDelivers(QUEUE, n -> n < 10);
     assertNothingIsLeft();
@@ -338,12 +335,11 @@ final class JmxOperationsTest extends FaultCase {
   void copiesWithOneIdAreParkedTogetherAndReturnToTheirQueues() throws Exception {
     backlog = Backlog.CACHED;
     startBroker();
-    inSession(
-        session -> {
-          Message message = session.createMessage();
-          message.setIntProperty("n", 0);
-          session.createProducer(session.createQueue("orders,target")).send(message);
-        });
+    inSession(session -> {
+      Message message = session.createMessage();
+      message.setIntProperty("n", 0);
+      session.createProducer(session.createQueue("orders,target")).send(message);
+    });
 
     assertThat(view(QUEUE).moveMatchingMessagesTo("", "ActiveMQ.DLQ")).isOne();
     assertThat(view(TARGET).moveMatchingMessagesTo("", "ActiveMQ.DLQ")).isOne();
@@ -482,15 +478,14 @@ final class JmxOperationsTest extends FaultCase {
 
   private List<Integer> consume(ActiveMQQueue queue, int count) throws Exception {
     List<Integer> received = new ArrayList<>();
-    inSession(
-        session -> {
-          MessageConsumer consumer = session.createConsumer(queue);
-          while (received.size() < count) {
-            Message message = consumer.receive(30_000);
-            assertThat(message).as("after %s", received).isNotNull();
-            received.add(message.getIntProperty("n"));
-          }
-        });
+    inSession(session -> {
+      MessageConsumer consumer = session.createConsumer(queue);
+      while (received.size() < count) {
+        Message message = consumer.receive(30_000);
+        assertThat(message).as("after %s", received).isNotNull();
+        received.add(message.getIntProperty("n"));
+      }
+    });
     return received;
   }
 

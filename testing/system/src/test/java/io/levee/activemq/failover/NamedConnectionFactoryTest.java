@@ -140,11 +140,10 @@ final class NamedConnectionFactoryTest extends FailoverCase {
     open();
     resource.start(xid(1), XAResource.TMNOFLAGS);
     FutureTask<Void> work =
-        new FutureTask<>(
-            () -> {
-              send(session, B, "at the timeout");
-              return null;
-            });
+        new FutureTask<>(() -> {
+          send(session, B, "at the timeout");
+          return null;
+        });
     new Thread(work).start();
     sending.join();
     return work;
@@ -155,11 +154,10 @@ final class NamedConnectionFactoryTest extends FailoverCase {
     CompletableFuture<Void> goOn = new CompletableFuture<>();
     FutureTask<Void> work = holdASendUntil(goOn);
     FutureTask<Void> timeout =
-        new FutureTask<>(
-            () -> {
-              resource.end(xid(1), XAResource.TMFAIL);
-              return null;
-            });
+        new FutureTask<>(() -> {
+          resource.end(xid(1), XAResource.TMFAIL);
+          return null;
+        });
     Thread reaper = new Thread(timeout);
     reaper.start();
     while (!timeout.isDone() && !isWaitingForTheSend(reaper)) {

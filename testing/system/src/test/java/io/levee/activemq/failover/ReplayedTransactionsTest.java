@@ -246,12 +246,11 @@ final class ReplayedTransactionsTest extends FailoverCase {
     // The purge stands for another consumer, which takes the order between the two restarts.
     client =
         connect(
-            beforeCommit(
-                () -> {
-                  restart();
-                  ((Queue) broker.getDestination(A)).purge();
-                  restart();
-                }));
+            beforeCommit(() -> {
+              restart();
+              ((Queue) broker.getDestination(A)).purge();
+              restart();
+            }));
     Session local = client.createSession(Session.SESSION_TRANSACTED);
     receive(local.createConsumer(A), 1);
     send(local, B, "reply");
@@ -269,11 +268,10 @@ final class ReplayedTransactionsTest extends FailoverCase {
     AtomicReference<MessageProducer> producer = new AtomicReference<>();
     client =
         connect(
-            beforeCommit(
-                () -> {
-                  producer.get().close();
-                  restart();
-                }));
+            beforeCommit(() -> {
+              producer.get().close();
+              restart();
+            }));
     Session local = client.createSession(Session.SESSION_TRANSACTED);
     producer.set(local.createProducer(B));
     receive(local.createConsumer(A), 1);

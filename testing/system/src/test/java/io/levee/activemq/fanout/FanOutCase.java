@@ -146,12 +146,11 @@ abstract class FanOutCase extends FaultCase {
 
   /** Returns when the job has been fired and is gone. */
   final void schedule(ActiveMQDestination to) throws Exception {
-    inSession(
-        session -> {
-          Message message = session.createTextMessage("m");
-          message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
-          session.createProducer(null).send(to, message);
-        });
+    inSession(session -> {
+      Message message = session.createTextMessage("m");
+      message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
+      session.createProducer(null).send(to, message);
+    });
     awaitNoJobs();
   }
 
@@ -202,11 +201,10 @@ abstract class FanOutCase extends FaultCase {
   }
 
   static FutureTask<Void> task(Action action) {
-    return new FutureTask<>(
-        () -> {
-          action.run();
-          return null;
-        });
+    return new FutureTask<>(() -> {
+      action.run();
+      return null;
+    });
   }
 
   static Future<Void> inBackground(Action action) {

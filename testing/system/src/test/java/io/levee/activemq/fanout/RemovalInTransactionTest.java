@@ -103,11 +103,10 @@ final class RemovalInTransactionTest extends RemovalCase {
     client.send(VIRTUAL, 1, 10, 0);
     client.prepare();
     FutureTask<Void> removal =
-        new FutureTask<>(
-            () -> {
-              remove(OTHER);
-              return null;
-            });
+        new FutureTask<>(() -> {
+          remove(OTHER);
+          return null;
+        });
     Thread remover = new Thread(removal);
     remover.start();
     while (!removal.isDone()

@@ -155,12 +155,11 @@ final class DiskReserveTest extends FaultCase {
     broker.setSchedulerSupport(true);
     start();
     broker.getJobSchedulerStore().getJobScheduler("JMS").stopDispatching();
-    inSession(
-        session -> {
-          TextMessage reminder = session.createTextMessage("reminder");
-          reminder.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
-          session.createProducer(null).send(QUEUE, reminder);
-        });
+    inSession(session -> {
+      TextMessage reminder = session.createTextMessage("reminder");
+      reminder.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
+      session.createProducer(null).send(QUEUE, reminder);
+    });
     stop();
   }
 

@@ -89,11 +89,10 @@ final class UsageWatchTest extends FaultCase {
 
   private Future<Void> sendInBackground(String... texts) {
     FutureTask<Void> sending =
-        new FutureTask<>(
-            () -> {
-              send(texts);
-              return null;
-            });
+        new FutureTask<>(() -> {
+          send(texts);
+          return null;
+        });
     new Thread(sending).start();
     return sending;
   }

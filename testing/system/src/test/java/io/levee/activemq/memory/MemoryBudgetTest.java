@@ -308,14 +308,13 @@ final class MemoryBudgetTest extends MemoryCase {
       Session session = connect("producer" + p).createSession(Session.AUTO_ACKNOWLEDGE);
       int first = p * 100;
       FutureTask<Void> task =
-          new FutureTask<>(
-              () -> {
-                MessageProducer producer = session.createProducer(QUEUE);
-                for (int i = first; i < first + 50; i++) {
-                  producer.send(message(session, i));
-                }
-                return null;
-              });
+          new FutureTask<>(() -> {
+            MessageProducer producer = session.createProducer(QUEUE);
+            for (int i = first; i < first + 50; i++) {
+              producer.send(message(session, i));
+            }
+            return null;
+          });
       producers.add(task);
       new Thread(task).start();
     }

@@ -146,14 +146,13 @@ abstract class MemoryCase extends FaultCase {
   }
 
   void assertFlows() throws Exception {
-    inSession(
-        session -> {
-          MessageConsumer consumer = session.createConsumer(QUEUE);
-          for (int number = 0; number < 10; number += 2) {
-            publish(QUEUE, number, number + 2);
-            expect(consumer, number, number + 2);
-          }
-        });
+    inSession(session -> {
+      MessageConsumer consumer = session.createConsumer(QUEUE);
+      for (int number = 0; number < 10; number += 2) {
+        publish(QUEUE, number, number + 2);
+        expect(consumer, number, number + 2);
+      }
+    });
   }
 
   /** A duplicate or a dead letter would still be stored. */

@@ -103,11 +103,10 @@ final class FirstCommitTest extends MigrationCase {
     ActiveMQQueue brief = new ActiveMQQueue("brief");
     startOld(stockKahaDb());
     send("old");
-    inSession(
-        session ->
-            session
-                .createProducer(brief)
-                .send(session.createMessage(), DeliveryMode.PERSISTENT, 4, 1_000));
+    inSession(session ->
+        session
+            .createProducer(brief)
+            .send(session.createMessage(), DeliveryMode.PERSISTENT, 4, 1_000));
     stopOld();
     PolicyMap policies = new PolicyMap();
     policies.setDefaultEntry(new PolicyEntry());
@@ -170,12 +169,11 @@ final class FirstCommitTest extends MigrationCase {
   void oldJobsCannotFireOnAnotherKahaDb() throws Exception {
     scheduler = true;
     startOld(stockKahaDb());
-    inSession(
-        session -> {
-          Message job = session.createMessage();
-          job.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 3_600_000);
-          session.createProducer(QUEUE).send(job);
-        });
+    inSession(session -> {
+      Message job = session.createMessage();
+      job.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 3_600_000);
+      session.createProducer(QUEUE).send(job);
+    });
     stopOld();
     broker.setSchedulerSupport(true);
     migrate();

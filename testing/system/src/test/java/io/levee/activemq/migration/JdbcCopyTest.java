@@ -228,13 +228,12 @@ final class JdbcCopyTest extends MigrationCase {
     startOld(jdbc());
     send(texts);
     publish(URGENT, 1, 9, 4);
-    inSession(
-        session -> {
-          Message later = session.createTextMessage("later");
-          later.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 3_600_000);
-          session.createProducer(QUEUE).send(later);
-          session.createConsumer(session.createQueue("Consumer.a.VirtualTopic.news"));
-        });
+    inSession(session -> {
+      Message later = session.createTextMessage("later");
+      later.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 3_600_000);
+      session.createProducer(QUEUE).send(later);
+      session.createConsumer(session.createQueue("Consumer.a.VirtualTopic.news"));
+    });
     stopOld();
     execute(
         "INSERT INTO activemq_msgs SELECT 9000, container, msgid_prod, msgid_seq, expiration, msg,"
@@ -253,20 +252,18 @@ final class JdbcCopyTest extends MigrationCase {
         .containsExactlyInAnyOrder(
             QUEUE, URGENT, new ActiveMQQueue("Consumer.a.VirtualTopic.news"));
     assertThat(broker.getJobSchedulerStore().getJobScheduler("JMS").getAllJobs()).hasSize(1);
-    inSession(
-        session -> {
-          MessageConsumer consumer = session.createConsumer(QUEUE);
-          Message first = consumer.receive(60_000);
-          assertThat(first.getBody(String.class)).isEqualTo(texts[0]);
-          assertThat(receive(consumer, 249)).containsExactly(Arrays.copyOfRange(texts, 1, 250));
-          Message repeated = consumer.receive(60_000);
-          assertThat(repeated.getBody(String.class)).isEqualTo(texts[0]);
-          assertThat(repeated.getJMSMessageID()).isEqualTo(first.getJMSMessageID());
-        });
+    inSession(session -> {
+      MessageConsumer consumer = session.createConsumer(QUEUE);
+      Message first = consumer.receive(60_000);
+      assertThat(first.getBody(String.class)).isEqualTo(texts[0]);
+      assertThat(receive(consumer, 249)).containsExactly(Arrays.copyOfRange(texts, 1, 250));
+      Message repeated = consumer.receive(60_000);
+      assertThat(repeated.getBody(String.class)).isEqualTo(texts[0]);
+      assertThat(repeated.getJMSMessageID()).isEqualTo(first.getJMSMessageID());
+    });
     assertThat(drain()).isEmpty();
-    inSession(
-        session ->
-            assertThat(receive(session.createConsumer(URGENT), 3)).containsExactly("9", "4", "1"));
+    inSession(session ->
+        assertThat(receive(session.createConsumer(URGENT), 3)).containsExactly("9", "4", "1"));
     assertThat(rows()).isEqualTo(before);
   }
 
@@ -384,11 +381,10 @@ final class JdbcCopyTest extends MigrationCase {
         new JdbcTables(
             new JdbcDatabase(pool, Duration.ofSeconds(1)), "activemq_msgs", "activemq_acks");
 
-    database.transact(
-        other -> {
-          database.update(other, "LOCK TABLE activemq_msgs");
-          assertThatThrownBy(tables::probe).hasMessageContaining("has locked the table");
-        });
+    database.transact(other -> {
+      database.update(other, "LOCK TABLE activemq_msgs");
+      assertThatThrownBy(tables::probe).hasMessageContaining("has locked the table");
+    });
   }
 
   @Test

@@ -131,12 +131,11 @@ final class StoreCopyTest extends KahaDbCopyCase {
       session.createDurableSubscriber(TOPIC, "chooses", "JMSType = 'wanted'", false);
       publish(session, "1", "2", "3");
     }
-    inSession(
-        session -> {
-          TextMessage wanted = session.createTextMessage("4");
-          wanted.setJMSType("wanted");
-          session.createProducer(TOPIC).send(wanted);
-        });
+    inSession(session -> {
+      TextMessage wanted = session.createTextMessage("4");
+      wanted.setJMSType("wanted");
+      session.createProducer(TOPIC).send(wanted);
+    });
     stop(former);
 
     startWithACopyOf(kahaDb());
@@ -151,28 +150,26 @@ final class StoreCopyTest extends KahaDbCopyCase {
     BrokerService former = startFormer(kahaDb());
     ActiveMQQueue urgent = new ActiveMQQueue("urgent");
     send("a", "b", "c");
-    inSession(
-        session -> {
-          session.createConsumer(QUEUE).receive(60_000);
-          MessageProducer producer = session.createProducer(urgent);
-          for (int priority : new int[] {1, 9, 4}) {
-            producer.setPriority(priority);
-            producer.send(session.createTextMessage("priority " + priority));
-          }
-        });
+    inSession(session -> {
+      session.createConsumer(QUEUE).receive(60_000);
+      MessageProducer producer = session.createProducer(urgent);
+      for (int priority : new int[] {1, 9, 4}) {
+        producer.setPriority(priority);
+        producer.send(session.createTextMessage("priority " + priority));
+      }
+    });
     stop(former);
 
     startWithACopyOf(kahaDb());
 
     assertThat(drain()).containsExactly("b", "c");
-    inSession(
-        session -> {
-          MessageConsumer consumer = session.createConsumer(urgent);
-          for (int priority : new int[] {9, 4, 1}) {
-            TextMessage next = (TextMessage) consumer.receive(60_000);
-            assertThat(next.getText()).isEqualTo("priority " + priority);
-          }
-        });
+    inSession(session -> {
+      MessageConsumer consumer = session.createConsumer(urgent);
+      for (int priority : new int[] {9, 4, 1}) {
+        TextMessage next = (TextMessage) consumer.receive(60_000);
+        assertThat(next.getText()).isEqualTo("priority " + priority);
+      }
+    });
   }
 
   private static List<String> jobs(BrokerService service) throws Exception {
@@ -207,19 +204,18 @@ final class StoreCopyTest extends KahaDbCopyCase {
   @Test
   void scheduledMessagesAreDueWhenTheyWere() throws Exception {
     BrokerService former = startFormer(kahaDb());
-    inSession(
-        session -> {
-          schedule(session, "in an hour", ScheduledMessage.AMQ_SCHEDULED_DELAY, AN_HOUR);
-          schedule(session, "in a year", ScheduledMessage.AMQ_SCHEDULED_DELAY, 8_760 * AN_HOUR);
-          schedule(session, "at New Year", ScheduledMessage.AMQ_SCHEDULED_CRON, "0 0 1 1 *");
-          TextMessage hourly = session.createTextMessage("hourly, the first time now");
-          hourly.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
-          hourly.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_PERIOD, AN_HOUR);
-          hourly.setIntProperty(ScheduledMessage.AMQ_SCHEDULED_REPEAT, 9);
-          session.createProducer(LATER).send(hourly);
-          TextMessage first = (TextMessage) session.createConsumer(LATER).receive(60_000);
-          assertThat(first.getText()).startsWith("hourly");
-        });
+    inSession(session -> {
+      schedule(session, "in an hour", ScheduledMessage.AMQ_SCHEDULED_DELAY, AN_HOUR);
+      schedule(session, "in a year", ScheduledMessage.AMQ_SCHEDULED_DELAY, 8_760 * AN_HOUR);
+      schedule(session, "at New Year", ScheduledMessage.AMQ_SCHEDULED_CRON, "0 0 1 1 *");
+      TextMessage hourly = session.createTextMessage("hourly, the first time now");
+      hourly.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
+      hourly.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_PERIOD, AN_HOUR);
+      hourly.setIntProperty(ScheduledMessage.AMQ_SCHEDULED_REPEAT, 9);
+      session.createProducer(LATER).send(hourly);
+      TextMessage first = (TextMessage) session.createConsumer(LATER).receive(60_000);
+      assertThat(first.getText()).startsWith("hourly");
+    });
     await().until(() -> jobs(former).toString().contains("repeat 8"));
     scheduleForTheNextBroker(former);
     List<String> before = jobs(former);
@@ -228,11 +224,10 @@ final class StoreCopyTest extends KahaDbCopyCase {
     startWithACopyOf(kahaDb());
 
     assertThat(jobs(broker)).hasSizeGreaterThanOrEqualTo(4).isSubsetOf(before);
-    inSession(
-        session -> {
-          Message soon = session.createConsumer(LATER).receive(60_000);
-          assertThat(((TextMessage) soon).getText()).isEqualTo("soon");
-        });
+    inSession(session -> {
+      Message soon = session.createConsumer(LATER).receive(60_000);
+      assertThat(((TextMessage) soon).getText()).isEqualTo("soon");
+    });
   }
 
   /** KahaDB keeps to the version of OpenWire with which it began, and the broker to that. */
@@ -247,11 +242,10 @@ final class StoreCopyTest extends KahaDbCopyCase {
     stop();
 
     startWithACopyOf(kahaDb());
-    inSession(
-        session -> {
-          Message soon = session.createConsumer(LATER).receive(60_000);
-          assertThat(((TextMessage) soon).getText()).isEqualTo("soon");
-        });
+    inSession(session -> {
+      Message soon = session.createConsumer(LATER).receive(60_000);
+      assertThat(((TextMessage) soon).getText()).isEqualTo("soon");
+    });
   }
 
   @Test
@@ -286,11 +280,10 @@ final class StoreCopyTest extends KahaDbCopyCase {
   void severalKahaDbsAreCopiedAsOne() throws Exception {
     BrokerService former = startFormer(oneKahaDbForEachDestination());
     subscribe("reader");
-    inSession(
-        session -> {
-          send(session, "queued");
-          publish(session, "published");
-        });
+    inSession(session -> {
+      send(session, "queued");
+      publish(session, "published");
+    });
     scheduleForTheNextBroker(former);
     stop(former);
 

@@ -105,12 +105,11 @@ final class UnreadJournalsTest extends MigrationCase {
     scheduler = true;
     startOld(stockKahaDb());
     send(texts);
-    inSession(
-        session -> {
-          Message job = session.createMessage();
-          job.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 3_600_000);
-          session.createProducer(QUEUE).send(job);
-        });
+    inSession(session -> {
+      Message job = session.createMessage();
+      job.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 3_600_000);
+      session.createProducer(QUEUE).send(job);
+    });
     stopOld();
     scheduler = false;
   }

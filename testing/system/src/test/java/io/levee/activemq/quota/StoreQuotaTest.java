@@ -107,11 +107,10 @@ final class StoreQuotaTest extends FaultCase {
 
   private Future<Void> blockedSend(ActiveMQDestination to, String text) throws Exception {
     FutureTask<Void> send =
-        new FutureTask<>(
-            () -> {
-              sendTo(to, text);
-              return null;
-            });
+        new FutureTask<>(() -> {
+          sendTo(to, text);
+          return null;
+        });
     Destination destination = broker.getDestination(to);
     long before = blockedSends(destination);
     new Thread(send).start();
@@ -189,11 +188,8 @@ final class StoreQuotaTest extends FaultCase {
 
     Future<Void> send = blockedSend(US, "second");
     sendTo(FREE, "flows");
-    until(
-        () ->
-            adapter
-                .flowControlReasons()
-                .equals(Optional.of(Set.of(FlowControlReason.STORE_QUOTA))));
+    until(() ->
+        adapter.flowControlReasons().equals(Optional.of(Set.of(FlowControlReason.STORE_QUOTA))));
     assertThat(log.lines())
         .filteredOn(line -> line.contains("queue://orders.> has reached its store quota"))
         .hasSize(1);
@@ -344,11 +340,10 @@ final class StoreQuotaTest extends FaultCase {
     sendTo(EU, "first");
     Session session = session("", Session.AUTO_ACKNOWLEDGE);
     FutureTask<Void> send =
-        new FutureTask<>(
-            () -> {
-              session.createProducer(null).send(US, session.createTextMessage("second"));
-              return null;
-            });
+        new FutureTask<>(() -> {
+          session.createProducer(null).send(US, session.createTextMessage("second"));
+          return null;
+        });
     new Thread(send).start();
     until(() -> sweepsThatKeptUs() > 1 && isAnyThreadWaitingForSpace());
 
@@ -369,10 +364,9 @@ final class StoreQuotaTest extends FaultCase {
   private static boolean isAnyThreadWaitingForSpace() {
     return Thread.getAllStackTraces().values().stream()
         .flatMap(Stream::of)
-        .anyMatch(
-            frame ->
-                frame.getClassName().equals(QuotaUsage.class.getName())
-                    && frame.getMethodName().equals("waitForSpace"));
+        .anyMatch(frame ->
+            frame.getClassName().equals(QuotaUsage.class.getName())
+                && frame.getMethodName().equals("waitForSpace"));
   }
 
   @Test

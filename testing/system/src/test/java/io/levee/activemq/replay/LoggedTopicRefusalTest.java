@@ -39,12 +39,11 @@ final class LoggedTopicRefusalTest extends ReplayCase {
     small.setRetainBytes("64kb");
     plugin.setPolicies(List.of(small));
     PolicyEntry validating = new PolicyEntry();
-    validating.setMessageInterceptorStrategy(
-        (producer, message) -> {
-          if (message.getType() != null) {
-            throw new MessageFormatRuntimeException("unknown type");
-          }
-        });
+    validating.setMessageInterceptorStrategy((producer, message) -> {
+      if (message.getType() != null) {
+        throw new MessageFormatRuntimeException("unknown type");
+      }
+    });
     PolicyMap policies = new PolicyMap();
     policies.put(new ActiveMQTopic(TOPIC), validating);
     toBeStarted.setDestinationPolicy(policies);

@@ -111,11 +111,10 @@ final class LoggedTopicSmallHeapTest {
     send(sender, 1_200, BODY_BYTES);
     MessageConsumer witness = replay();
     FutureTask<Void> commit =
-        new FutureTask<>(
-            () -> {
-              sender.commit();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          sender.commit();
+          return null;
+        });
     new Thread(commit).start();
     assertThat(witness.receive(60_000)).as("first message of the commit").isNotNull();
     kill(); // usually while the rest is being published

@@ -163,10 +163,8 @@ final class ReplayingClientTest extends ReplayCase {
   void aDurableSubscriptionKeepsItsOwnPlaceAndIsRefused() throws Exception {
     try (Connection named = connect("?jms.clientID=reader");
         Session own = named.createSession(false, Session.AUTO_ACKNOWLEDGE)) {
-      assertThatThrownBy(
-              () ->
-                  own.createDurableSubscriber(
-                      own.createTopic(TOPIC), "place", FROM_BEGINNING, false))
+      assertThatThrownBy(() ->
+              own.createDurableSubscriber(own.createTopic(TOPIC), "place", FROM_BEGINNING, false))
           .isInstanceOf(JMSException.class)
           .hasMessageContaining("Use a non-durable consumer to replay");
     }

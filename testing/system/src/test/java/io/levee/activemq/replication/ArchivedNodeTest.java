@@ -99,10 +99,9 @@ final class ArchivedNodeTest {
   void newNodeJoinsARunningClusterWithAnArchive() throws Exception {
     String archive = root.resolve("archive").toString();
     try (TestCluster cluster = new TestCluster(root, "a", "b")) {
-      cluster.each(
-          node ->
-              node.with(broker -> broker.setBrokerName("shared"))
-                  .withLevee(adapter -> adapter.setArchiveDirectory(archive)));
+      cluster.each(node ->
+          node.with(broker -> broker.setBrokerName("shared"))
+              .withLevee(adapter -> adapter.setArchiveDirectory(archive)));
       cluster
           .node("a")
           .withLevee(adapter -> adapter.setPeers(cluster.peers().get(0).toString()))

@@ -78,10 +78,9 @@ final class ClusterFailoverTest {
   static void startCluster() throws Exception {
     cluster =
         BrokerSetups.cluster(root, "a", "b", "c")
-            .each(
-                node ->
-                    node.with(broker -> BrokerSetups.addPlugin(broker, TRIPWIRE))
-                        .withLevee(levee -> levee.setAllowJmxAdmin(true)));
+            .each(node ->
+                node.with(broker -> BrokerSetups.addPlugin(broker, TRIPWIRE))
+                    .withLevee(levee -> levee.setAllowJmxAdmin(true)));
     url = cluster.url() + "?maxReconnectDelay=50";
     cluster.start().awaitLeader();
   }
@@ -311,10 +310,8 @@ final class ClusterFailoverTest {
       stopped.start();
       await()
           .atMost(LIMIT)
-          .until(
-              () ->
-                  stopped.status().leaderId().isPresent()
-                      && cluster.awaitLeader().status().lag() == 0);
+          .until(() ->
+              stopped.status().leaderId().isPresent() && cluster.awaitLeader().status().lag() == 0);
     }
   }
 
@@ -406,25 +403,23 @@ final class ClusterFailoverTest {
       await()
           .atMost(LIMIT)
           .ignoreExceptions()
-          .untilAsserted(
-              () -> {
-                assertThat(JMX.getAttribute(view, "NodeId")).isEqualTo(node.id());
-                assertThat(JMX.getAttribute(view, "Role"))
-                    .isEqualTo(node.equals(leader) ? "LEADER" : "FOLLOWER");
-                assertThat(JMX.getAttribute(view, "Leader")).isEqualTo(leader.id());
-                assertThat(JMX.getAttribute(view, "Term")).isEqualTo(leader.status().term());
-                assertThat(JMX.getAttribute(view, "Lag")).isEqualTo(0L);
-                JMX.invoke(view, "startScrub", null, null);
-                assertThat((long) JMX.getAttribute(view, "ScrubPassCount")).isPositive();
-                assertThat(JMX.getAttribute(view, "LiveDamageCount")).isEqualTo(0);
-                assertThat(JMX.getAttribute(view, "AppliedIndex"))
-                    .isEqualTo(JMX.getAttribute(view, "CommitIndex"));
-                assertThat((String[]) JMX.getAttribute(view, "FollowerLag"))
-                    .hasSize(node.equals(leader) ? 2 : 0);
-                assertThat((String[]) JMX.getAttribute(view, "Members"))
-                    .containsExactlyElementsOf(
-                        cluster.peers().stream().map(Object::toString).toList());
-              });
+          .untilAsserted(() -> {
+            assertThat(JMX.getAttribute(view, "NodeId")).isEqualTo(node.id());
+            assertThat(JMX.getAttribute(view, "Role"))
+                .isEqualTo(node.equals(leader) ? "LEADER" : "FOLLOWER");
+            assertThat(JMX.getAttribute(view, "Leader")).isEqualTo(leader.id());
+            assertThat(JMX.getAttribute(view, "Term")).isEqualTo(leader.status().term());
+            assertThat(JMX.getAttribute(view, "Lag")).isEqualTo(0L);
+            JMX.invoke(view, "startScrub", null, null);
+            assertThat((long) JMX.getAttribute(view, "ScrubPassCount")).isPositive();
+            assertThat(JMX.getAttribute(view, "LiveDamageCount")).isEqualTo(0);
+            assertThat(JMX.getAttribute(view, "AppliedIndex"))
+                .isEqualTo(JMX.getAttribute(view, "CommitIndex"));
+            assertThat((String[]) JMX.getAttribute(view, "FollowerLag"))
+                .hasSize(node.equals(leader) ? 2 : 0);
+            assertThat((String[]) JMX.getAttribute(view, "Members"))
+                .containsExactlyElementsOf(cluster.peers().stream().map(Object::toString).toList());
+          });
     }
     String manual = Files.readString(Checkout.file("integrations/monitor/metrics.md"));
     assertThat(JMX.getMBeanInfo(mbean(leader, "Replication")).getAttributes())

@@ -100,13 +100,12 @@ final class ReplicatedBrokerTest {
   }
 
   private BrokerService singleBroker(Setting setting) throws Exception {
-    return broker(
-        (broker, replicated) -> {
-          LeveePersistenceAdapter single = new LeveePersistenceAdapter();
-          single.setDirectory(node.directory().toFile());
-          broker.setPersistenceAdapter(single);
-          setting.apply(broker, single);
-        });
+    return broker((broker, replicated) -> {
+      LeveePersistenceAdapter single = new LeveePersistenceAdapter();
+      single.setDirectory(node.directory().toFile());
+      broker.setPersistenceAdapter(single);
+      setting.apply(broker, single);
+    });
   }
 
   @Test
@@ -202,20 +201,18 @@ final class ReplicatedBrokerTest {
     node.close();
 
     BrokerService wiping =
-        singleBroker(
-            (broker, adapter) -> {
-              broker.setDeleteAllMessagesOnStartup(true);
-              adapter.setSkipDamagedMessages(true);
-            });
+        singleBroker((broker, adapter) -> {
+          broker.setDeleteAllMessagesOnStartup(true);
+          adapter.setSkipDamagedMessages(true);
+        });
     assertThatThrownBy(wiping::start)
         .hasMessageContaining("nodeId and peers are not set")
         .hasMessageContaining("levee cluster detach");
     BrokerService renamed =
-        broker(
-            (broker, adapter) -> {
-              broker.setBrokerName("renamed");
-              adapter.setOtherBroker("refuse");
-            });
+        broker((broker, adapter) -> {
+          broker.setBrokerName("renamed");
+          adapter.setOtherBroker("refuse");
+        });
     assertThatThrownBy(renamed::start).hasMessageContaining("belongs to broker 'node-solo'");
 
     Cluster.detach(node.directory(), StoreOptions.DEFAULT);
@@ -235,11 +232,10 @@ final class ReplicatedBrokerTest {
     BrokerService standby = broker((broker, adapter) -> adapter.setDatabaseLockedWaitDelay(10));
     LeveePersistenceAdapter adapter = adapter(standby);
     FutureTask<Void> start =
-        new FutureTask<>(
-            () -> {
-              standby.start();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          standby.start();
+          return null;
+        });
     new Thread(start).start();
     await().atMost(LIMIT).until(() -> adapter.replicaStatus().isPresent());
     assertThatThrownBy(() -> connect(node.url())).hasRootCauseInstanceOf(ConnectException.class);

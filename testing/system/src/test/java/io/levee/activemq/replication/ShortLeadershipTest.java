@@ -96,11 +96,10 @@ final class ShortLeadershipTest {
     MessageProducer producer = session.createProducer(new ActiveMQQueue("sent"));
     producer.send(session.createTextMessage("before"));
 
-    onDeposedLeader(
-        () -> {
-          producer.send(session.createTextMessage("during"));
-          return null;
-        });
+    onDeposedLeader(() -> {
+      producer.send(session.createTextMessage("during"));
+      return null;
+    });
 
     producer.send(session.createTextMessage("after"));
     assertThat(drain(url, "sent")).containsExactly("before", "during", "after");
@@ -135,11 +134,10 @@ final class ShortLeadershipTest {
     assertThat(receive(replay)).isEqualTo("kept");
 
     MessageConsumer next =
-        onDeposedLeader(
-            () -> {
-              replay.close();
-              return session.createConsumer(topic, selector);
-            });
+        onDeposedLeader(() -> {
+          replay.close();
+          return session.createConsumer(topic, selector);
+        });
 
     assertThat(receive(next)).isEqualTo("kept");
   }

@@ -67,9 +67,8 @@ final class Tripwire implements BrokerPlugin {
   /** A broker that is already stopping sends no reply anyway, which would hide a wrong one. */
   private static void delayStopUntilDisconnected(BrokerService broker) {
     int clients = broker.getCurrentConnections();
-    broker.addPreShutdownHook(
-        () ->
-            await().atMost(TestBroker.LIMIT).until(() -> broker.getCurrentConnections() < clients));
+    broker.addPreShutdownHook(() ->
+        await().atMost(TestBroker.LIMIT).until(() -> broker.getCurrentConnections() < clients));
   }
 
   @Override

@@ -141,12 +141,11 @@ final class ScheduledDeliveryTest extends PowerCutCase {
   void aJobWhoseSendFailsStaysAndIsDeliveredOnce(int mode) throws Exception {
     AtomicBoolean refusing = new AtomicBoolean(true);
     policy(VIRTUAL)
-        .setMessageInterceptorStrategy(
-            (producer, message) -> {
-              if (refusing.get()) {
-                throw new MessageFormatRuntimeException("not now");
-              }
-            });
+        .setMessageInterceptorStrategy((producer, message) -> {
+          if (refusing.get()) {
+            throw new MessageFormatRuntimeException("not now");
+          }
+        });
     startWithQueues();
     schedule(VIRTUAL, mode, 1);
 
@@ -189,12 +188,11 @@ final class ScheduledDeliveryTest extends PowerCutCase {
       subscriber.createDurableSubscriber(topic, "offline").close();
       AtomicInteger firings = new AtomicInteger();
       JobScheduler scheduler = broker.getJobSchedulerStore().getJobScheduler("JMS");
-      scheduler.addListener(
-          (id, payload) -> {
-            if (firings.incrementAndGet() % 2 == 1) {
-              throw new IllegalStateException("after the message's commit");
-            }
-          });
+      scheduler.addListener((id, payload) -> {
+        if (firings.incrementAndGet() % 2 == 1) {
+          throw new IllegalStateException("after the message's commit");
+        }
+      });
       Session session = session();
       MessageProducer producer = session.createProducer(topic);
       Message tick = session.createTextMessage("tick");

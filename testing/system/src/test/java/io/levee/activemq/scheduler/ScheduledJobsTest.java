@@ -284,15 +284,14 @@ final class ScheduledJobsTest {
     try {
       queue
           .gate()
-          .run(
-              store -> {
-                StoreTransaction transaction = store.begin();
-                transaction.enqueue(
-                    queue.storeDestination(),
-                    io.levee.store.Message.of(Bytes.utf8("h"), Bytes.utf8("b")));
-                job.noteStoredIn(queue.id(), transaction);
-                transaction.commit(CommitDurability.SYNC);
-              });
+          .run(store -> {
+            StoreTransaction transaction = store.begin();
+            transaction.enqueue(
+                queue.storeDestination(),
+                io.levee.store.Message.of(Bytes.utf8("h"), Bytes.utf8("b")));
+            job.noteStoredIn(queue.id(), transaction);
+            transaction.commit(CommitDurability.SYNC);
+          });
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

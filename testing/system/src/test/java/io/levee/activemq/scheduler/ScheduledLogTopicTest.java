@@ -74,11 +74,10 @@ final class ScheduledLogTopicTest extends ReplayCase {
   @Test
   void aClientsAppendDuringAJobDoesNotCountAsTheJobs() throws Exception {
     Session client = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
-    beforeJobCommit.set(
-        () -> {
-          send(client, "both", numbered(1, 10));
-          throw new IOException("before the job's commit");
-        });
+    beforeJobCommit.set(() -> {
+      send(client, "both", numbered(1, 10));
+      throw new IOException("before the job's commit");
+    });
     Message message = session.createTextMessage("tick");
     message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 10);
 
@@ -103,12 +102,11 @@ final class ScheduledLogTopicTest extends ReplayCase {
     }
     JobScheduler jobs = broker.getJobSchedulerStore().getJobScheduler("JMS");
     AtomicInteger firings = new AtomicInteger();
-    jobs.addListener(
-        (id, payload) -> {
-          if (firings.incrementAndGet() % 2 == 1) {
-            throw new IllegalStateException("after the message's commit");
-          }
-        });
+    jobs.addListener((id, payload) -> {
+      if (firings.incrementAndGet() % 2 == 1) {
+        throw new IllegalStateException("after the message's commit");
+      }
+    });
     Message message = session.createTextMessage("tick");
     message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_PERIOD, 10);
     message.setIntProperty(ScheduledMessage.AMQ_SCHEDULED_REPEAT, 1);

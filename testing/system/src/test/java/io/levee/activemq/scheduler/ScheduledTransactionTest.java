@@ -102,14 +102,13 @@ final class ScheduledTransactionTest extends PowerCutCase {
   /** Receives all jobs that are due by now. Jobs fire in order, so a marker ends them. */
   private List<String> fired() throws Exception {
     List<String> texts = new ArrayList<>();
-    inSession(
-        session -> {
-          schedule(session, 2, List.of("marker"));
-          MessageConsumer consumer = session.createConsumer(REMINDERS);
-          while (!texts.remove("marker")) {
-            texts.add(consumer.receive(60_000).getBody(String.class));
-          }
-        });
+    inSession(session -> {
+      schedule(session, 2, List.of("marker"));
+      MessageConsumer consumer = session.createConsumer(REMINDERS);
+      while (!texts.remove("marker")) {
+        texts.add(consumer.receive(60_000).getBody(String.class));
+      }
+    });
     return texts;
   }
 

@@ -147,11 +147,10 @@ final class LargeTransactionTest extends FaultCase {
     StoredMessage first =
         handle(adapter)
             .gate()
-            .call(
-                store ->
-                    store.browse(
-                        Destination.queue("orders"),
-                        PageRequest.first(1).inLane(PriorityBand.DEFAULT.lane())))
+            .call(store ->
+                store.browse(
+                    Destination.queue("orders"),
+                    PageRequest.first(1).inLane(PriorityBand.DEFAULT.lane())))
             .items()
             .get(0);
     MessageId id = JmsMessages.id(first);

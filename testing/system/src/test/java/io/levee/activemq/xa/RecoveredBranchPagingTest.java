@@ -111,12 +111,11 @@ final class RecoveredBranchPagingTest extends XaBrokerCase {
     put("old");
     restart("0");
     List<String> received = new CopyOnWriteArrayList<>();
-    beforeTheQueueCounts(
-        () -> {
-          put("first");
-          received.addAll(drain());
-          put("second");
-        });
+    beforeTheQueueCounts(() -> {
+      put("first");
+      received.addAll(drain());
+      put("second");
+    });
 
     resource.commit(xid(1), false);
 
@@ -132,11 +131,10 @@ final class RecoveredBranchPagingTest extends XaBrokerCase {
     put("old");
     restart("0");
     List<String> received = new CopyOnWriteArrayList<>();
-    beforeTheQueueCounts(
-        () -> {
-          received.addAll(drain());
-          put("new");
-        });
+    beforeTheQueueCounts(() -> {
+      received.addAll(drain());
+      put("new");
+    });
 
     if (byOperator) {
       manage("rollbackBranch", 1);

@@ -145,11 +145,10 @@ final class ArchiveCommandsTest extends ArchivedStoreCase {
             List.of(
                 fail(Exit.BAD, "restore", archive, target),
                 fail(Exit.FAILED, "export", archive, target)))
-        .allSatisfy(
-            line ->
-                assertThat(line)
-                    .contains(file, "reached is " + intact, "--until")
-                    .doesNotContainIgnoringCase("run 'levee repair'"));
+        .allSatisfy(line ->
+            assertThat(line)
+                .contains(file, "reached is " + intact, "--until")
+                .doesNotContainIgnoringCase("run 'levee repair'"));
     assertThat(target).doesNotExist();
   }
 
@@ -172,9 +171,8 @@ final class ArchiveCommandsTest extends ArchivedStoreCase {
     Result newest = succeed("browse", archive, "orders");
     assertThat(newest.text()).contains("body: shared", "body: new").doesNotContain("body: old");
     assertThat(newest.err())
-        .anyMatch(
-            line ->
-                line.matches("Timeline " + old + ".* was not read.* --timeline " + old + "\\."));
+        .anyMatch(line ->
+            line.matches("Timeline " + old + ".* was not read.* --timeline " + old + "\\."));
     assertThat(fail(Exit.FAILED, "browse", archive, "orders", "--since", "2001-01-01T00:00:00Z"))
         .contains("Several timelines", old);
     assertThat(

@@ -154,12 +154,11 @@ final class ArchiveSelectionTest extends ArchivedStoreCase {
     assertThat(bodies(export("--destination", "other", "--removed"))).containsExactly(chunked);
     assertThat(export("--destination", "dlc://dead", "--since", left))
         .singleElement()
-        .satisfies(
-            record -> {
-              assertThat(record.get("body").asText()).isEqualTo(chunked);
-              assertThat(record.get("reason").asText()).isEqualTo("why");
-              assertThat(record.get("redeliveryCount").asInt()).isEqualTo(1);
-            });
+        .satisfies(record -> {
+          assertThat(record.get("body").asText()).isEqualTo(chunked);
+          assertThat(record.get("reason").asText()).isEqualTo("why");
+          assertThat(record.get("redeliveryCount").asInt()).isEqualTo(1);
+        });
   }
 
   @Test

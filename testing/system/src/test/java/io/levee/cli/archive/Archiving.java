@@ -29,13 +29,12 @@ final class Archiving {
 
   static void awaitArchived(TestBroker broker) {
     await()
-        .until(
-            () ->
-                broker
-                    .adapter()
-                    .archiveStatus()
-                    .filter(status -> status.restorable() && status.lagCommits() == 0)
-                    .isPresent());
+        .until(() ->
+            broker
+                .adapter()
+                .archiveStatus()
+                .filter(status -> status.restorable() && status.lagCommits() == 0)
+                .isPresent());
   }
 
   /** Consumes all messages of a queue, and returns when the broker has stored that. */

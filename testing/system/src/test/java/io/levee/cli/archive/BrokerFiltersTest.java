@@ -88,15 +88,14 @@ final class BrokerFiltersTest {
         Archiving.archivingTo(root.resolve("archive"), data)
             .with(Setups.SCHEDULER)
             .with(BrokerSetups.logTopic("logged"))
-            .with(
-                service -> {
-                  for (String protocol : List.of("amqp", "mqtt", "stomp")) {
-                    service.addConnector(protocol + "://127.0.0.1:0").setName(protocol);
-                  }
-                  service
-                      .addConnector("amqp://127.0.0.1:0?transport.transformer=jms")
-                      .setName("mapped");
-                })
+            .with(service -> {
+              for (String protocol : List.of("amqp", "mqtt", "stomp")) {
+                service.addConnector(protocol + "://127.0.0.1:0").setName(protocol);
+              }
+              service
+                  .addConnector("amqp://127.0.0.1:0?transport.transformer=jms")
+                  .setName("mapped");
+            })
             .start();
     Archiving.awaitArchived(broker);
     session = broker.connect("jms.clientID=app").createSession();

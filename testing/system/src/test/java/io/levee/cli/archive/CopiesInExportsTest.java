@@ -131,7 +131,8 @@ final class CopiesInExportsTest {
       lines.add(
           """
           {"destination": "%s", "id": "ID:h-1:1:1:1:1", "originalDestination": "queue://%s", \
-          "brokerSequence": %d, "properties": {"dlqDeliveryFailureCause": "no"}, "body": "order"}"""
+          "brokerSequence": %d, "properties": {"dlqDeliveryFailureCause": "no"}, "body": "order"}\
+          """
               .formatted(DLQ, origin, lines.size() + 1));
     }
     return Files.write(root.resolve("letters.jsonl"), lines);

@@ -123,14 +123,12 @@ final class JobRowsEditTest {
   private void awaitRows(String... rows) {
     String sql = "select payload, coalesce(channel, queue) from levee_jobs";
     await()
-        .untilAsserted(
-            () -> {
-              List<String> found =
-                  jdbc.query(
-                      sql,
-                      (row, n) -> new String(row.getBytes(1), UTF_8) + ": " + row.getString(2));
-              assertThat(found).containsExactlyInAnyOrder(rows);
-            });
+        .untilAsserted(() -> {
+          List<String> found =
+              jdbc.query(
+                  sql, (row, n) -> new String(row.getBytes(1), UTF_8) + ": " + row.getString(2));
+          assertThat(found).containsExactlyInAnyOrder(rows);
+        });
   }
 
   private void runAll(String delayedIn, String... done) {

@@ -100,11 +100,10 @@ final class ResendTest {
     log.setPolicies(List.of(logged));
     broker =
         archivingTo(root.resolve("archive"), root.resolve("levee"))
-            .with(
-                service -> {
-                  service.setSchedulerSupport(true);
-                  service.setPlugins(new BrokerPlugin[] {log, guard});
-                })
+            .with(service -> {
+              service.setSchedulerSupport(true);
+              service.setPlugins(new BrokerPlugin[] {log, guard});
+            })
             .start();
     appSession = broker.connect("jms.clientID=app").createSession();
     awaitArchived(broker);
@@ -350,10 +349,9 @@ final class ResendTest {
     Path file =
         write(
             IntStream.rangeClosed(1, 5)
-                .mapToObj(
-                    n ->
-                        "{'destination':'a','body':'%d','expiration':%d}"
-                            .formatted(n, n == 4 ? 1000 : 0))
+                .mapToObj(n ->
+                    "{'destination':'a','body':'%d','expiration':%d}"
+                        .formatted(n, n == 4 ? 1000 : 0))
                 .toArray(String[]::new));
 
     assertThat(resend(file, "--from-line", 3, "--expired", "skip").status()).isZero();
@@ -522,12 +520,11 @@ final class ResendTest {
             write(good, "{'destination':'a','bodi':'b'}"), "Line 2: Unknown field",
             write(header, good), "truncated",
             write(), "no records")
-        .forEach(
-            (file, words) -> {
-              Levee.Result result = resend(file);
-              assertThat(result.err()).singleElement().asString().contains(words);
-              assertThat(result.status()).isEqualTo(Exit.FAILED);
-            });
+        .forEach((file, words) -> {
+          Levee.Result result = resend(file);
+          assertThat(result.err()).singleElement().asString().contains(words);
+          assertThat(result.status()).isEqualTo(Exit.FAILED);
+        });
     assertThat(drain(broker, "q")).isEmpty();
 
     assertThat(resend(write(good, expired), "--expired", "skip").err())

@@ -89,22 +89,21 @@ final class UndoBrokerEditTest {
     Session session = broker.connect("jms.prefetchPolicy.all=" + prefetch).createSession(mode);
     session
         .createConsumer(ORDERS)
-        .setMessageListener(
-            message -> {
-              try {
-                if (editing) {
-                  LockSupport.parkNanos(processed.size() < 500 ? 5_000_000 : 500_000_000);
-                }
-                processed.add(message.getIntProperty("n"));
-                if (session.getTransacted()) {
-                  session.commit();
-                } else {
-                  message.acknowledge();
-                }
-              } catch (JMSException e) {
-                failures.add(e);
-              }
-            });
+        .setMessageListener(message -> {
+          try {
+            if (editing) {
+              LockSupport.parkNanos(processed.size() < 500 ? 5_000_000 : 500_000_000);
+            }
+            processed.add(message.getIntProperty("n"));
+            if (session.getTransacted()) {
+              session.commit();
+            } else {
+              message.acknowledge();
+            }
+          } catch (JMSException e) {
+            failures.add(e);
+          }
+        });
   }
 
   @Test
@@ -152,11 +151,10 @@ final class UndoBrokerEditTest {
             : BrokerSetups.forCommands(TestBroker.Store.LEVEE, root.resolve("data/levee"));
     try (TestBroker broker =
         setup
-            .with(
-                service -> {
-                  service.setDestinationPolicy(policies);
-                  service.setTmpDataDirectory(root.resolve("tmp").toFile());
-                })
+            .with(service -> {
+              service.setDestinationPolicy(policies);
+              service.setTmpDataDirectory(root.resolve("tmp").toFile());
+            })
             .start()) {
       if (archived) {
         awaitArchived(broker);
@@ -219,10 +217,9 @@ final class UndoBrokerEditTest {
     String archive = root.resolve("archive").toString();
     try (TestCluster cluster =
         new TestCluster(root, "a", "b", "c")
-            .each(
-                node ->
-                    node.with(service -> service.setSchedulerSupport(true))
-                        .withLevee(adapter -> adapter.setArchiveDirectory(archive)))
+            .each(node ->
+                node.with(service -> service.setSchedulerSupport(true))
+                    .withLevee(adapter -> adapter.setArchiveDirectory(archive)))
             .start()) {
       TestBroker leader = cluster.awaitLeader();
       awaitArchived(leader);

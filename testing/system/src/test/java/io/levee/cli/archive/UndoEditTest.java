@@ -96,16 +96,15 @@ final class UndoEditTest extends ArchivedStoreCase {
     send(ORDERS, "first");
     Position consumed = send(ORDERS, "consumed");
     send(ORDERS, "last");
-    store.acceptEdits(
-        (edits, client) -> {
-          if (!edits.isEmpty()) {
-            commit(tx -> tx.acknowledge(consumed));
-            new StoreEditor(store).apply(edits, client);
-            send(ORDERS, "purged by the application");
-            store.purge(ORDERS);
-            store.runHousekeeping();
-          }
-        });
+    store.acceptEdits((edits, client) -> {
+      if (!edits.isEmpty()) {
+        commit(tx -> tx.acknowledge(consumed));
+        new StoreEditor(store).apply(edits, client);
+        send(ORDERS, "purged by the application");
+        store.purge(ORDERS);
+        store.runHousekeeping();
+      }
+    });
     Levee.Result result =
         purge
             ? Levee.run("purge", live, "orders", "--online", "--yes")
@@ -119,13 +118,12 @@ final class UndoEditTest extends ArchivedStoreCase {
     start(live);
     send(ORDERS, "deleted");
     send(ORDERS, "kept");
-    store.acceptEdits(
-        (edits, client) -> {
-          if (!edits.isEmpty()) {
-            new StoreEditor(store).apply(edits.subList(0, 1), client);
-            throw new IOException("Interrupted.");
-          }
-        });
+    store.acceptEdits((edits, client) -> {
+      if (!edits.isEmpty()) {
+        new StoreEditor(store).apply(edits.subList(0, 1), client);
+        throw new IOException("Interrupted.");
+      }
+    });
     Levee.Result result =
         Levee.run("delete", live, "orders", "--selector", "true", "--online", "--yes");
     archived();

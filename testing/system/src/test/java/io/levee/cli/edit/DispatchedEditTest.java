@@ -82,11 +82,10 @@ final class DispatchedEditTest {
   void start() throws Exception {
     broker =
         BrokerSetups.forCommands(Store.LEVEE, directory)
-            .with(
-                service -> {
-                  amqp = service.addConnector("amqp://127.0.0.1:0");
-                  stomp = service.addConnector("stomp://127.0.0.1:0");
-                })
+            .with(service -> {
+              amqp = service.addConnector("amqp://127.0.0.1:0");
+              stomp = service.addConnector("stomp://127.0.0.1:0");
+            })
             .start();
     session =
         broker
@@ -389,20 +388,19 @@ final class DispatchedEditTest {
   }
 
   private void rollBackTheFirst(Session work, MessageConsumer consumer) throws JMSException {
-    consumer.setMessageListener(
-        message -> {
-          try {
-            if (number(message) == 0) {
-              attempts.incrementAndGet();
-              work.rollback();
-            } else {
-              work.commit();
-              committed.add(number(message));
-            }
-          } catch (JMSException e) {
-            throw new IllegalStateException(e);
-          }
-        });
+    consumer.setMessageListener(message -> {
+      try {
+        if (number(message) == 0) {
+          attempts.incrementAndGet();
+          work.rollback();
+        } else {
+          work.commit();
+          committed.add(number(message));
+        }
+      } catch (JMSException e) {
+        throw new IllegalStateException(e);
+      }
+    });
   }
 
   private void assertOnlyTheFirstIsParked() throws Exception {
@@ -438,14 +436,13 @@ final class DispatchedEditTest {
 
   private Connection connect(ConnectionFactory factory, String clientId) throws JMSException {
     Connection connection = factory.createConnection();
-    clients.add(
-        () -> {
-          try {
-            connection.close();
-          } catch (JMSException disconnected) {
-            broker.note("Closing " + clientId + ": " + disconnected);
-          }
-        });
+    clients.add(() -> {
+      try {
+        connection.close();
+      } catch (JMSException disconnected) {
+        broker.note("Closing " + clientId + ": " + disconnected);
+      }
+    });
     connection.setClientID(clientId);
     connection.start();
     return connection;

@@ -133,14 +133,13 @@ final class JmxParityTest {
     PolicyMap policies = new PolicyMap();
     policies.setPolicyEntries(List.of(prioritized));
     return BrokerSetups.forCommands(store, directory)
-        .with(
-            broker -> {
-              broker.setDestinationPolicy(policies);
-              broker.setSchedulerSupport(scheduler);
-              if (broker.getPersistenceAdapter() instanceof KahaDBPersistenceAdapter kahaDb) {
-                kahaDb.setJournalMaxFileLength(4 << 20);
-              }
-            })
+        .with(broker -> {
+          broker.setDestinationPolicy(policies);
+          broker.setSchedulerSupport(scheduler);
+          if (broker.getPersistenceAdapter() instanceof KahaDBPersistenceAdapter kahaDb) {
+            kahaDb.setJournalMaxFileLength(4 << 20);
+          }
+        })
         .start();
   }
 

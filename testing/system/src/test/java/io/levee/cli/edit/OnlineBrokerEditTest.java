@@ -283,14 +283,13 @@ final class OnlineBrokerEditTest {
   /** Shows {@code action} the number of each message that is sent to {@code queue}. */
   private void intercept(ActiveMQQueue queue, IntConsumer action) throws Exception {
     ((BaseDestination) broker.service().getDestination(queue))
-        .setMessageInterceptorStrategy(
-            (producer, message) -> {
-              try {
-                action.accept((int) message.getProperty("n"));
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
-              }
-            });
+        .setMessageInterceptorStrategy((producer, message) -> {
+          try {
+            action.accept((int) message.getProperty("n"));
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
   }
 
   @Test

@@ -58,12 +58,11 @@ final class BrokerRoundTripTest {
     try (TransferClient broker = TransferClient.onKahaDb(kahaDb)) {
       reference = contents(broker);
     }
-    PENDING.forEach(
-        (name, ids) ->
-            assertThat(reference.get(name))
-                .as("%s, seed %d", name, SEED)
-                .map(line -> line.substring(1, line.indexOf(',')))
-                .containsExactlyElementsOf(ids));
+    PENDING.forEach((name, ids) ->
+        assertThat(reference.get(name))
+            .as("%s, seed %d", name, SEED)
+            .map(line -> line.substring(1, line.indexOf(',')))
+            .containsExactlyElementsOf(ids));
   }
 
   private static void fill(TransferClient broker) throws Exception {
@@ -135,9 +134,8 @@ final class BrokerRoundTripTest {
       received.put(name, broker.subscription("events", name, null));
     }
     Map<String, List<String>> contents = new TreeMap<>();
-    received.forEach(
-        (name, messages) ->
-            contents.put(name, messages.stream().map(RandomMessages::describe).toList()));
+    received.forEach((name, messages) ->
+        contents.put(name, messages.stream().map(RandomMessages::describe).toList()));
     List<String> jobs = new ArrayList<>();
     for (Job job : broker.service.getJobSchedulerStore().getJobScheduler("JMS").getAllJobs()) {
       Message message =
@@ -161,11 +159,10 @@ final class BrokerRoundTripTest {
   private static void assertSameAsReference(TransferClient started) throws Exception {
     try (started) {
       Map<String, List<String>> contents = contents(started);
-      reference.forEach(
-          (name, expected) ->
-              assertThat(contents.get(name))
-                  .as("%s, seed %d", name, SEED)
-                  .containsExactlyElementsOf(expected));
+      reference.forEach((name, expected) ->
+          assertThat(contents.get(name))
+              .as("%s, seed %d", name, SEED)
+              .containsExactlyElementsOf(expected));
     }
     assertThat(reference.get("jobs")).hasSize(2);
     assertThat(reference.get("even")).hasSize(20);
@@ -242,10 +239,9 @@ final class BrokerRoundTripTest {
               store
                   .browse(Destination.queue("bulk"), PageRequest.after(1_200, 10).inLane(1))
                   .items())
-          .anyMatch(
-              stored ->
-                  DetachedContent.layout(stored.header(), stored.bodySize())
-                      == DetachedContent.Layout.ALL_IN_BODY);
+          .anyMatch(stored ->
+              DetachedContent.layout(stored.header(), stored.bodySize())
+                  == DetachedContent.Layout.ALL_IN_BODY);
     }
     try (TransferClient broker = TransferClient.onLevee(source)) {
       bulk = broker.queue("bulk").stream().map(RandomMessages::describe).toList();

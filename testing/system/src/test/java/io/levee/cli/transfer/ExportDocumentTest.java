@@ -61,11 +61,8 @@ final class ExportDocumentTest {
         succeed(
             Stream.of(line.split(" "))
                 .skip(1)
-                .map(
-                    word ->
-                        word.startsWith("data/") || word.endsWith(".jsonl")
-                            ? root.resolve(word)
-                            : word)
+                .map(word ->
+                    word.startsWith("data/") || word.endsWith(".jsonl") ? root.resolve(word) : word)
                 .toArray());
       } else {
         shell(line, root);

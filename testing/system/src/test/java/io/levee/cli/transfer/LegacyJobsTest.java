@@ -43,16 +43,15 @@ final class LegacyJobsTest {
 
   private static TestBroker start(Path directory, Store kind) throws Exception {
     return BrokerSetups.forCommands(kind, directory)
-        .with(
-            service -> {
-              service.setStoreOpenWireVersion(6);
-              service.setDataDirectoryFile(root.resolve("broker-data").toFile());
-              service.setSchedulerSupport(true);
-              if (service.getPersistenceAdapter() instanceof KahaDBPersistenceAdapter kahaDb) {
-                kahaDb.setPreallocationScope("none");
-              }
-              service.setSchedulerDirectoryFile(directory.resolve("scheduler").toFile());
-            })
+        .with(service -> {
+          service.setStoreOpenWireVersion(6);
+          service.setDataDirectoryFile(root.resolve("broker-data").toFile());
+          service.setSchedulerSupport(true);
+          if (service.getPersistenceAdapter() instanceof KahaDBPersistenceAdapter kahaDb) {
+            kahaDb.setPreallocationScope("none");
+          }
+          service.setSchedulerDirectoryFile(directory.resolve("scheduler").toFile());
+        })
         .start();
   }
 

@@ -87,12 +87,11 @@ final class KilledLog {
 
   private static void read(MessageStore store) {
     while (true) {
-      store.transact(
-          tx -> {
-            List<StoredTopicMessage> messages = tx.read(TOPIC, "reader", 10).messages();
-            messages.forEach(message -> count(tx, READ, message.position()));
-            return messages;
-          });
+      store.transact(tx -> {
+        List<StoredTopicMessage> messages = tx.read(TOPIC, "reader", 10).messages();
+        messages.forEach(message -> count(tx, READ, message.position()));
+        return messages;
+      });
     }
   }
 

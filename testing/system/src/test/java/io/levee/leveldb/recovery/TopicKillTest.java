@@ -102,10 +102,9 @@ class TopicKillTest {
         message
             .message()
             .producerSequence()
-            .ifPresent(
-                sequence ->
-                    assertThat(sequence.sequence())
-                        .isEqualTo(numbered.merge(sequence.producer(), 1L, Long::sum)));
+            .ifPresent(sequence ->
+                assertThat(sequence.sequence())
+                    .isEqualTo(numbered.merge(sequence.producer(), 1L, Long::sum)));
         expected++;
       }
       page = topic.read(page.next(), 10_000);

@@ -117,15 +117,14 @@ abstract class DatabaseEventsContract<S extends SqlServer> extends ServerCase<S>
     AtomicInteger statements = new AtomicInteger();
     send(1);
 
-    consume(
-        (job, tx) -> {
-          while (runs.get() == 1) {
-            execute("select * from stock");
-            statements.incrementAndGet();
-            Thread.sleep(100);
-          }
-          return book(job, tx);
-        });
+    consume((job, tx) -> {
+      while (runs.get() == 1) {
+        execute("select * from stock");
+        statements.incrementAndGet();
+        Thread.sleep(100);
+      }
+      return book(job, tx);
+    });
     await().until(() -> statements.get() > 22);
     server.crash();
     await().until(() -> runs.get() > 1 || !deadLetters().isEmpty());
@@ -155,24 +154,22 @@ abstract class DatabaseEventsContract<S extends SqlServer> extends ServerCase<S>
       ordinary.setAutoCommit(false);
       FutureTask<Void> request = onAnotherThread(() -> closing.transact(work));
       FutureTask<Void> query =
-          onAnotherThread(
-              () -> {
-                waiting.countDown();
-                ordinary.createStatement().execute(blocked);
-              });
+          onAnotherThread(() -> {
+            waiting.countDown();
+            ordinary.createStatement().execute(blocked);
+          });
       send(2);
       QueueConsumer consumer =
-          consume(
-              (job, tx) -> {
-                if (number(job) == 0) {
-                  work.run();
-                } else {
-                  execute("insert into bookings values (7)");
-                  waiting.countDown();
-                  closed.join(); // ignores the interrupt
-                }
-                return Settlement.ACKNOWLEDGE;
-              });
+          consume((job, tx) -> {
+            if (number(job) == 0) {
+              work.run();
+            } else {
+              execute("insert into bookings values (7)");
+              waiting.countDown();
+              closed.join(); // ignores the interrupt
+            }
+            return Settlement.ACKNOWLEDGE;
+          });
       waiting.await();
 
       try {
@@ -195,11 +192,10 @@ abstract class DatabaseEventsContract<S extends SqlServer> extends ServerCase<S>
 
   static FutureTask<Void> onAnotherThread(Narayana.Work work) {
     FutureTask<Void> task =
-        new FutureTask<>(
-            () -> {
-              work.run();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          work.run();
+          return null;
+        });
     new Thread(task).start();
     return task;
   }
@@ -247,12 +243,11 @@ abstract class DatabaseEventsContract<S extends SqlServer> extends ServerCase<S>
     shop.after = method -> drop.at(method.equals("commit") ? "committed" : method + "d");
     send(6);
 
-    consume(
-        (job, tx) -> {
-          narayana.connection(shop.source);
-          drop.at("statement");
-          return book(job, tx);
-        });
+    consume((job, tx) -> {
+      narayana.connection(shop.source);
+      drop.at("statement");
+      return book(job, tx);
+    });
 
     assertBooked(6);
     assertThat(dropped).isTrue();
@@ -275,22 +270,21 @@ abstract class DatabaseEventsContract<S extends SqlServer> extends ServerCase<S>
     Narayana.Work audit = kind.startsWith("nested") ? () -> narayana.transact(query) : query;
     send(1);
 
-    consume(
-        (job, tx) -> {
-          if (kind.endsWith("thread")) {
-            onAnotherThread(audit).get();
-            return book(job, tx);
-          }
-          Transaction outer = narayana.transactionManager().suspend();
-          try {
-            audit.run();
-          } catch (SQLException hiddenFromTheConsumer) {
-            return Settlement.RETRY;
-          } finally {
-            narayana.transactionManager().resume(outer);
-          }
-          return book(job, tx);
-        });
+    consume((job, tx) -> {
+      if (kind.endsWith("thread")) {
+        onAnotherThread(audit).get();
+        return book(job, tx);
+      }
+      Transaction outer = narayana.transactionManager().suspend();
+      try {
+        audit.run();
+      } catch (SQLException hiddenFromTheConsumer) {
+        return Settlement.RETRY;
+      } finally {
+        narayana.transactionManager().resume(outer);
+      }
+      return book(job, tx);
+    });
 
     assertBooked(1);
     assertThat(runs).hasValue(3);
@@ -375,17 +369,16 @@ abstract class DatabaseEventsContract<S extends SqlServer> extends ServerCase<S>
         };
     catalogue.before = shop.before;
     send(3);
-    consume(
-        (job, tx) -> {
-          if (number(job) == 1) {
-            inDoubt.await(); // a timeout on a branch that is only slow to prepare is charged
-          }
-          execute(shortLockTimeout());
-          if (number(job) == 2) {
-            execute("insert into missing values (1)");
-          }
-          return book(job, tx);
-        });
+    consume((job, tx) -> {
+      if (number(job) == 1) {
+        inDoubt.await(); // a timeout on a branch that is only slow to prepare is charged
+      }
+      execute(shortLockTimeout());
+      if (number(job) == 2) {
+        execute("insert into missing values (1)");
+      }
+      return book(job, tx);
+    });
     await().until(this::deadLetters, letters -> letters.size() == 1 && runs.get() > 4);
 
     refusing.set(false);
@@ -407,13 +400,12 @@ abstract class DatabaseEventsContract<S extends SqlServer> extends ServerCase<S>
         };
     send(6);
 
-    consume(
-        (job, tx) -> {
-          try (var query = narayana.connection(catalogue.source).createStatement()) {
-            query.execute("select * from stock");
-          }
-          return book(job, tx);
-        });
+    consume((job, tx) -> {
+      try (var query = narayana.connection(catalogue.source).createStatement()) {
+        query.execute("select * from stock");
+      }
+      return book(job, tx);
+    });
 
     assertBooked(6);
     assertThat(dropped).isTrue();
@@ -428,12 +420,11 @@ abstract class DatabaseEventsContract<S extends SqlServer> extends ServerCase<S>
       consume(this::book).drain();
       assertThat(runs).hasValueBetween(1, 3);
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(narayana.recoveryStatus().unavailableDatabases())
-                      .singleElement()
-                      .asString()
-                      .contains("shop cannot write"));
+          .untilAsserted(() ->
+              assertThat(narayana.recoveryStatus().unavailableDatabases())
+                  .singleElement()
+                  .asString()
+                  .contains("shop cannot write"));
     } finally {
       admin(readOnlyStatement(false));
     }
@@ -479,14 +470,13 @@ abstract class DatabaseEventsContract<S extends SqlServer> extends ServerCase<S>
           };
       send(6);
 
-      consume(
-          (job, tx) -> {
-            stepOfJob.set(steps.get(number(job) % 3));
-            book(job, number(job) % 3);
-            shop.before.at("statement");
-            execute("select 1");
-            return Settlement.ACKNOWLEDGE;
-          });
+      consume((job, tx) -> {
+        stepOfJob.set(steps.get(number(job) % 3));
+        book(job, number(job) % 3);
+        shop.before.at("statement");
+        execute("select 1");
+        return Settlement.ACKNOWLEDGE;
+      });
 
       assertBooked(6);
       assertThat(hung).hasSize(3);

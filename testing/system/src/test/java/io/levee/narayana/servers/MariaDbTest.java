@@ -56,10 +56,9 @@ final class MariaDbTest extends DatabaseEventsContract<MariaDbServer> {
       }
     }
     await()
-        .until(
-            () ->
-                admin("select id from information_schema.processlist").stream()
-                    .noneMatch(sessions::contains));
+        .until(() ->
+            admin("select id from information_schema.processlist").stream()
+                .noneMatch(sessions::contains));
   }
 
   @Override
@@ -194,11 +193,10 @@ final class MariaDbTest extends DatabaseEventsContract<MariaDbServer> {
           };
       send(1);
 
-      consume(
-          (job, tx) -> {
-            isWorker.set(true);
-            return book(job, tx);
-          });
+      consume((job, tx) -> {
+        isWorker.set(true);
+        return book(job, tx);
+      });
 
       assertBooked(1);
     }
@@ -303,16 +301,15 @@ final class MariaDbTest extends DatabaseEventsContract<MariaDbServer> {
   void aWriteThatWasRefusedJustBeforeTheServerBecameWritableCostsNoAttempt() throws SQLException {
     send(1);
 
-    consume(
-        (job, tx) -> {
-          execute("select 1");
-          admin(readOnlyStatement(runs.get() == 1));
-          try {
-            return book(job, tx);
-          } finally {
-            admin(readOnlyStatement(false));
-          }
-        });
+    consume((job, tx) -> {
+      execute("select 1");
+      admin(readOnlyStatement(runs.get() == 1));
+      try {
+        return book(job, tx);
+      } finally {
+        admin(readOnlyStatement(false));
+      }
+    });
 
     assertBooked(1);
     assertThat(runs).hasValue(2);
@@ -332,14 +329,13 @@ final class MariaDbTest extends DatabaseEventsContract<MariaDbServer> {
     store.purge(FAILED);
     send(1);
 
-    consume(
-        (job, tx) -> {
-          if (runs.get() == 2) {
-            execute(
-                "signal sqlstate 'HY000' set mysql_errno = 1114, message_text = \"'stock' is full\"");
-          }
-          return book(job, tx);
-        });
+    consume((job, tx) -> {
+      if (runs.get() == 2) {
+        execute(
+            "signal sqlstate 'HY000' set mysql_errno = 1114, message_text = \"'stock' is full\"");
+      }
+      return book(job, tx);
+    });
 
     assertBooked(1);
     assertThat(runs).hasValue(3);
@@ -355,11 +351,10 @@ final class MariaDbTest extends DatabaseEventsContract<MariaDbServer> {
             .database("first", first)
             .database("second", second)
             .start()) {
-      both.transact(
-          () -> {
-            both.connection(first).createStatement().execute("insert into bookings values (0)");
-            both.connection(second).createStatement().execute("update stock set sold = 1 limit 1");
-          });
+      both.transact(() -> {
+        both.connection(first).createStatement().execute("insert into bookings values (0)");
+        both.connection(second).createStatement().execute("update stock set sold = 1 limit 1");
+      });
     }
     startNarayana();
 

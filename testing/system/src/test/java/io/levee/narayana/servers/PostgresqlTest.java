@@ -130,13 +130,11 @@ final class PostgresqlTest extends DatabaseEventsContract<PostgresServer> {
     startNarayana();
 
     await()
-        .untilAsserted(
-            () ->
-                assertThat(narayana.recoveryStatus().blockedBranches())
-                    .singleElement()
-                    .asString()
-                    .contains(
-                        elsewhere.toString(), "prepared on jdbc:h2:mem:shop", "delete the file"));
+        .untilAsserted(() ->
+            assertThat(narayana.recoveryStatus().blockedBranches())
+                .singleElement()
+                .asString()
+                .contains(elsewhere.toString(), "prepared on jdbc:h2:mem:shop", "delete the file"));
     assertThat(decisions()).hasSize(1);
     Files.delete(decisions().get(0)); // as the message says
   }
@@ -159,11 +157,10 @@ final class PostgresqlTest extends DatabaseEventsContract<PostgresServer> {
   void aBranchThatHasSetItsRoleIsCommitted() throws SQLException {
     send(1);
 
-    consume(
-        (job, tx) -> {
-          execute("set local role applications");
-          return book(job, tx);
-        });
+    consume((job, tx) -> {
+      execute("set local role applications");
+      return book(job, tx);
+    });
 
     assertBooked(1);
   }
@@ -171,12 +168,11 @@ final class PostgresqlTest extends DatabaseEventsContract<PostgresServer> {
   @Test
   void aLocalRoleNeedsNeitherRecoveryNorANewConnection() throws Exception {
     for (int count = 1; count <= 3; count++) {
-      narayana.transact(
-          () -> {
-            execute("insert into bookings select pg_backend_pid() where current_user = 'blue'");
-            execute("set local role applications");
-            narayana.transaction(store).enqueue(JOBS, Message.of(Bytes.EMPTY, Bytes.EMPTY));
-          });
+      narayana.transact(() -> {
+        execute("insert into bookings select pg_backend_pid() where current_user = 'blue'");
+        execute("set local role applications");
+        narayana.transaction(store).enqueue(JOBS, Message.of(Bytes.EMPTY, Bytes.EMPTY));
+      });
 
       assertThat(store.find(JOBS).orElseThrow().messageCount()).isEqualTo(count);
       assertThat(admin("select count(*) from bookings group by job")).containsExactly("" + count);
@@ -267,15 +263,11 @@ final class PostgresqlTest extends DatabaseEventsContract<PostgresServer> {
           }
         };
     FutureTask<Void> request =
-        onAnotherThread(
-            () ->
-                narayana.transact(
-                    () -> {
-                      execute("insert into bookings values (1)");
-                      narayana
-                          .transaction(store)
-                          .enqueue(JOBS, Message.of(Bytes.EMPTY, Bytes.EMPTY));
-                    }));
+        onAnotherThread(() ->
+            narayana.transact(() -> {
+              execute("insert into bookings values (1)");
+              narayana.transaction(store).enqueue(JOBS, Message.of(Bytes.EMPTY, Bytes.EMPTY));
+            }));
     prepared.await();
 
     try {
@@ -400,14 +392,13 @@ final class PostgresqlTest extends DatabaseEventsContract<PostgresServer> {
       restartWith(url());
       send(1);
 
-      consume(
-          (job, tx) -> {
-            try {
-              return book(job, tx);
-            } finally {
-              reloadWithReadOnly("off");
-            }
-          });
+      consume((job, tx) -> {
+        try {
+          return book(job, tx);
+        } finally {
+          reloadWithReadOnly("off");
+        }
+      });
 
       assertBooked(1);
       assertThat(runs.get()).isGreaterThan(1);
@@ -428,13 +419,11 @@ final class PostgresqlTest extends DatabaseEventsContract<PostgresServer> {
   void theTimeoutEndsAStatementBehindAnOpenCopy() throws Exception {
     narayana.transactionManager().setTransactionTimeout(1);
     try {
-      assertThatThrownBy(
-              () ->
-                  narayana.transact(
-                      () -> {
-                        openCopy();
-                        execute("select 1");
-                      }))
+      assertThatThrownBy(() ->
+              narayana.transact(() -> {
+                openCopy();
+                execute("select 1");
+              }))
           .isInstanceOf(SQLException.class);
     } finally {
       Thread.interrupted();

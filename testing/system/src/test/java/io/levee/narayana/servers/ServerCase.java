@@ -121,13 +121,12 @@ abstract class ServerCase<S extends SqlServer> {
     shop.url = url();
     server.start();
     await()
-        .untilAsserted(
-            () -> {
-              assertThat(prepared()).isZero();
-              assertThat(decisions()).isEmpty();
-              assertThat(narayana.recoveryStatus())
-                  .isEqualTo(new XaRecoveryStatus(List.of(), 0, List.of()));
-            });
+        .untilAsserted(() -> {
+          assertThat(prepared()).isZero();
+          assertThat(decisions()).isEmpty();
+          assertThat(narayana.recoveryStatus())
+              .isEqualTo(new XaRecoveryStatus(List.of(), 0, List.of()));
+        });
     assertThat(store.dtx().list(0, 1).items()).isEmpty();
     hasLeftovers = false;
   }

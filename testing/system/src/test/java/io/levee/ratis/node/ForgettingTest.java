@@ -163,10 +163,9 @@ class ForgettingTest {
         .contains("no healthy node has it", "Node a is damaged too");
     // Without an undamaged leader, the operator detaches the node with the highest commit index.
     assertThat(List.of("b", "c"))
-        .allSatisfy(
-            id ->
-                assertThat(cluster.node(id).status().commitIndex())
-                    .isLessThan(cluster.node("a").status().commitIndex()));
+        .allSatisfy(id ->
+            assertThat(cluster.node(id).status().commitIndex())
+                .isLessThan(cluster.node("a").status().commitIndex()));
     cluster.close();
     Cluster.detach(cluster.directory("a"), StoreOptions.DEFAULT);
     try (MessageStore single =

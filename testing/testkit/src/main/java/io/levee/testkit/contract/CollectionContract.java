@@ -69,11 +69,10 @@ public abstract class CollectionContract extends StoreContractCase {
   @Test
   void aLaterValueTakesThePlaceOfTheOneBefore() {
     set("a", "1");
-    commit(
-        tx -> {
-          tx.put(STOCK, key("a"), key("22"));
-          tx.put(STOCK, key("a"), key("333"));
-        });
+    commit(tx -> {
+      tx.put(STOCK, key("a"), key("22"));
+      tx.put(STOCK, key("a"), key("333"));
+    });
 
     assertThat(items(STOCK)).containsExactly("a=333");
     assertThat(store.collections().find(STOCK)).contains(new CollectionInfo(STOCK, 1, 4));
@@ -92,13 +91,12 @@ public abstract class CollectionContract extends StoreContractCase {
   @Test
   void operationsOnAKeySeeThoseBeforeThemInTheirTransaction() {
     var receipt =
-        commit(
-            tx -> {
-              tx.put(STOCK, key("a"), key("1"));
-              tx.delete(STOCK, key("a"));
-              tx.delete(STOCK, key("a"));
-              tx.put(STOCK, key("a"), key("2"));
-            });
+        commit(tx -> {
+          tx.put(STOCK, key("a"), key("1"));
+          tx.delete(STOCK, key("a"));
+          tx.delete(STOCK, key("a"));
+          tx.put(STOCK, key("a"), key("2"));
+        });
 
     assertThat(receipt.outcomes())
         .extracting(outcome -> outcome.status())
@@ -125,11 +123,10 @@ public abstract class CollectionContract extends StoreContractCase {
   void anEffectAndTheAcknowledgementOfItsMessageHappenTogether() {
     Position order = put(ORDERS, "one apple");
 
-    commit(
-        tx -> {
-          tx.acknowledge(order);
-          tx.put(STOCK, key("apples"), key("41"));
-        });
+    commit(tx -> {
+      tx.acknowledge(order);
+      tx.put(STOCK, key("apples"), key("41"));
+    });
 
     assertThat(bodies(ORDERS)).isEmpty();
     assertThat(items(STOCK)).containsExactly("apples=41");
@@ -142,11 +139,10 @@ public abstract class CollectionContract extends StoreContractCase {
     late.put(STOCK, key("late"), key("40"));
     late.consume(order);
 
-    commit(
-        tx -> {
-          tx.put(STOCK, key("apples"), key("41"));
-          tx.consume(order);
-        });
+    commit(tx -> {
+      tx.put(STOCK, key("apples"), key("41"));
+      tx.consume(order);
+    });
 
     assertThat(refusal(late::commit)).isEqualTo(MESSAGE_GONE);
     assertThat(items(STOCK)).containsExactly("apples=41");
@@ -157,12 +153,11 @@ public abstract class CollectionContract extends StoreContractCase {
     set("a", "1");
 
     assertThat(
-            refusalOf(
-                tx -> {
-                  tx.put(STOCK, key("a"), key("2"));
-                  tx.put(STOCK, key("b"), key("2"));
-                  tx.enqueue(Destination.queue("unknown"), message("refused"));
-                }))
+            refusalOf(tx -> {
+              tx.put(STOCK, key("a"), key("2"));
+              tx.put(STOCK, key("b"), key("2"));
+              tx.enqueue(Destination.queue("unknown"), message("refused"));
+            }))
         .isEqualTo(UNKNOWN_DESTINATION);
     assertThat(items(STOCK)).containsExactly("a=1");
     assertThat(store.collections().find(STOCK)).contains(new CollectionInfo(STOCK, 1, 2));
@@ -289,12 +284,11 @@ public abstract class CollectionContract extends StoreContractCase {
     StoreTransaction transaction = store.begin();
 
     assertThat(
-            refusal(
-                () -> {
-                  for (int i = 0; i < 1_000_000; i++) {
-                    transaction.put(STOCK, key("k" + i), bytes(limits.maxValueBytes()));
-                  }
-                }))
+            refusal(() -> {
+              for (int i = 0; i < 1_000_000; i++) {
+                transaction.put(STOCK, key("k" + i), bytes(limits.maxValueBytes()));
+              }
+            }))
         .isEqualTo(TRANSACTION_TOO_LARGE);
     transaction.rollback();
   }

@@ -139,12 +139,11 @@ public abstract class ConcurrencyContract extends StoreContractCase {
     AtomicBoolean stillInterrupted = new AtomicBoolean();
     CompletableFuture<Code> answer = new CompletableFuture<>();
     Thread caller =
-        new Thread(
-            () -> {
-              Thread.currentThread().interrupt();
-              answer.complete(refusalOf(tx -> tx.enqueue(ORDERS, message("a"))));
-              stillInterrupted.set(Thread.currentThread().isInterrupted());
-            });
+        new Thread(() -> {
+          Thread.currentThread().interrupt();
+          answer.complete(refusalOf(tx -> tx.enqueue(ORDERS, message("a"))));
+          stillInterrupted.set(Thread.currentThread().isInterrupted());
+        });
 
     try (HeldCommit held = new HeldCommit(store.begin())) {
       caller.start();
@@ -185,16 +184,15 @@ public abstract class ConcurrencyContract extends StoreContractCase {
   @Test
   void actionsAreCalledInTheOrderOfTheSequences() throws Exception {
     ConcurrentLinkedQueue<Long> called = new ConcurrentLinkedQueue<>();
-    inThreads(
-        () -> {
-          for (int i = 0; i < COMMITS; i++) {
-            StoreTransaction transaction = store.begin();
-            transaction.enqueue(ORDERS, message("a"));
-            transaction.beforeVisible(receipt -> called.add(sequence(receipt.outcomes().get(0))));
-            transaction.commit(BUFFERED);
-          }
-          return true;
-        });
+    inThreads(() -> {
+      for (int i = 0; i < COMMITS; i++) {
+        StoreTransaction transaction = store.begin();
+        transaction.enqueue(ORDERS, message("a"));
+        transaction.beforeVisible(receipt -> called.add(sequence(receipt.outcomes().get(0))));
+        transaction.commit(BUFFERED);
+      }
+      return true;
+    });
 
     assertThat(called)
         .containsExactlyElementsOf(
@@ -206,15 +204,14 @@ public abstract class ConcurrencyContract extends StoreContractCase {
     List<Position> positions = putMany(ORDERS, COMMITS);
     AtomicInteger taken = new AtomicInteger();
 
-    inThreads(
-        () -> {
-          for (Position position : positions) {
-            if (statusOf(tx -> tx.acknowledge(position)) == Status.APPLIED) {
-              taken.incrementAndGet();
-            }
-          }
-          return true;
-        });
+    inThreads(() -> {
+      for (Position position : positions) {
+        if (statusOf(tx -> tx.acknowledge(position)) == Status.APPLIED) {
+          taken.incrementAndGet();
+        }
+      }
+      return true;
+    });
 
     assertThat(taken).hasValue(COMMITS);
     assertThat(info(ORDERS).messageCount()).isZero();
@@ -257,13 +254,12 @@ public abstract class ConcurrencyContract extends StoreContractCase {
   void countersOfATransactionAreSeenTogether() throws Exception {
     AtomicBoolean ended = new AtomicBoolean();
     Future<Boolean> reader =
-        threads.submit(
-            () -> {
-              while (!ended.get()) {
-                assertThat(info(ORDERS).messageCount() % 2).isZero();
-              }
-              return true;
-            });
+        threads.submit(() -> {
+          while (!ended.get()) {
+            assertThat(info(ORDERS).messageCount() % 2).isZero();
+          }
+          return true;
+        });
 
     inThreads(() -> commits(COMMITS));
     ended.set(true);
@@ -276,16 +272,15 @@ public abstract class ConcurrencyContract extends StoreContractCase {
     AtomicInteger taken = new AtomicInteger();
     int all = THREADS * COMMITS * 2;
     Future<Boolean> taker =
-        threads.submit(
-            () -> {
-              while (taken.get() < all) {
-                for (StoredMessage message : store.browse(ORDERS, PageRequest.first(20)).items()) {
-                  commit(tx -> tx.acknowledge(message.position()));
-                  taken.incrementAndGet();
-                }
-              }
-              return true;
-            });
+        threads.submit(() -> {
+          while (taken.get() < all) {
+            for (StoredMessage message : store.browse(ORDERS, PageRequest.first(20)).items()) {
+              commit(tx -> tx.acknowledge(message.position()));
+              taken.incrementAndGet();
+            }
+          }
+          return true;
+        });
 
     inThreads(() -> commits(COMMITS));
 

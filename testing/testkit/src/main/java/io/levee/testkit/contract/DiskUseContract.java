@@ -106,11 +106,10 @@ public abstract class DiskUseContract extends StoreContractCase {
   void aCollectionHoldsItsKeysAndValuesUntilItIsRemoved() {
     store.collections().declare("effects");
     store.collections().declare("empty");
-    commit(
-        tx -> {
-          tx.put("effects", Bytes.utf8("a"), Bytes.utf8("123"));
-          tx.put("effects", Bytes.utf8("b"), Bytes.utf8("12345"));
-        });
+    commit(tx -> {
+      tx.put("effects", Bytes.utf8("a"), Bytes.utf8("123"));
+      tx.put("effects", Bytes.utf8("b"), Bytes.utf8("12345"));
+    });
 
     assertThat(holders()).containsExactly("collection effects 2 of 10");
     commit(tx -> tx.delete("effects", Bytes.utf8("b")));

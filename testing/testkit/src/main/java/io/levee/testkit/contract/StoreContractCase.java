@@ -127,9 +127,8 @@ public abstract class StoreContractCase {
   /** Stores {@code count} messages in one commit, and returns their positions. */
   public List<Position> putMany(Destination destination, int count) {
     Receipt receipt =
-        commit(
-            tx ->
-                IntStream.range(0, count).forEach(i -> tx.enqueue(destination, message("m" + i))));
+        commit(tx ->
+            IntStream.range(0, count).forEach(i -> tx.enqueue(destination, message("m" + i))));
     return receipt.outcomes().stream().map(outcome -> outcome.position().orElseThrow()).toList();
   }
 

@@ -239,12 +239,11 @@ public abstract class TransactionContract extends StoreContractCase {
     long count = limits.maxTransactionBytes() / limits.maxBodyBytes() + 1;
 
     assertThat(
-            refusalOf(
-                tx -> {
-                  for (long i = 0; i < count; i++) {
-                    tx.enqueue(ORDERS, large);
-                  }
-                }))
+            refusalOf(tx -> {
+              for (long i = 0; i < count; i++) {
+                tx.enqueue(ORDERS, large);
+              }
+            }))
         .isEqualTo(TRANSACTION_TOO_LARGE);
     assertThat(info(ORDERS).messageCount()).isZero();
   }
@@ -277,11 +276,10 @@ public abstract class TransactionContract extends StoreContractCase {
     List<Receipt> seen = new ArrayList<>();
 
     Receipt receipt =
-        commit(
-            tx -> {
-              tx.enqueue(ORDERS, message("a"));
-              tx.beforeVisible(seen::add);
-            });
+        commit(tx -> {
+          tx.enqueue(ORDERS, message("a"));
+          tx.beforeVisible(seen::add);
+        });
 
     assertThat(seen).containsExactly(receipt);
   }
@@ -290,11 +288,10 @@ public abstract class TransactionContract extends StoreContractCase {
   void anActionOfARefusedTransactionIsNotCalled() {
     List<Receipt> seen = new ArrayList<>();
 
-    refusalOf(
-        tx -> {
-          tx.beforeVisible(seen::add);
-          tx.enqueue(NEWS, message("refused"));
-        });
+    refusalOf(tx -> {
+      tx.beforeVisible(seen::add);
+      tx.enqueue(NEWS, message("refused"));
+    });
 
     assertThat(seen).isEmpty();
   }

@@ -217,13 +217,12 @@ public final class RandomLogs {
             .formatted(limit, topic, reader, from, collection),
         RandomStep::unlessRefused,
         (store, at) ->
-            store.transact(
-                tx -> {
-                  from.ifPresent(seek -> tx.seek(topic, reader, seek));
-                  TopicPage page = tx.read(topic, reader, limit);
-                  tx.put(collection, Bytes.utf8("read"), Bytes.utf8(page.next().toString()));
-                  return "lapsed " + page.lapsed() + ", read " + page.messages().size();
-                }));
+            store.transact(tx -> {
+              from.ifPresent(seek -> tx.seek(topic, reader, seek));
+              TopicPage page = tx.read(topic, reader, limit);
+              tx.put(collection, Bytes.utf8("read"), Bytes.utf8(page.next().toString()));
+              return "lapsed " + page.lapsed() + ", read " + page.messages().size();
+            }));
   }
 
   /** A producer goes on behind its last message, or repeats some, or leaves one out. */

@@ -30,12 +30,9 @@ final class ModelBody extends InputStream {
             .state()
             .find(position)
             .map(ModelMessage::body)
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "The message at "
-                            + position
-                            + " was removed while its body was being read"));
+            .orElseThrow(() ->
+                new IOException(
+                    "The message at " + position + " was removed while its body was being read"));
     if (offset == body.size()) {
       return -1;
     }

@@ -34,11 +34,10 @@ final class ModelCollections implements Collections {
 
   @Override
   public boolean remove(String name) {
-    return model.change(
-        next -> {
-          next.requireUnneeded(true, name);
-          return next.collections.remove(name) != null;
-        });
+    return model.change(next -> {
+      next.requireUnneeded(true, name);
+      return next.collections.remove(name) != null;
+    });
   }
 
   @Override

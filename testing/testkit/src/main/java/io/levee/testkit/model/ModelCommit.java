@@ -366,12 +366,8 @@ final class ModelCommit {
     return message
         .producerSequence()
         .flatMap(sequence -> known(topic, sequence))
-        .or(
-            () ->
-                message
-                    .deduplicationKey()
-                    .map(topic.standing::get)
-                    .map(StoredTopicMessage::position))
+        .or(() ->
+            message.deduplicationKey().map(topic.standing::get).map(StoredTopicMessage::position))
         .orElse(0L);
   }
 
@@ -632,13 +628,12 @@ final class ModelCommit {
 
   private Outcome replace(Position position, Function<ModelMessage, ModelMessage> change) {
     Optional<ModelMessage> found = state.find(position);
-    found.ifPresent(
-        message ->
-            state
-                .holder(position)
-                .orElseThrow()
-                .messages
-                .put(position.sequence(), change.apply(message)));
+    found.ifPresent(message ->
+        state
+            .holder(position)
+            .orElseThrow()
+            .messages
+            .put(position.sequence(), change.apply(message)));
     return outcome(found.isPresent(), position);
   }
 
@@ -674,10 +669,9 @@ final class ModelCommit {
     return message
         .origin()
         .flatMap(origin -> state.find(origin.destination()))
-        .orElseThrow(
-            () ->
-                new StoreException(
-                    NO_ORIGIN, "The message at " + message.position() + " has no origin"));
+        .orElseThrow(() ->
+            new StoreException(
+                NO_ORIGIN, "The message at " + message.position() + " has no origin"));
   }
 
   private boolean isTooLate(ModelDestination destination, Message message) {

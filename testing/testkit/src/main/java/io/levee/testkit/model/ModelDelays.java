@@ -87,11 +87,10 @@ record ModelDelays(ModelStore model) implements Delays {
   private Stream<WaitingRetry> waiting(ModelDestination queue) {
     return queue.messages.values().stream()
         .filter(message -> queue.isWaiting(message.position(), model.nowMillis()))
-        .map(
-            message ->
-                new WaitingRetry(
-                    queue.retryOf(message.position()).availableAtMillis(),
-                    message.stored(model.limits())));
+        .map(message ->
+            new WaitingRetry(
+                queue.retryOf(message.position()).availableAtMillis(),
+                message.stored(model.limits())));
   }
 
   private static <T> Page<T> page(Stream<T> items, int limit) {

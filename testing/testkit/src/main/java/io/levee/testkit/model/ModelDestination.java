@@ -199,9 +199,8 @@ final class ModelDestination {
   /** What a page of a subscription shows. */
   Stream<ModelMessage> shown(Bytes name, ModelState state) {
     return pending(name)
-        .filter(
-            message ->
-                !state.isHeld(message.position())
-                    && !state.isHeld(destination, name, message.position().sequence()));
+        .filter(message ->
+            !state.isHeld(message.position())
+                && !state.isHeld(destination, name, message.position().sequence()));
   }
 }

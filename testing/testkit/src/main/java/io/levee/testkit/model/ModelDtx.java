@@ -80,27 +80,26 @@ final class ModelDtx implements DtxStore {
   }
 
   private Receipt commit(BranchId id, Consumer<Receipt> beforeVisible, Optional<State> remembered) {
-    return model.change(
-        next -> {
-          ModelBranch branch = end(next, id, remembered);
-          ModelCommit commit = model.commitOn(next);
-          List<Outcome> outcomes = new ArrayList<>();
-          for (int ordinal = 0; ordinal < branch.operations(); ordinal++) {
-            ModelPromise promise = branch.promises().get(ordinal);
-            Outcome outcome =
-                promise == null
-                    ? new Outcome(Status.ABSENT, Optional.empty())
-                    : promise.keeping().apply(commit);
-            if (outcome != null) {
-              outcomes.add(outcome);
-            }
-          }
-          next.topics.values().forEach(ModelTopic::trim);
-          commit.answerAppends();
-          Receipt receipt = new Receipt(next.commitNumber, outcomes);
-          beforeVisible.accept(receipt);
-          return receipt;
-        });
+    return model.change(next -> {
+      ModelBranch branch = end(next, id, remembered);
+      ModelCommit commit = model.commitOn(next);
+      List<Outcome> outcomes = new ArrayList<>();
+      for (int ordinal = 0; ordinal < branch.operations(); ordinal++) {
+        ModelPromise promise = branch.promises().get(ordinal);
+        Outcome outcome =
+            promise == null
+                ? new Outcome(Status.ABSENT, Optional.empty())
+                : promise.keeping().apply(commit);
+        if (outcome != null) {
+          outcomes.add(outcome);
+        }
+      }
+      next.topics.values().forEach(ModelTopic::trim);
+      commit.answerAppends();
+      Receipt receipt = new Receipt(next.commitNumber, outcomes);
+      beforeVisible.accept(receipt);
+      return receipt;
+    });
   }
 
   @Override
@@ -115,13 +114,12 @@ final class ModelDtx implements DtxStore {
 
   private void rollback(BranchId id, Optional<State> remembered) {
     ModelBranch ended =
-        model.change(
-            next -> {
-              ModelBranch branch = end(next, id, remembered);
-              ModelCommit commit = model.commitOn(next);
-              branch.promises().values().forEach(promise -> promise.givingBack().accept(commit));
-              return branch;
-            });
+        model.change(next -> {
+          ModelBranch branch = end(next, id, remembered);
+          ModelCommit commit = model.commitOn(next);
+          branch.promises().values().forEach(promise -> promise.givingBack().accept(commit));
+          return branch;
+        });
     for (ModelPromise promise : ended.promises().values()) {
       promise.operation().position().ifPresent(model.leases()::branchRolledBack);
     }
@@ -149,14 +147,13 @@ final class ModelDtx implements DtxStore {
 
   @Override
   public void forget(BranchId id) {
-    model.change(
-        next -> {
-          ModelBranch branch = require(next, id);
-          if (branch.state() == State.PREPARED) {
-            throw new StoreException(BRANCH_IN_DOUBT, "XA branch " + id + " is still in doubt");
-          }
-          return next.branches.remove(branch.number());
-        });
+    model.change(next -> {
+      ModelBranch branch = require(next, id);
+      if (branch.state() == State.PREPARED) {
+        throw new StoreException(BRANCH_IN_DOUBT, "XA branch " + id + " is still in doubt");
+      }
+      return next.branches.remove(branch.number());
+    });
   }
 
   @Override

@@ -186,10 +186,8 @@ record ModelGroupView(ModelStore model, String topic, String name) implements Co
 
   @Override
   public int retry(List<Long> positions, long delayMillis) {
-    return model.change(
-        next ->
-            (int)
-                positions.stream().distinct().filter(p -> delay(next, p, 0, delayMillis)).count());
+    return model.change(next ->
+        (int) positions.stream().distinct().filter(p -> delay(next, p, 0, delayMillis)).count());
   }
 
   /** Whether the message is in flight, and by that delivery if one is given. */
@@ -277,58 +275,54 @@ record ModelGroupView(ModelStore model, String topic, String name) implements Co
 
   @Override
   public boolean reject(Delivery delivery) {
-    return model.change(
-        next -> {
-          boolean held = holds(next, delivery);
-          GroupOptions options = group(next).options;
-          if (held && options.deadLetterTopic().isEmpty()) {
-            long backoff = options.backoffMillis(delivery.deliveries());
-            delay(next, delivery, backoff > 0 ? backoff : options.ackDeadlineMillis());
-          } else if (held) {
-            giveUp(next, group(next), next.topic(topic), delivery.position());
-          }
-          return held;
-        });
+    return model.change(next -> {
+      boolean held = holds(next, delivery);
+      GroupOptions options = group(next).options;
+      if (held && options.deadLetterTopic().isEmpty()) {
+        long backoff = options.backoffMillis(delivery.deliveries());
+        delay(next, delivery, backoff > 0 ? backoff : options.ackDeadlineMillis());
+      } else if (held) {
+        giveUp(next, group(next), next.topic(topic), delivery.position());
+      }
+      return held;
+    });
   }
 
   @Override
   public void startAt(Seek place) {
-    model.change(
-        next -> {
-          ModelTopic log = next.topic(topic);
-          long position = log.resolve(place, model.nowMillis());
-          refuseUnless(position <= log.last, POSITION_OUT_OF_RANGE, place);
-          requireNothingHeld(next);
-          group(next).inFlight.clear();
-          group(next).id = ++next.lastGroupId;
-          group(next).position = position;
-          return position;
-        });
+    model.change(next -> {
+      ModelTopic log = next.topic(topic);
+      long position = log.resolve(place, model.nowMillis());
+      refuseUnless(position <= log.last, POSITION_OUT_OF_RANGE, place);
+      requireNothingHeld(next);
+      group(next).inFlight.clear();
+      group(next).id = ++next.lastGroupId;
+      group(next).position = position;
+      return position;
+    });
   }
 
   @Override
   public void alter(GroupOptions options) {
-    model.change(
-        next -> {
-          next.checkDeadLetter(topic, options);
-          group(next).options = options;
-          return options;
-        });
+    model.change(next -> {
+      next.checkDeadLetter(topic, options);
+      group(next).options = options;
+      return options;
+    });
   }
 
   @Override
   public boolean drop() {
-    return model.change(
-        next -> {
-          ModelTopic log = next.topic(topic);
-          if (log.groups.containsKey(name)) {
-            requireNothingHeld(next);
-          }
-          ModelGroup group = log.groups.remove(name);
-          if (group != null) {
-            log.readers.put(name, group.committed());
-          }
-          return group != null;
-        });
+    return model.change(next -> {
+      ModelTopic log = next.topic(topic);
+      if (log.groups.containsKey(name)) {
+        requireNothingHeld(next);
+      }
+      ModelGroup group = log.groups.remove(name);
+      if (group != null) {
+        log.readers.put(name, group.committed());
+      }
+      return group != null;
+    });
   }
 }

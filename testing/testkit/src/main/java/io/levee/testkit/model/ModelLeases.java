@@ -58,12 +58,11 @@ final class ModelLeases {
   synchronized void branchRolledBack(Position position) {
     find(position)
         .filter(lease -> lease.prepared)
-        .ifPresent(
-            lease -> {
-              lease.prepared = false;
-              int attempt = lease.attempt();
-              expire(lease, attempt == 1 ? 0 : lease.options.backoffMillis(attempt));
-            });
+        .ifPresent(lease -> {
+          lease.prepared = false;
+          int attempt = lease.attempt();
+          expire(lease, attempt == 1 ? 0 : lease.options.backoffMillis(attempt));
+        });
   }
 
   private void expire(ModelLease lease, long inMillis) {

@@ -148,15 +148,14 @@ final class ModelPrepare {
   void restore(Position position, Optional<Destination> target) {
     state
         .find(position)
-        .ifPresent(
-            message -> {
-              Destination place = checks.restoreTarget(message, target).destination;
-              hold(
-                  Kind.RESTORE,
-                  position,
-                  Optional.of(place),
-                  commit -> commit.restoreHeld(position, place));
-            });
+        .ifPresent(message -> {
+          Destination place = checks.restoreTarget(message, target).destination;
+          hold(
+              Kind.RESTORE,
+              position,
+              Optional.of(place),
+              commit -> commit.restoreHeld(position, place));
+        });
   }
 
   void settle(Destination name, Bytes subscription, long sequence) {
@@ -168,10 +167,9 @@ final class ModelPrepare {
             .filter(message -> settling != null && settling.waitsFor(sequence));
     boolean taken =
         promises.values().stream()
-            .anyMatch(
-                each ->
-                    each.holds(name, subscription, sequence)
-                        || (waiting.isPresent() && each.holds(waiting.get().position())));
+            .anyMatch(each ->
+                each.holds(name, subscription, sequence)
+                    || (waiting.isPresent() && each.holds(waiting.get().position())));
     if (waiting.isEmpty() || taken) {
       return;
     }
@@ -289,10 +287,9 @@ final class ModelPrepare {
         taken.map(message -> message.message().size()).orElse(0),
         keys(delayed, taken),
         commit -> commit.cancelHeld(delayed, taken.isPresent()));
-    taken.ifPresent(
-        message ->
-            promises.computeIfPresent(
-                ordinal, (same, promise) -> promise.givingBack(c -> c.delayHeld(message))));
+    taken.ifPresent(message ->
+        promises.computeIfPresent(
+            ordinal, (same, promise) -> promise.givingBack(c -> c.delayHeld(message))));
   }
 
   private static Set<List<Object>> keys(DelayedAppend append, Optional<DelayedMessage> delayed) {

@@ -33,16 +33,15 @@ record ModelReader(ModelStore model, String topic, String name) implements Named
 
   @Override
   public void seek(Seek to) {
-    model.change(
-        next -> {
-          ModelTopic now = next.topic(topic);
-          long position = now.resolve(to, model.nowMillis());
-          requireNoGroup(now, name);
-          refuseUnless(position <= now.last, POSITION_OUT_OF_RANGE, to);
-          checkName(model, name);
-          next.requireFree("reader", topic, name);
-          return now.readers.put(name, position);
-        });
+    model.change(next -> {
+      ModelTopic now = next.topic(topic);
+      long position = now.resolve(to, model.nowMillis());
+      requireNoGroup(now, name);
+      refuseUnless(position <= now.last, POSITION_OUT_OF_RANGE, to);
+      checkName(model, name);
+      next.requireFree("reader", topic, name);
+      return now.readers.put(name, position);
+    });
   }
 
   static void requireNoGroup(ModelTopic topic, String name) {
@@ -56,11 +55,10 @@ record ModelReader(ModelStore model, String topic, String name) implements Named
 
   @Override
   public boolean remove() {
-    return model.change(
-        next -> {
-          requireNoGroup(next.topic(topic), name);
-          next.requireFree("reader", topic, name);
-          return next.topic(topic).readers.remove(name) != null;
-        });
+    return model.change(next -> {
+      requireNoGroup(next.topic(topic), name);
+      next.requireFree("reader", topic, name);
+      return next.topic(topic).readers.remove(name) != null;
+    });
   }
 }

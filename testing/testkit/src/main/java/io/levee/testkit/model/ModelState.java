@@ -72,10 +72,9 @@ final class ModelState {
 
   ModelDestination require(Destination destination) {
     return find(destination)
-        .orElseThrow(
-            () ->
-                new StoreException(
-                    UNKNOWN_DESTINATION, "Destination " + destination + " does not exist"));
+        .orElseThrow(() ->
+            new StoreException(
+                UNKNOWN_DESTINATION, "Destination " + destination + " does not exist"));
   }
 
   NavigableMap<Bytes, Bytes> collection(String name) {
@@ -178,10 +177,9 @@ final class ModelState {
   /** The first branch that has promised to settle something for a subscription. */
   Optional<ModelBranch> needing(Destination topic, Bytes subscription) {
     return branches.values().stream()
-        .filter(
-            branch ->
-                branch.promises().values().stream()
-                    .anyMatch(promise -> promise.needs(topic, subscription)))
+        .filter(branch ->
+            branch.promises().values().stream()
+                .anyMatch(promise -> promise.needs(topic, subscription)))
         .findFirst();
   }
 

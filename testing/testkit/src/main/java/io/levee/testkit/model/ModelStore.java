@@ -135,11 +135,10 @@ public final class ModelStore implements MessageStore {
 
   @Override
   public boolean remove(Destination destination) {
-    return change(
-        next -> {
-          next.requireNoBranch(destination);
-          return next.destinations.remove(destination) != null;
-        });
+    return change(next -> {
+      next.requireNoBranch(destination);
+      return next.destinations.remove(destination) != null;
+    });
   }
 
   @Override
@@ -156,15 +155,14 @@ public final class ModelStore implements MessageStore {
 
   @Override
   public long purge(Destination destination) {
-    return change(
-        next -> {
-          ModelDestination purged = next.require(destination);
-          next.requireNoBranch(destination);
-          long count = (long) purged.messages.size() + purged.delayed.size();
-          purged.delayed.clear();
-          purged.messages.clear();
-          return count;
-        });
+    return change(next -> {
+      ModelDestination purged = next.require(destination);
+      next.requireNoBranch(destination);
+      long count = (long) purged.messages.size() + purged.delayed.size();
+      purged.delayed.clear();
+      purged.messages.clear();
+      return count;
+    });
   }
 
   @Override
@@ -268,12 +266,11 @@ public final class ModelStore implements MessageStore {
   @Override
   public int expire(long nowMillis, int limit) {
     return await(
-        submit(
-            next -> {
-              int expired = commitOn(next).expire(nowMillis, limit);
-              next.commitNumber -= expired == 0 ? 1 : 0;
-              return expired;
-            }));
+        submit(next -> {
+          int expired = commitOn(next).expire(nowMillis, limit);
+          next.commitNumber -= expired == 0 ? 1 : 0;
+          return expired;
+        }));
   }
 
   @Override
@@ -385,21 +382,20 @@ public final class ModelStore implements MessageStore {
       List<Function<ModelCommit, Outcome>> operations,
       List<Consumer<Receipt>> actions,
       CommitDurability durability) {
-    return submit(
-        next -> {
-          expectations.forEach(expectation -> expectation.accept(next));
-          ModelCommit commit = commitOn(next);
-          List<Outcome> outcomes =
-              operations.stream().map(operation -> operation.apply(commit)).toList();
-          next.topics.values().forEach(ModelTopic::trim);
-          if (durability == CommitDurability.SYNC) {
-            next.makeDurable();
-          }
-          commit.answerAppends();
-          Receipt receipt = new Receipt(next.commitNumber, outcomes);
-          actions.forEach(action -> action.accept(receipt));
-          return receipt;
-        });
+    return submit(next -> {
+      expectations.forEach(expectation -> expectation.accept(next));
+      ModelCommit commit = commitOn(next);
+      List<Outcome> outcomes =
+          operations.stream().map(operation -> operation.apply(commit)).toList();
+      next.topics.values().forEach(ModelTopic::trim);
+      if (durability == CommitDurability.SYNC) {
+        next.makeDurable();
+      }
+      commit.answerAppends();
+      Receipt receipt = new Receipt(next.commitNumber, outcomes);
+      actions.forEach(action -> action.accept(receipt));
+      return receipt;
+    });
   }
 
   /** Carries out {@code work} on a copy of the state; what it answers is the answer. */
@@ -415,12 +411,11 @@ public final class ModelStore implements MessageStore {
   }
 
   private <T> CompletableFuture<T> submitChange(Function<ModelState, T> work) {
-    return submit(
-        next -> {
-          T answer = work.apply(next);
-          next.makeDurable();
-          return answer;
-        });
+    return submit(next -> {
+      T answer = work.apply(next);
+      next.makeDurable();
+      return answer;
+    });
   }
 
   private <T> CompletableFuture<T> submit(Function<ModelState, T> work) {

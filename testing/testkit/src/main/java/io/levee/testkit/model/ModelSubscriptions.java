@@ -43,37 +43,35 @@ final class ModelSubscriptions implements Subscriptions {
 
   private SubscriptionInfo subscribe(
       Destination topic, Bytes name, Bytes data, Start start, boolean replaces) {
-    return model.change(
-        next -> {
-          ModelDestination found = next.require(topic);
-          if (!found.isTopic()) {
-            throw new StoreException(WRONG_KIND, "Destination " + topic + " is not a JMS topic");
-          }
-          ModelCommit.refuseUnless(name.size() <= limits.maxNameBytes(), NAME_TOO_LONG, name);
-          ModelCommit.refuseUnless(data.size() <= limits.maxHeaderBytes(), MESSAGE_TOO_LARGE, name);
-          if (!replaces && found.subscriptions.containsKey(name)) {
-            throw new StoreException(
-                SUBSCRIPTION_EXISTS, "JMS topic " + topic + " already has a subscription " + name);
-          }
-          if (found.subscriptions.containsKey(name)) {
-            requireNotNeeded(next, found, name);
-          }
-          long after = start == Start.AT_FIRST ? 0 : found.lastSequence;
-          found.begin(name, new ModelSubscription(data, after, Set.of()));
-          return found.info(name, next);
-        });
+    return model.change(next -> {
+      ModelDestination found = next.require(topic);
+      if (!found.isTopic()) {
+        throw new StoreException(WRONG_KIND, "Destination " + topic + " is not a JMS topic");
+      }
+      ModelCommit.refuseUnless(name.size() <= limits.maxNameBytes(), NAME_TOO_LONG, name);
+      ModelCommit.refuseUnless(data.size() <= limits.maxHeaderBytes(), MESSAGE_TOO_LARGE, name);
+      if (!replaces && found.subscriptions.containsKey(name)) {
+        throw new StoreException(
+            SUBSCRIPTION_EXISTS, "JMS topic " + topic + " already has a subscription " + name);
+      }
+      if (found.subscriptions.containsKey(name)) {
+        requireNotNeeded(next, found, name);
+      }
+      long after = start == Start.AT_FIRST ? 0 : found.lastSequence;
+      found.begin(name, new ModelSubscription(data, after, Set.of()));
+      return found.info(name, next);
+    });
   }
 
   @Override
   public boolean unsubscribe(Destination topic, Bytes name) {
-    return model.change(
-        next -> {
-          Optional<ModelDestination> found =
-              next.find(topic).filter(t -> t.subscriptions.containsKey(name));
-          found.ifPresent(t -> requireNotNeeded(next, t, name));
-          found.ifPresent(t -> t.endSubscription(name));
-          return found.isPresent();
-        });
+    return model.change(next -> {
+      Optional<ModelDestination> found =
+          next.find(topic).filter(t -> t.subscriptions.containsKey(name));
+      found.ifPresent(t -> requireNotNeeded(next, t, name));
+      found.ifPresent(t -> t.endSubscription(name));
+      return found.isPresent();
+    });
   }
 
   private static void requireNotNeeded(ModelState state, ModelDestination topic, Bytes name) {

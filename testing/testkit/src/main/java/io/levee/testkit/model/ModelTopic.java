@@ -93,12 +93,11 @@ final class ModelTopic {
     }
     message
         .producerSequence()
-        .ifPresent(
-            mine ->
-                producers.merge(
-                    mine.producer(),
-                    new ModelProducer(mine.sequence(), List.of(last)),
-                    (known, begun) -> known.appended(last)));
+        .ifPresent(mine ->
+            producers.merge(
+                mine.producer(),
+                new ModelProducer(mine.sequence(), List.of(last)),
+                (known, begun) -> known.appended(last)));
     return stored;
   }
 
@@ -251,8 +250,7 @@ final class ModelTopic {
         new ArrayList<>(held(nowMillis).stream().filter(m -> m.position() <= from).toList());
     Collections.reverse(before);
     List<StoredTopicMessage> page = page(before, limit);
-    long next =
-        page.isEmpty() ? firstHeld(nowMillis) - 1 : page.getLast().position() - 1;
+    long next = page.isEmpty() ? firstHeld(nowMillis) - 1 : page.getLast().position() - 1;
     return new TopicPage(page, 0, Seek.after(next));
   }
 

@@ -147,12 +147,11 @@ record ModelTopicView(ModelStore model, String name) implements Topic {
 
   @Override
   public long removeBefore(long position) {
-    return model.change(
-        next -> {
-          ModelTopic topic = next.topic(name);
-          ModelCommit.refuseUnless(position <= topic.last + 1, POSITION_OUT_OF_RANGE, position);
-          return topic.removeBefore(position);
-        });
+    return model.change(next -> {
+      ModelTopic topic = next.topic(name);
+      ModelCommit.refuseUnless(position <= topic.last + 1, POSITION_OUT_OF_RANGE, position);
+      return topic.removeBefore(position);
+    });
   }
 
   @Override
@@ -172,21 +171,20 @@ record ModelTopicView(ModelStore model, String name) implements Topic {
 
   private ConsumerGroup createGroup(String group, GroupOptions options, boolean absent) {
     ModelTopics.requireName(group);
-    model.change(
-        next -> {
-          ModelTopic topic = next.topic(name);
-          boolean exists = topic.groups.containsKey(group);
-          ModelCommit.refuseUnless(!exists || !absent, GROUP_EXISTS, group);
-          if (!exists) {
-            ModelReader.checkName(model, group);
-            next.checkDeadLetter(name, options);
-            next.requireFree("reader", name, group);
-            long position = topic.reader(group).orElse(topic.first - 1);
-            topic.readers.remove(group);
-            topic.groups.put(group, new ModelGroup(++next.lastGroupId, options, position));
-          }
-          return exists;
-        });
+    model.change(next -> {
+      ModelTopic topic = next.topic(name);
+      boolean exists = topic.groups.containsKey(group);
+      ModelCommit.refuseUnless(!exists || !absent, GROUP_EXISTS, group);
+      if (!exists) {
+        ModelReader.checkName(model, group);
+        next.checkDeadLetter(name, options);
+        next.requireFree("reader", name, group);
+        long position = topic.reader(group).orElse(topic.first - 1);
+        topic.readers.remove(group);
+        topic.groups.put(group, new ModelGroup(++next.lastGroupId, options, position));
+      }
+      return exists;
+    });
     return group(group);
   }
 

@@ -42,35 +42,32 @@ final class ModelTopics implements Topics {
   private Topic create(String name, TopicOptions options, boolean absent) {
     Objects.requireNonNull(options, "options");
     int size = Bytes.utf8(requireName(name)).size();
-    model.change(
-        next -> {
-          refuseUnless(!absent || !next.topics.containsKey(name), TOPIC_EXISTS, name);
-          refuseUnless(size <= model.limits().maxNameBytes(), NAME_TOO_LONG, name);
-          return next.topics.computeIfAbsent(
-              name, none -> new ModelTopic(name, ++next.lastTopicId, options, model.nowMillis()));
-        });
+    model.change(next -> {
+      refuseUnless(!absent || !next.topics.containsKey(name), TOPIC_EXISTS, name);
+      refuseUnless(size <= model.limits().maxNameBytes(), NAME_TOO_LONG, name);
+      return next.topics.computeIfAbsent(
+          name, none -> new ModelTopic(name, ++next.lastTopicId, options, model.nowMillis()));
+    });
     return get(name);
   }
 
   @Override
   public void alter(String name, TopicOptions options) {
     Objects.requireNonNull(options, "options");
-    model.change(
-        next -> {
-          ModelTopic topic = next.topic(name);
-          topic.options = options;
-          topic.trim();
-          return topic;
-        });
+    model.change(next -> {
+      ModelTopic topic = next.topic(name);
+      topic.options = options;
+      topic.trim();
+      return topic;
+    });
   }
 
   @Override
   public boolean drop(String name) {
-    return model.change(
-        next -> {
-          next.requireUnneeded(false, name);
-          return next.topics.remove(name) != null;
-        });
+    return model.change(next -> {
+      next.requireUnneeded(false, name);
+      return next.topics.remove(name) != null;
+    });
   }
 
   @Override

@@ -357,10 +357,8 @@ final class AdoptionTest {
       try (var service = start(name)) {
         awaitRows(0);
         soon()
-            .until(
-                () ->
-                    service.getBean(MessageStore.class).find(JOBS).orElseThrow().messageCount()
-                        == 0);
+            .until(() ->
+                service.getBean(MessageStore.class).find(JOBS).orElseThrow().messageCount() == 0);
       }
     }
 

@@ -42,12 +42,11 @@ final class InDoubtBranchesTest extends InDoubtCase {
       Files.write(Recording.logEntries(levee).get(0), new byte[0]);
     }
     for (int branch = 0; branch < 4 + 5; branch++) {
-      assertThatThrownBy(
-              () ->
-                  InDoubtBranches.end(
-                      levee,
-                      dying(DtxStore.class, store.dtx()),
-                      Optional.of(dying(DataSource.class, h2))))
+      assertThatThrownBy(() ->
+              InDoubtBranches.end(
+                  levee,
+                  dying(DtxStore.class, store.dtx()),
+                  Optional.of(dying(DataSource.class, h2))))
           .isInstanceOf(CancellationException.class);
     }
     Files.move(levee.resolve("transaction-log"), levee.resolve("transaction-log.old"));

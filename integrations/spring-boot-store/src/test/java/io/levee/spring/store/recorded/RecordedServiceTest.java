@@ -63,13 +63,12 @@ final class RecordedServiceTest {
         MessageStore store = context.getBean(MessageStore.class);
         JdbcTemplate database = context.getBean(JdbcTemplate.class);
         // The job that is due far away stays. So does the dead one, whose queue has no listener.
-        ServiceRecorder.await(
-            () ->
-                database.queryForObject("select count(*) from levee_jobs", Long.class) == 1
-                    && store.destinations().stream()
-                            .mapToLong(each -> each.messageCount() + each.delayedCount())
-                            .sum()
-                        == 2);
+        ServiceRecorder.await(() ->
+            database.queryForObject("select count(*) from levee_jobs", Long.class) == 1
+                && store.destinations().stream()
+                        .mapToLong(each -> each.messageCount() + each.delayedCount())
+                        .sum()
+                    == 2);
       }
     }
 

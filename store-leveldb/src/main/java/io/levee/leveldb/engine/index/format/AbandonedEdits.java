@@ -92,9 +92,8 @@ final class AbandonedEdits {
           .allMatch(held -> later.stream().anyMatch(each -> each.added.containsValue(held)));
     }
     return edit.removed.stream()
-        .allMatch(
-            place ->
-                tables.contains(place.table())
-                    || later.stream().anyMatch(each -> each.removed.contains(place)));
+        .allMatch(place ->
+            tables.contains(place.table())
+                || later.stream().anyMatch(each -> each.removed.contains(place)));
   }
 }

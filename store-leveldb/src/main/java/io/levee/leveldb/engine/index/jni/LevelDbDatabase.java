@@ -67,14 +67,13 @@ final class LevelDbDatabase implements Database {
     @Override
     public Database open(File directory, DatabaseSettings settings, boolean create)
         throws IOException {
-      return FIRST_OPEN.call(
-          first -> {
-            LevelDbDatabase database = openNow(directory, settings, create);
-            if (first) {
-              database.useEachReadClass();
-            }
-            return database;
-          });
+      return FIRST_OPEN.call(first -> {
+        LevelDbDatabase database = openNow(directory, settings, create);
+        if (first) {
+          database.useEachReadClass();
+        }
+        return database;
+      });
     }
 
     private static LevelDbDatabase openNow(
@@ -127,11 +126,10 @@ final class LevelDbDatabase implements Database {
     NativeWriteBatch updates = new NativeWriteBatch();
     try {
       copy(batch, updates);
-      FIRST_WRITE.call(
-          first -> {
-            db.write(new NativeWriteOptions().sync(true), updates);
-            return updates;
-          });
+      FIRST_WRITE.call(first -> {
+        db.write(new NativeWriteOptions().sync(true), updates);
+        return updates;
+      });
     } finally {
       updates.delete();
     }

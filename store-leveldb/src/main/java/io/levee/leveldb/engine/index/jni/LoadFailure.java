@@ -29,10 +29,9 @@ final class LoadFailure {
   /** Adds the cause, if it is known, to the failure to load a library from {@code mount}. */
   static EngineException explain(EngineException failure, IndexType type, Mount mount) {
     return cause(type, String.valueOf(failure.getCause().getMessage()), mount)
-        .map(
-            cause ->
-                new EngineException(
-                    failure.code(), cause + ". Details: " + failure.detail(), failure.getCause()))
+        .map(cause ->
+            new EngineException(
+                failure.code(), cause + ". Details: " + failure.detail(), failure.getCause()))
         .orElse(failure);
   }
 

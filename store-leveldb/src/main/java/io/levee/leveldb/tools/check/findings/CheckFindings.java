@@ -129,12 +129,11 @@ public final class CheckFindings {
   public List<String> describe(RecordNames names) {
     names.prefetch(namedKeys.stream().map(Bytes::toArray).toList());
     return faults.stream()
-        .map(
-            fault ->
-                String.format(
-                    Locale.ROOT,
-                    fault.format(),
-                    fault.arguments().stream().map(each -> text(each, names)).toArray()))
+        .map(fault ->
+            String.format(
+                Locale.ROOT,
+                fault.format(),
+                fault.arguments().stream().map(each -> text(each, names)).toArray()))
         .toList();
   }
 

@@ -90,12 +90,11 @@ final class CompactedTopicCheck {
     if (indexed.differ() && !findings.isFull()) {
       messages.forEach(this::lookUpIfSuspect);
     }
-    counted.forEach(
-        (id, of) -> {
-          if (of.known != 0) {
-            findings.add("%s has key index entries that point to no message", topicName(id));
-          }
-        });
+    counted.forEach((id, of) -> {
+      if (of.known != 0) {
+        findings.add("%s has key index entries that point to no message", topicName(id));
+      }
+    });
     records.scan(Keys.family(KeyFamily.REMOVAL), this::checkRemoval);
   }
 

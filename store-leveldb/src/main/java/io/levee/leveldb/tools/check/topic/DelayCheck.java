@@ -34,11 +34,9 @@ final class DelayCheck {
     }
     records.scan(Keys.family(KeyFamily.DELAYED), this::checkMessage);
     records.scan(Keys.family(KeyFamily.SCHEDULE), this::checkSchedule);
-    found.forEach(
-        (id, uncounted) ->
-            findings.add(
-                "%s has delayed messages but no schedule record; found %s",
-                topicName(id), uncounted));
+    found.forEach((id, uncounted) ->
+        findings.add(
+            "%s has delayed messages but no schedule record; found %s", topicName(id), uncounted));
   }
 
   private boolean checkMessage(byte[] key, byte[] value) {

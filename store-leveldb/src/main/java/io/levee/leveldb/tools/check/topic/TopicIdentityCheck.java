@@ -63,13 +63,12 @@ final class TopicIdentityCheck {
 
   private void compare(LongPredicate suspect, TopicCheck.Messages messages) {
     Set<Named> named = new HashSet<>();
-    messages.forEach(
-        (id, stored) ->
-            stored
-                .message()
-                .identity()
-                .filter(name -> suspect.test(Fingerprints.hash(id, stored.position())))
-                .ifPresent(name -> named.add(new Named(id, stored.position(), name))));
+    messages.forEach((id, stored) ->
+        stored
+            .message()
+            .identity()
+            .filter(name -> suspect.test(Fingerprints.hash(id, stored.position())))
+            .ifPresent(name -> named.add(new Named(id, stored.position(), name))));
     records.scan(
         Keys.family(KeyFamily.TOPIC_IDENTITY),
         (key, value) -> {

@@ -45,22 +45,20 @@ public final class BlockFuzzer {
   }
 
   private static void read(byte[] bytes) {
-    allowCorrupt(
-        () -> {
-          Block.Entries entries = entries(bytes);
-          while (entries.next()) {
-            check(entries.compareKey(entries.key()) == 0, "a key differs from itself");
-            check(entries.sequence() >= 0, "negative sequence number");
-            check(entries.isTombstone() || entries.value().length < bytes.length, "long value");
-            allowCorrupt(() -> check(entries.handle().end() <= OFFSET, "handle past the block"));
-          }
-        });
+    allowCorrupt(() -> {
+      Block.Entries entries = entries(bytes);
+      while (entries.next()) {
+        check(entries.compareKey(entries.key()) == 0, "a key differs from itself");
+        check(entries.sequence() >= 0, "negative sequence number");
+        check(entries.isTombstone() || entries.value().length < bytes.length, "long value");
+        allowCorrupt(() -> check(entries.handle().end() <= OFFSET, "handle past the block"));
+      }
+    });
     for (byte[] target : List.of(new byte[0], new byte[] {'b'}, Arrays.copyOf(bytes, 2))) {
-      allowCorrupt(
-          () -> {
-            Block.Entries entries = entries(bytes);
-            check(!entries.seek(target) || entries.compareKey(target) >= 0, "seek stopped early");
-          });
+      allowCorrupt(() -> {
+        Block.Entries entries = entries(bytes);
+        check(!entries.seek(target) || entries.compareKey(target) >= 0, "seek stopped early");
+      });
     }
   }
 

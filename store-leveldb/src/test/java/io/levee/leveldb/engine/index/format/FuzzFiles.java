@@ -27,12 +27,11 @@ final class FuzzFiles {
   static byte[] log(byte[]... records) {
     ByteArrayOutputStream log = new ByteArrayOutputStream();
     WalWriter writer =
-        new WalWriter(
-            (bytes, offset) -> {
-              byte[] copy = new byte[bytes.remaining()];
-              bytes.get(copy);
-              log.writeBytes(copy);
-            });
+        new WalWriter((bytes, offset) -> {
+          byte[] copy = new byte[bytes.remaining()];
+          bytes.get(copy);
+          log.writeBytes(copy);
+        });
     try {
       for (byte[] record : records) {
         writer.append(out -> out.put(record));

@@ -18,12 +18,11 @@ final class FirstCallLockTest {
     Thread thread = new Thread(second);
 
     boolean wasFirst =
-        calls.call(
-            first -> {
-              thread.start();
-              await().until(() -> thread.getState() == Thread.State.BLOCKED);
-              return first;
-            });
+        calls.call(first -> {
+          thread.start();
+          await().until(() -> thread.getState() == Thread.State.BLOCKED);
+          return first;
+        });
 
     assertThat(wasFirst).isTrue();
     assertThat(second.get()).isFalse();
@@ -32,12 +31,10 @@ final class FirstCallLockTest {
   @Test
   void aFailedCallDoesNotCount() throws IOException {
     assertThatIOException()
-        .isThrownBy(
-            () ->
-                calls.call(
-                    first -> {
-                      throw new IOException("locked");
-                    }));
+        .isThrownBy(() ->
+            calls.call(first -> {
+              throw new IOException("locked");
+            }));
 
     boolean wasFirst = calls.call(first -> first);
     assertThat(wasFirst).isTrue();

@@ -62,18 +62,17 @@ public final class Container implements BootstrapContext, WorkManager {
   public void scheduleWork(Work work) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     CompletableFuture<Void> previous = lastRuns.put(work, done);
-    threads.execute(
-        () -> {
-          try {
-            if (previous != null) {
-              previous.join();
-            }
-            doWork(work);
-          } finally {
-            lastRuns.remove(work, done);
-            done.complete(null);
-          }
-        });
+    threads.execute(() -> {
+      try {
+        if (previous != null) {
+          previous.join();
+        }
+        doWork(work);
+      } finally {
+        lastRuns.remove(work, done);
+        done.complete(null);
+      }
+    });
   }
 
   @Override

@@ -36,15 +36,13 @@ final class CamelClient implements Client {
             endpoint("transacted", lane.orders())
                 + "?concurrentConsumers="
                 + lane.stack().sessions())
-        .process(
-            exchange ->
-                application.handle(
-                    exchange.getMessage().getBody(String.class),
-                    result -> {
-                      exchange.getMessage().setBody(result.toString());
-                      exchange.setProperty(
-                          RESULT_ENDPOINT, endpoint("transacted", result.address()));
-                    }))
+        .process(exchange ->
+            application.handle(
+                exchange.getMessage().getBody(String.class),
+                result -> {
+                  exchange.getMessage().setBody(result.toString());
+                  exchange.setProperty(RESULT_ENDPOINT, endpoint("transacted", result.address()));
+                }))
         .recipientList(builder.exchangeProperty(RESULT_ENDPOINT));
   }
 

@@ -63,19 +63,18 @@ final class JavaxClient implements Client {
   private void consume(Session session) throws JMSException {
     MessageConsumer orders = orders(session);
     Sender results = sender(session);
-    pollers.start(
-        () -> {
-          Message order = orders.receive(Pollers.RECEIVE_MILLIS);
-          if (order != null) {
-            try {
-              application.handle(((TextMessage) order).getText(), results);
-            } catch (RuntimeException e) {
-              session.rollback();
-              throw e;
-            }
-            session.commit();
-          }
-        });
+    pollers.start(() -> {
+      Message order = orders.receive(Pollers.RECEIVE_MILLIS);
+      if (order != null) {
+        try {
+          application.handle(((TextMessage) order).getText(), results);
+        } catch (RuntimeException e) {
+          session.rollback();
+          throw e;
+        }
+        session.commit();
+      }
+    });
   }
 
   private void consume(XASession session, TransactionManager manager) throws JMSException {

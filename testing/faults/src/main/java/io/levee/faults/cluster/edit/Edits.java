@@ -210,10 +210,9 @@ public final class Edits extends QueueClients {
           Finding.PHANTOM,
           "in " + queue + ", but deleted or never moved there",
           items.stream()
-              .filter(
-                  item ->
-                      !item.queue().equals(ORDERS)
-                          || (queue.equals(PARKED) && item.sequence() % 3 != 1))
+              .filter(item ->
+                  !item.queue().equals(ORDERS)
+                      || (queue.equals(PARKED) && item.sequence() % 3 != 1))
               .toList());
     }
     if (!before.equals(after) || !after.equals(consumed)) {

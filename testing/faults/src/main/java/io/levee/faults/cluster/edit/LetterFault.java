@@ -148,18 +148,17 @@ public enum LetterFault implements Fault<Brokers> {
 
   private static Future<Boolean> call(TestBroker broker, Callable<?> operation) {
     FutureTask<Boolean> task =
-        new FutureTask<>(
-            () -> {
-              try {
-                operation.call();
-                return true;
-              } catch (Exception e) {
-                if (broker.isStarted()) { // waits for a kill in progress
-                  throw e;
-                }
-                return false;
-              }
-            });
+        new FutureTask<>(() -> {
+          try {
+            operation.call();
+            return true;
+          } catch (Exception e) {
+            if (broker.isStarted()) { // waits for a kill in progress
+              throw e;
+            }
+            return false;
+          }
+        });
     new Thread(task, "operator").start();
     return task;
   }

@@ -106,13 +106,12 @@ public final class Letters extends QueueClients {
     brokers
         .settings()
         .jvmOptions("-Djava.rmi.server.hostname=127.0.0.1")
-        .with(
-            broker -> {
-              broker.setUseJmx(true);
-              Setups.defaultPolicy(broker).setSendDuplicateFromStoreToDLQ(false); // the default
-              // No broker lives for the default of 30 s.
-              Setups.defaultPolicy(broker).setExpireMessagesPeriod(1_000);
-            });
+        .with(broker -> {
+          broker.setUseJmx(true);
+          Setups.defaultPolicy(broker).setSendDuplicateFromStoreToDLQ(false); // the default
+          // No broker lives for the default of 30 s.
+          Setups.defaultPolicy(broker).setExpireMessagesPeriod(1_000);
+        });
   }
 
   @Override

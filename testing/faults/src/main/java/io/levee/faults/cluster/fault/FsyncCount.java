@@ -43,15 +43,14 @@ public final class FsyncCount implements Workload {
     brokers
         .settings()
         .adapter("electionTimeoutMillis", 5_000)
-        .wrappers(
-            id ->
-                List.of(
-                    "strace",
-                    "-Dfqqy",
-                    "--seccomp-bpf",
-                    "--signal=none",
-                    "--trace=" + CALLS,
-                    "--output=" + trace(id)));
+        .wrappers(id ->
+            List.of(
+                "strace",
+                "-Dfqqy",
+                "--seccomp-bpf",
+                "--signal=none",
+                "--trace=" + CALLS,
+                "--output=" + trace(id)));
   }
 
   @Override

@@ -78,9 +78,8 @@ record RestoreOracle(List<Operation> operations, Function<Rule, Set<String>> rul
         cut.add(operation(each.id(), each.sends(), stored, Event.UNKNOWN));
         each.receives().stream()
             .filter(item -> !sent.contains(item))
-            .forEach(
-                item ->
-                    cut.add(operation("" + cut.size(), List.of(), List.of(item), Event.UNKNOWN)));
+            .forEach(item ->
+                cut.add(operation("" + cut.size(), List.of(), List.of(item), Event.UNKNOWN)));
       }
     }
     Operation restored = operation("restored", List.of(), content, Event.COMMITTED);

@@ -21,19 +21,17 @@ public final class Bridge implements Topology {
     this.audited = audited;
     west = group(run, "west");
     west.settings()
-        .with(
-            broker ->
-                broker
-                    .getTransportConnectors()
-                    .forEach(clients -> clients.setAuditNetworkProducers(audited)));
+        .with(broker ->
+            broker
+                .getTransportConnectors()
+                .forEach(clients -> clients.setAuditNetworkProducers(audited)));
     String target = west.cluster().urls();
     String discovery = target.contains(",") ? "masterslave" : "static"; // the first needs two URLs
     east = group(run, "east");
     east.settings()
-        .with(
-            broker ->
-                broker.addNetworkConnector(
-                    discovery + ":(" + target + ")?useExponentialBackOff=false"));
+        .with(broker ->
+            broker.addNetworkConnector(
+                discovery + ":(" + target + ")?useExponentialBackOff=false"));
   }
 
   private static Brokers group(Run run, String name) {

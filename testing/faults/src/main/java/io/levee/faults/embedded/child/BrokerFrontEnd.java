@@ -283,17 +283,16 @@ final class BrokerFrontEnd implements FrontEnd {
   public void readQueues(Contents contents) throws Exception {
     for (ActiveMQDestination queue : adapter.getDestinations()) {
       Reader reader = new Reader(queue.getPhysicalName(), contents);
-      contents.attempt(
-          () -> {
-            try {
-              broker.getDestination(queue).getMessageStore().recover(reader);
-            } catch (Exception e) {
-              // An earlier refusal stops the broker under this read.
-              if (!contents.wasRefused() || !isStop(e)) {
-                throw e;
-              }
-            }
-          });
+      contents.attempt(() -> {
+        try {
+          broker.getDestination(queue).getMessageStore().recover(reader);
+        } catch (Exception e) {
+          // An earlier refusal stops the broker under this read.
+          if (!contents.wasRefused() || !isStop(e)) {
+            throw e;
+          }
+        }
+      });
       if (!(adapter instanceof LeveePersistenceAdapter)) {
         broker
             .getDestination(queue)

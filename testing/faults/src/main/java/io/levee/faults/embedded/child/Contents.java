@@ -207,15 +207,14 @@ public final class Contents {
   }
 
   void readQueues(boolean broker) {
-    attempt(
-        () -> {
-          for (DestinationInfo info : store.destinations()) {
-            for (int lane = 0; lane < info.options().lanes(); lane++) {
-              int current = lane;
-              attempt(() -> readLane(info.destination(), current, broker));
-            }
-          }
-        });
+    attempt(() -> {
+      for (DestinationInfo info : store.destinations()) {
+        for (int lane = 0; lane < info.options().lanes(); lane++) {
+          int current = lane;
+          attempt(() -> readLane(info.destination(), current, broker));
+        }
+      }
+    });
   }
 
   private void readLane(Destination queue, int lane, boolean broker) {
@@ -224,11 +223,10 @@ public final class Contents {
     do {
       page = store.browse(queue, PageRequest.after(after, PAGE).inLane(lane));
       for (StoredMessage message : page.items()) {
-        attempt(
-            () ->
-                add(
-                    broker ? jmsCell(queue, message) : cell(store, queue, message),
-                    message.storedAtMillis()));
+        attempt(() ->
+            add(
+                broker ? jmsCell(queue, message) : cell(store, queue, message),
+                message.storedAtMillis()));
         after = message.position().sequence();
       }
     } while (page.more());

@@ -48,11 +48,10 @@ public final class StoreMain {
     if (arguments.length > 0) {
       // The campaign waits for this process without a limit.
       CompletableFuture.delayedExecutor(Run.LIMIT.toSeconds(), TimeUnit.SECONDS)
-          .execute(
-              () -> {
-                Output.print("The workload hangs even without faults");
-                Runtime.getRuntime().halt(1);
-              });
+          .execute(() -> {
+            Output.print("The workload hangs even without faults");
+            Runtime.getRuntime().halt(1);
+          });
       child.train(Path.of(arguments[0]));
       System.exit(0);
     }

@@ -197,9 +197,8 @@ final class Writer {
   private boolean consumeSome(int most) {
     backlog.values().removeIf(count -> count <= 0);
     Optional<String> queue = backlog.keySet().stream().findFirst();
-    queue.ifPresent(
-        name ->
-            transact(Mode.SYNC, "", () -> receive(name, Math.min(most, backlog.get(name)), true)));
+    queue.ifPresent(name ->
+        transact(Mode.SYNC, "", () -> receive(name, Math.min(most, backlog.get(name)), true)));
     return queue.isPresent() && !received.isEmpty();
   }
 

@@ -98,13 +98,12 @@ final class Contents {
         (key, stored) -> {
           DelayedEntryKeys.retryOf(key).ifPresent(position -> retryKeys.put(position, key));
           DelayedEntryRecord.jobOf(key, stored)
-              .ifPresent(
-                  job -> {
-                    Held message = message(key, job.entry());
-                    jobs.put(
-                        Keys.dueOf(key),
-                        new Held(List.of(job.lane(), message.content()), message.keys()));
-                  });
+              .ifPresent(job -> {
+                Held message = message(key, job.entry());
+                jobs.put(
+                    Keys.dueOf(key),
+                    new Held(List.of(job.lane(), message.content()), message.keys()));
+              });
         });
   }
 
@@ -127,12 +126,11 @@ final class Contents {
     Map<Object, Held> pending =
         add(Kind.SUBSCRIPTION, id, record.name().toUtf8() + " on " + names.get(topic));
     of(topic)
-        .forEach(
-            (sequence, message) -> {
-              List<Bytes> keys = new ArrayList<>(message.keys());
-              keys.add(Bytes.wrap(key));
-              pending.put(sequence, new Held(message.content(), keys));
-            });
+        .forEach((sequence, message) -> {
+          List<Bytes> keys = new ArrayList<>(message.keys());
+          keys.add(Bytes.wrap(key));
+          pending.put(sequence, new Held(message.content(), keys));
+        });
     pending.keySet().removeIf(sequence -> (long) sequence <= record.settledThrough());
     forEach(
         KeyShapes.ofConsumer(KeyFamily.SETTLED, Keys.idOf(key), id),

@@ -148,20 +148,18 @@ class RandomRepairTest {
       Owner owner, Contents before, Damage damage, Contents after) {
     before
         .of(owner)
-        .forEach(
-            (place, held) -> {
-              boolean intact =
-                  !held.keys().isEmpty()
-                      && held.keys().stream()
-                          .allMatch(key -> isIntact(key.toArray(), before, damage));
-              if (intact) {
-                assertThat(after.of(owner).get(place))
-                    .as("%s of %s", place, owner)
-                    .isNotNull()
-                    .extracting(Held::content)
-                    .isEqualTo(held.content());
-              }
-            });
+        .forEach((place, held) -> {
+          boolean intact =
+              !held.keys().isEmpty()
+                  && held.keys().stream().allMatch(key -> isIntact(key.toArray(), before, damage));
+          if (intact) {
+            assertThat(after.of(owner).get(place))
+                .as("%s of %s", place, owner)
+                .isNotNull()
+                .extracting(Held::content)
+                .isEqualTo(held.content());
+          }
+        });
   }
 
   private static boolean isIntact(byte[] key, Contents before, Damage damage) {
@@ -170,15 +168,14 @@ class RandomRepairTest {
 
   /** Either of the two records of a wait is enough to keep it. */
   private static void assertNoRetryIsEarly(Contents before, Damage damage, Contents after) {
-    before.retryKeys.forEach(
-        (position, key) -> {
-          if (after.records.containsKey(Bytes.wrap(Keys.entry(position)))
-              && (damage.records.containsKey(Bytes.wrap(key))
-                  || isIntact(Keys.redelivery(position), before, damage))) {
-            assertThat(after.retryKeys).containsKey(position);
-            assertThat(Keys.dueOf(after.retryKeys.get(position))).isEqualTo(Keys.dueOf(key));
-          }
-        });
+    before.retryKeys.forEach((position, key) -> {
+      if (after.records.containsKey(Bytes.wrap(Keys.entry(position)))
+          && (damage.records.containsKey(Bytes.wrap(key))
+              || isIntact(Keys.redelivery(position), before, damage))) {
+        assertThat(after.retryKeys).containsKey(position);
+        assertThat(Keys.dueOf(after.retryKeys.get(position))).isEqualTo(Keys.dueOf(key));
+      }
+    });
   }
 
   private static void assertNoPurgedJobIsBack(
@@ -200,9 +197,8 @@ class RandomRepairTest {
     long returned = has.stream().filter(place -> !had.contains(place)).count();
     Optional<Entry> found =
         report.entries().stream()
-            .filter(
-                entry ->
-                    entry.kind() == owner.kind() && entry.name().equals(after.names.get(owner)))
+            .filter(entry ->
+                entry.kind() == owner.kind() && entry.name().equals(after.names.get(owner)))
             .findFirst();
     String context = owner + " is reported as " + found;
     if (found.isEmpty()) {
@@ -235,52 +231,48 @@ class RandomRepairTest {
     // What was not recreated is listed under a name that this test does not know.
     List<LostMessage> lines =
         repaired.lost().stream()
-            .filter(
-                line ->
-                    line.kind() == owner.kind()
-                        || (owner.kind() == Kind.DELAYED
-                            && line.kind() == Kind.LOG_TOPIC
-                            && line.destination().isEmpty()))
-            .filter(
-                line ->
-                    name.isEmpty()
-                        || line.destination().equals(name)
-                        || (line.kind() == Kind.DELAYED_JOB && line.destination().isEmpty()))
+            .filter(line ->
+                line.kind() == owner.kind()
+                    || (owner.kind() == Kind.DELAYED
+                        && line.kind() == Kind.LOG_TOPIC
+                        && line.destination().isEmpty()))
+            .filter(line ->
+                name.isEmpty()
+                    || line.destination().equals(name)
+                    || (line.kind() == Kind.DELAYED_JOB && line.destination().isEmpty()))
             .toList();
     before
         .of(owner)
-        .forEach(
-            (place, held) -> {
-              List<LostMessage> covering =
-                  lines.stream().filter(line -> covers(line, place)).toList();
-              String context = place + " of " + owner + " " + name + " in " + lines;
-              if (after.of(owner).containsKey(place)) {
-                // An earlier branch with the same number may have left an operation with that
-                // ordinal.
-                boolean unique = owner.kind() != Kind.BRANCH;
-                assertThat(covering)
-                    .as(context)
-                    .noneMatch(line -> line.certain() || (unique && line.messageId().isPresent()));
-                return;
-              }
-              assertThat(covering).as(context).isNotEmpty();
-              if (name.isPresent() && owner.kind() == Kind.DELAYED_JOB) {
-                byte[] key = held.keys().get(0).toArray();
-                Optional<String> id = id(before.record(key, DelayedEntryRecord::fromBytes).entry());
-                assertThat(covering)
-                    .as(context)
-                    .allMatch(line -> line.messageId().isEmpty() || line.messageId().equals(id));
-              }
-              if (name.isPresent() && owner.kind() == Kind.DESTINATION) {
-                byte[] key = held.keys().get(0).toArray();
-                Optional<String> id = id(before.record(key, EntryRecord::fromBytes));
-                int lane = Keys.positionOf(key).lane();
-                assertThat(covering)
-                    .as(context)
-                    .anyMatch(line -> line.lane().orElse(lane) == lane)
-                    .allMatch(line -> line.messageId().isEmpty() || line.messageId().equals(id));
-              }
-            });
+        .forEach((place, held) -> {
+          List<LostMessage> covering = lines.stream().filter(line -> covers(line, place)).toList();
+          String context = place + " of " + owner + " " + name + " in " + lines;
+          if (after.of(owner).containsKey(place)) {
+            // An earlier branch with the same number may have left an operation with that
+            // ordinal.
+            boolean unique = owner.kind() != Kind.BRANCH;
+            assertThat(covering)
+                .as(context)
+                .noneMatch(line -> line.certain() || (unique && line.messageId().isPresent()));
+            return;
+          }
+          assertThat(covering).as(context).isNotEmpty();
+          if (name.isPresent() && owner.kind() == Kind.DELAYED_JOB) {
+            byte[] key = held.keys().get(0).toArray();
+            Optional<String> id = id(before.record(key, DelayedEntryRecord::fromBytes).entry());
+            assertThat(covering)
+                .as(context)
+                .allMatch(line -> line.messageId().isEmpty() || line.messageId().equals(id));
+          }
+          if (name.isPresent() && owner.kind() == Kind.DESTINATION) {
+            byte[] key = held.keys().get(0).toArray();
+            Optional<String> id = id(before.record(key, EntryRecord::fromBytes));
+            int lane = Keys.positionOf(key).lane();
+            assertThat(covering)
+                .as(context)
+                .anyMatch(line -> line.lane().orElse(lane) == lane)
+                .allMatch(line -> line.messageId().isEmpty() || line.messageId().equals(id));
+          }
+        });
   }
 
   private static Optional<String> id(EntryRecord entry) {

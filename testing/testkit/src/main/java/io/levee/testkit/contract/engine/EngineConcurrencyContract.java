@@ -25,23 +25,21 @@ public abstract class EngineConcurrencyContract extends EngineContractCase {
     CountDownLatch closing = new CountDownLatch(1);
     List<String> seen = new ArrayList<>();
     Future<Boolean> scan =
-        threads.submit(
-            () ->
-                engine.scan(
-                    ALL,
-                    (key, value) -> {
-                      scanning.countDown();
-                      await(closing);
-                      // The close is waiting by now or soon; reads within the scan still pass.
-                      return seen.add(text(engine.get(key).orElseThrow()));
-                    }));
+        threads.submit(() ->
+            engine.scan(
+                ALL,
+                (key, value) -> {
+                  scanning.countDown();
+                  await(closing);
+                  // The close is waiting by now or soon; reads within the scan still pass.
+                  return seen.add(text(engine.get(key).orElseThrow()));
+                }));
     await(scanning);
     Future<?> close =
-        threads.submit(
-            () -> {
-              closing.countDown();
-              engine.close();
-            });
+        threads.submit(() -> {
+          closing.countDown();
+          engine.close();
+        });
 
     assertThat(scan.get()).isTrue();
     await(close);
@@ -76,15 +74,14 @@ public abstract class EngineConcurrencyContract extends EngineContractCase {
     List<Callable<Void>> writers = new ArrayList<>();
     for (int thread = 0; thread < 8; thread++) {
       String prefix = "thread " + thread + " ";
-      writers.add(
-          () -> {
-            for (int i = 0; i < 200; i++) {
-              put(prefix + i, String.valueOf(i));
-              assertThat(engine.get(bytes(prefix + i))).contains(bytes(String.valueOf(i)));
-              assertThat(scan(KeyRange.prefix(bytes(prefix)))).hasSize(i + 1);
-            }
-            return null;
-          });
+      writers.add(() -> {
+        for (int i = 0; i < 200; i++) {
+          put(prefix + i, String.valueOf(i));
+          assertThat(engine.get(bytes(prefix + i))).contains(bytes(String.valueOf(i)));
+          assertThat(scan(KeyRange.prefix(bytes(prefix)))).hasSize(i + 1);
+        }
+        return null;
+      });
     }
     for (Future<Void> writer : threads.invokeAll(writers)) {
       await(writer);

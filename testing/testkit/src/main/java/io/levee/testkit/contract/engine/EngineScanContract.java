@@ -122,13 +122,12 @@ public abstract class EngineScanContract extends EngineContractCase {
     put("a", "1");
     RuntimeException failure = new IllegalStateException("visitor");
 
-    assertThatThrownBy(
-            () ->
-                engine.scan(
-                    ALL,
-                    (key, value) -> {
-                      throw failure;
-                    }))
+    assertThatThrownBy(() ->
+            engine.scan(
+                ALL,
+                (key, value) -> {
+                  throw failure;
+                }))
         .isSameAs(failure);
     put("b", "2");
     assertThat(scan(ALL)).containsExactly("a=1", "b=2");

@@ -49,11 +49,10 @@ public abstract class RetainedContract extends StoreContractCase {
   void aLaterValueTakesThePlaceOfTheOneBefore() {
     commit(tx -> tx.retain(NEWS, message("old")));
 
-    commit(
-        tx -> {
-          tx.retain(NEWS, message("newer"));
-          tx.retain(NEWS, message("newest"));
-        });
+    commit(tx -> {
+      tx.retain(NEWS, message("newer"));
+      tx.retain(NEWS, message("newest"));
+    });
 
     assertThat(store.retained(NEWS)).contains(message("newest"));
   }
@@ -73,11 +72,10 @@ public abstract class RetainedContract extends StoreContractCase {
 
   @Test
   void destinationsWithAValueComeInTheirOrder() {
-    commit(
-        tx -> {
-          tx.retain(NEWS, message("n"));
-          tx.retain(ORDERS, message("o"));
-        });
+    commit(tx -> {
+      tx.retain(NEWS, message("n"));
+      tx.retain(ORDERS, message("o"));
+    });
 
     assertThat(store.retainedDestinations()).containsExactly(ORDERS, NEWS);
     reopen();
@@ -97,11 +95,10 @@ public abstract class RetainedContract extends StoreContractCase {
 
   @Test
   void oneTransactionStoresAndRetains() {
-    commit(
-        tx -> {
-          tx.enqueue(ORDERS, message("a"));
-          tx.retain(ORDERS, message("a"));
-        });
+    commit(tx -> {
+      tx.enqueue(ORDERS, message("a"));
+      tx.retain(ORDERS, message("a"));
+    });
 
     assertThat(bodies(ORDERS)).containsExactly("a");
     assertThat(store.retained(ORDERS)).contains(message("a"));
@@ -112,11 +109,10 @@ public abstract class RetainedContract extends StoreContractCase {
     commit(tx -> tx.retain(NEWS, message("before")));
 
     assertThat(
-            refusalOf(
-                tx -> {
-                  tx.retain(NEWS, message("after"));
-                  tx.enqueue(Destination.queue("unknown"), message("refused"));
-                }))
+            refusalOf(tx -> {
+              tx.retain(NEWS, message("after"));
+              tx.enqueue(Destination.queue("unknown"), message("refused"));
+            }))
         .isEqualTo(UNKNOWN_DESTINATION);
     assertThat(store.retained(NEWS)).contains(message("before"));
   }

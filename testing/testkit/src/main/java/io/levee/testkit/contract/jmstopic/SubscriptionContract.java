@@ -109,14 +109,13 @@ public abstract class SubscriptionContract extends StoreContractCase {
     for (int i = 1; i <= 300; i++) {
       put(NEWS, "m" + i);
     }
-    commit(
-        tx -> {
-          for (int sequence = 3; sequence < 300; sequence++) {
-            if (sequence != 150) {
-              tx.settle(NEWS, ANN, sequence);
-            }
-          }
-        });
+    commit(tx -> {
+      for (int sequence = 3; sequence < 300; sequence++) {
+        if (sequence != 150) {
+          tx.settle(NEWS, ANN, sequence);
+        }
+      }
+    });
 
     assertThat(pending(ANN)).containsExactly("m1", "m2", "m150", "m300");
     assertThat(bodiesOf(store.subscriptions().browse(NEWS, ANN, PageRequest.after(2, 1))))
@@ -281,11 +280,10 @@ public abstract class SubscriptionContract extends StoreContractCase {
     subscribe(ANN);
     subscribe(BOB);
     List<Position> positions = putAll(NEWS, "a", "b", "c");
-    commit(
-        tx -> {
-          tx.settle(NEWS, BOB, 1);
-          tx.settle(NEWS, BOB, 3);
-        });
+    commit(tx -> {
+      tx.settle(NEWS, BOB, 1);
+      tx.settle(NEWS, BOB, 3);
+    });
 
     store.subscriptions().unsubscribe(NEWS, ANN);
 

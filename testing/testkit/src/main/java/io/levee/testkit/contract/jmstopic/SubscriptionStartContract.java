@@ -90,11 +90,10 @@ public abstract class SubscriptionStartContract extends StoreContractCase {
     store.subscriptions().subscribe(NEWS, BOB, Bytes.EMPTY, Start.AT_FIRST);
 
     assertThat(pending(BOB)).containsExactly("b", "c");
-    commit(
-        tx -> {
-          tx.settle(NEWS, BOB, 2);
-          tx.settle(NEWS, BOB, 3);
-        });
+    commit(tx -> {
+      tx.settle(NEWS, BOB, 2);
+      tx.settle(NEWS, BOB, 3);
+    });
     awaitBodies();
   }
 

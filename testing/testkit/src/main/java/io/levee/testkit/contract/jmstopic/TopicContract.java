@@ -84,11 +84,10 @@ public abstract class TopicContract extends StoreContractCase {
     putAll(NEWS, "a", "b");
 
     Receipt receipt =
-        commit(
-            tx -> {
-              tx.settle(NEWS, ANN, 2);
-              tx.settle(NEWS, ANN, 2);
-            });
+        commit(tx -> {
+          tx.settle(NEWS, ANN, 2);
+          tx.settle(NEWS, ANN, 2);
+        });
 
     assertThat(receipt.outcomes()).extracting(Outcome::status).containsExactly(APPLIED, ABSENT);
     assertPending(ANN, 1, 2);
@@ -135,11 +134,10 @@ public abstract class TopicContract extends StoreContractCase {
   void aMessageGoesWhenAllSettleItInOneTransaction() {
     Position position = put(NEWS, "a");
 
-    commit(
-        tx -> {
-          tx.settle(NEWS, ANN, 1);
-          tx.settle(NEWS, BOB, 1);
-        });
+    commit(tx -> {
+      tx.settle(NEWS, ANN, 1);
+      tx.settle(NEWS, BOB, 1);
+    });
 
     assertThat(store.read(position)).isEmpty();
     assertThat(info(NEWS).messageCount()).isZero();
@@ -248,11 +246,10 @@ public abstract class TopicContract extends StoreContractCase {
   void aRefusedTransactionSettlesNothing() {
     put(NEWS, "a");
 
-    refusalOf(
-        tx -> {
-          tx.settle(NEWS, ANN, 1);
-          tx.enqueue(BILLS, message("refused"));
-        });
+    refusalOf(tx -> {
+      tx.settle(NEWS, ANN, 1);
+      tx.enqueue(BILLS, message("refused"));
+    });
 
     assertThat(pending(ANN)).containsExactly("a");
     assertPending(ANN, 1, 2);

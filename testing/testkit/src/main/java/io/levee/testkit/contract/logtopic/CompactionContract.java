@@ -119,11 +119,10 @@ public abstract class CompactionContract extends LogContractCase {
                 .retainingMessages(2)
                 .compacting(AT_ONCE.keepingTombstonesMillis(0)));
     say(prices, "tea 1");
-    store.transact(
-        tx -> {
-          tx.appendAt(PRICES, price("rice 3"), clock.millis());
-          return tx.append(PRICES, price("milk"));
-        });
+    store.transact(tx -> {
+      tx.appendAt(PRICES, price("rice 3"), clock.millis());
+      return tx.append(PRICES, price("milk"));
+    });
     awaitAll(prices, "3 3");
   }
 
@@ -394,25 +393,23 @@ public abstract class CompactionContract extends LogContractCase {
 
     IntStream.range(0, 3000)
         .parallel()
-        .forEach(
-            i -> {
-              TopicMessage message = price("k" + i % 90 + " " + "v".repeat(i % 11));
-              prices.append(List.of(message, event("")), CommitDurability.BUFFERED);
-              TopicInfo info = prices.info();
-              assertThat(info.count()).isBetween(1L, 60L);
-              assertThat(info.bytes()).isBetween(0L, 400L);
-            });
+        .forEach(i -> {
+          TopicMessage message = price("k" + i % 90 + " " + "v".repeat(i % 11));
+          prices.append(List.of(message, event("")), CommitDurability.BUFFERED);
+          TopicInfo info = prices.info();
+          assertThat(info.count()).isBetween(1L, 60L);
+          assertThat(info.bytes()).isBetween(0L, 400L);
+        });
 
     eventually()
-        .untilAsserted(
-            () -> {
-              TopicPage held = prices.read(Seek.beginning(), 1000);
-              long bytes = held.messages().stream().mapToLong(m -> m.message().size()).sum();
-              TopicInfo info = prices.info();
-              assertThat(info.count()).isEqualTo(held.messages().size());
-              assertThat(info.bytes()).isEqualTo(bytes);
-              assertThat(info.first()).isEqualTo(held.messages().get(0).position());
-            });
+        .untilAsserted(() -> {
+          TopicPage held = prices.read(Seek.beginning(), 1000);
+          long bytes = held.messages().stream().mapToLong(m -> m.message().size()).sum();
+          TopicInfo info = prices.info();
+          assertThat(info.count()).isEqualTo(held.messages().size());
+          assertThat(info.bytes()).isEqualTo(bytes);
+          assertThat(info.first()).isEqualTo(held.messages().get(0).position());
+        });
     assertThat(prices.info().last()).isEqualTo(6000);
   }
 

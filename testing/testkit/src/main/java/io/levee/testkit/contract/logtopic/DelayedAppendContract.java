@@ -141,12 +141,11 @@ public abstract class DelayedAppendContract extends LogContractCase {
     DelayedAppend reminder = delay("reminder", 100);
     List<DelayedAppend> next = new ArrayList<>();
 
-    commit(
-        tx -> {
-          tx.append(EVENTS, event("paid"));
-          tx.cancel(reminder);
-          next.add(tx.appendAt(EVENTS, event("ship"), clock.millis() + 50));
-        });
+    commit(tx -> {
+      tx.append(EVENTS, event("paid"));
+      tx.cancel(reminder);
+      next.add(tx.appendAt(EVENTS, event("ship"), clock.millis() + 50));
+    });
 
     Consumer<StoreTransaction> inVain =
         tx -> {
@@ -329,13 +328,12 @@ public abstract class DelayedAppendContract extends LogContractCase {
   }
 
   private void prepareBoth(DelayedAppend reminder) {
-    prepare(
-        tx -> {
-          tx.cancel(reminder);
-          tx.appendAt(EVENTS, event("ship").withIdentity("next"), clock.millis() + 50);
-          tx.cancel(tx.appendAt(EVENTS, event("never"), clock.millis() + 50));
-          tx.cancel(new DelayedAppend(EVENTS, 7, 7));
-        });
+    prepare(tx -> {
+      tx.cancel(reminder);
+      tx.appendAt(EVENTS, event("ship").withIdentity("next"), clock.millis() + 50);
+      tx.cancel(tx.appendAt(EVENTS, event("never"), clock.millis() + 50));
+      tx.cancel(new DelayedAppend(EVENTS, 7, 7));
+    });
   }
 
   @Test
@@ -367,12 +365,11 @@ public abstract class DelayedAppendContract extends LogContractCase {
   void rolledBackADelayedMessageComesWhenItIsDueOrAtOnce() {
     DelayedAppend early = events.appendAt(event("early").withIdentity("e"), clock.millis() + 100);
     DelayedAppend late = delay("late", 300);
-    prepare(
-        tx -> {
-          tx.cancel(early);
-          tx.cancel(late);
-          tx.appendAt(EVENTS, event("never").withIdentity("n"), 0);
-        });
+    prepare(tx -> {
+      tx.cancel(early);
+      tx.cancel(late);
+      tx.appendAt(EVENTS, event("never").withIdentity("n"), 0);
+    });
     reopenWithEvents();
     assertThat(delayed()).isEmpty();
     assertThat(refusal(() -> events.cancel(early))).isEqualTo(MESSAGE_HELD);

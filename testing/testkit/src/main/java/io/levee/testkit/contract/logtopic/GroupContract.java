@@ -267,19 +267,17 @@ public abstract class GroupContract extends LogContractCase {
     final Delivery fast = mailer.poll(1).messages().get(0);
 
     assertThat(
-            refusalOf(
-                tx -> {
-                  tx.put("sent", Bytes.utf8("slow"), Bytes.EMPTY);
-                  tx.acknowledge(slow);
-                }))
+            refusalOf(tx -> {
+              tx.put("sent", Bytes.utf8("slow"), Bytes.EMPTY);
+              tx.acknowledge(slow);
+            }))
         .isEqualTo(DELIVERY_LAPSED);
-    commit(
-        tx -> {
-          tx.put("sent", Bytes.utf8("fast"), Bytes.EMPTY);
-          tx.acknowledge(fast);
-          tx.acknowledge(fast);
-          assertThat(tx.size()).isEqualTo(2);
-        });
+    commit(tx -> {
+      tx.put("sent", Bytes.utf8("fast"), Bytes.EMPTY);
+      tx.acknowledge(fast);
+      tx.acknowledge(fast);
+      assertThat(tx.size()).isEqualTo(2);
+    });
 
     assertThat(store.collections().browse("sent", ItemRequest.first(9)).items())
         .extracting(item -> item.key().toUtf8())
@@ -296,12 +294,11 @@ public abstract class GroupContract extends LogContractCase {
     late.put("sent", Bytes.utf8("late"), Bytes.EMPTY);
     assertThat(late.acknowledge(EVENTS, MAILER, List.of(1L))).isEqualTo(1);
 
-    commit(
-        tx -> {
-          assertThat(tx.acknowledge(EVENTS, MAILER, List.of(2L, 1L, 1L, 3L))).isEqualTo(2);
-          assertThat(tx.acknowledge(EVENTS, MAILER, List.of(1L))).isZero();
-          assertThat(tx.size()).isEqualTo(2);
-        });
+    commit(tx -> {
+      assertThat(tx.acknowledge(EVENTS, MAILER, List.of(2L, 1L, 1L, 3L))).isEqualTo(2);
+      assertThat(tx.acknowledge(EVENTS, MAILER, List.of(1L))).isZero();
+      assertThat(tx.size()).isEqualTo(2);
+    });
 
     assertThat(mailer.info().committed()).isEqualTo(2);
     assertThat(refusal(late::commit)).isEqualTo(DELIVERY_LAPSED);

@@ -37,22 +37,20 @@ public abstract class GroupTroubleContract extends LogContractCase {
 
   @Test
   void aDeliveryOfADroppedGroupSettlesNothingOfTheNextOneOfItsName() {
-    settlesNothingAfter(
-        group -> {
-          group.drop();
-          events.reader(MAILER).remove();
-          events.createGroup(MAILER, MANY);
-        });
+    settlesNothingAfter(group -> {
+      group.drop();
+      events.reader(MAILER).remove();
+      events.createGroup(MAILER, MANY);
+    });
   }
 
   @Test
   void aDeliveryOfADroppedTopicSettlesNothingOfTheNextOneOfItsName() {
-    settlesNothingAfter(
-        group -> {
-          store.topics().drop(EVENTS);
-          append(store.topics().create(EVENTS, TopicOptions.KEEP_ALL), "another a");
-          events.createGroup(MAILER, MANY);
-        });
+    settlesNothingAfter(group -> {
+      store.topics().drop(EVENTS);
+      append(store.topics().create(EVENTS, TopicOptions.KEEP_ALL), "another a");
+      events.createGroup(MAILER, MANY);
+    });
   }
 
   private void settlesNothingAfter(Consumer<ConsumerGroup> change) {

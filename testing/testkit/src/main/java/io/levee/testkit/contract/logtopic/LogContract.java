@@ -120,11 +120,10 @@ public abstract class LogContract extends LogContractCase {
     assertThat(refusal(() -> events.append(event("again").withIdentity("evt"))))
         .isEqualTo(IDENTITY_EXISTS);
     assertThat(
-            refusal(
-                () ->
-                    events.append(
-                        List.of(event("x").withIdentity("two"), event("y").withIdentity("two")),
-                        CommitDurability.SYNC)))
+            refusal(() ->
+                events.append(
+                    List.of(event("x").withIdentity("two"), event("y").withIdentity("two")),
+                    CommitDurability.SYNC)))
         .isEqualTo(IDENTITY_EXISTS);
     assertThat(append(events, "next")).isEqualTo(2);
     assertThat(events.find("evt").map(LogContractCase::text)).contains("1 first");
@@ -161,12 +160,11 @@ public abstract class LogContract extends LogContractCase {
   void oneTransactionAppendsToSeveralTopicsAndSeveralTimes() {
     Topic other = store.topics().create("other", TopicOptions.KEEP_ALL);
 
-    commit(
-        tx -> {
-          tx.append(EVENTS, event("a"));
-          tx.append("other", event("x"));
-          tx.append(EVENTS, events("b", "c"));
-        });
+    commit(tx -> {
+      tx.append(EVENTS, event("a"));
+      tx.append("other", event("x"));
+      tx.append(EVENTS, events("b", "c"));
+    });
 
     assertThat(all(events)).containsExactly("1 a", "2 b", "3 c");
     assertThat(all(other)).containsExactly("1 x");
@@ -178,11 +176,10 @@ public abstract class LogContract extends LogContractCase {
     Appended never = rolledBack.append(EVENTS, event("a"));
     rolledBack.rollback();
     assertThat(
-            refusalOf(
-                tx -> {
-                  tx.append(EVENTS, event("b"));
-                  tx.append("unknown", event("c"));
-                }))
+            refusalOf(tx -> {
+              tx.append(EVENTS, event("b"));
+              tx.append("unknown", event("c"));
+            }))
         .isEqualTo(NOT_A_TOPIC);
 
     assertThat(append(events, "d")).isEqualTo(1);
@@ -285,13 +282,12 @@ public abstract class LogContract extends LogContractCase {
     List<CompletableFuture<Appended>> answers = new ArrayList<>();
     IntStream.range(0, 160)
         .parallel()
-        .forEach(
-            i -> {
-              var answer = events.appendAsync(events("m" + i), CommitDurability.BUFFERED);
-              synchronized (answers) {
-                answers.add(answer);
-              }
-            });
+        .forEach(i -> {
+          var answer = events.appendAsync(events("m" + i), CommitDurability.BUFFERED);
+          synchronized (answers) {
+            answers.add(answer);
+          }
+        });
 
     assertThat(answers.stream().map(answer -> answer.join().last()).sorted())
         .containsExactlyElementsOf(LongStream.rangeClosed(1, 160).boxed().toList());
@@ -346,11 +342,10 @@ public abstract class LogContract extends LogContractCase {
     append(events, "b");
 
     assertThat(refusal(late::commit)).isEqualTo(CONFLICT);
-    commit(
-        tx -> {
-          tx.append(EVENTS, event("decided from a and b"));
-          tx.expectLast(EVENTS, 2);
-        });
+    commit(tx -> {
+      tx.append(EVENTS, event("decided from a and b"));
+      tx.expectLast(EVENTS, 2);
+    });
     assertThat(all(events)).containsExactly("1 a", "2 b", "3 decided from a and b");
   }
 

@@ -85,11 +85,10 @@ public abstract class LogRetentionContract extends LogContractCase {
     assertThat(refusal(() -> append(bounded, "01234", "56789", "+")))
         .isEqualTo(TOPIC_RETAIN_EXCEEDED);
     assertThat(
-            refusalOf(
-                tx -> {
-                  tx.append("bounded", event("01234"));
-                  tx.append("bounded", event("567890"));
-                }))
+            refusalOf(tx -> {
+              tx.append("bounded", event("01234"));
+              tx.append("bounded", event("567890"));
+            }))
         .isEqualTo(TOPIC_RETAIN_EXCEEDED);
     assertThat(refusal(() -> append(bounded, "1", "2", "3", "4", "5")))
         .isEqualTo(TOPIC_RETAIN_EXCEEDED);

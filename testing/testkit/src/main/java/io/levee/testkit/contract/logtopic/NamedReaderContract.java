@@ -37,11 +37,10 @@ public abstract class NamedReaderContract extends LogContractCase {
 
   @Test
   void thePlaceAndTheEffectCommitTogether() {
-    commit(
-        tx -> {
-          assertThat(text(tx.read(EVENTS, BILLING, 2))).containsExactly("1 a", "2 b");
-          tx.put(INVOICES, key(1), Bytes.utf8("40"));
-        });
+    commit(tx -> {
+      assertThat(text(tx.read(EVENTS, BILLING, 2))).containsExactly("1 a", "2 b");
+      tx.put(INVOICES, key(1), Bytes.utf8("40"));
+    });
 
     assertThat(events.info().readers()).containsExactly(new ReaderInfo(BILLING, 2, 1));
     assertThat(store.collections().get(INVOICES, key(1))).isPresent();
@@ -82,12 +81,11 @@ public abstract class NamedReaderContract extends LogContractCase {
 
   @Test
   void aReadSeesWhatWasReadBeforeInItsTransaction() {
-    commit(
-        tx -> {
-          assertThat(text(tx.read(EVENTS, BILLING, 1))).containsExactly("1 a");
-          assertThat(text(tx.read(EVENTS, BILLING, 1))).containsExactly("2 b");
-          assertThat(text(tx.read(EVENTS, "audit", 1))).containsExactly("1 a");
-        });
+    commit(tx -> {
+      assertThat(text(tx.read(EVENTS, BILLING, 1))).containsExactly("1 a");
+      assertThat(text(tx.read(EVENTS, BILLING, 1))).containsExactly("2 b");
+      assertThat(text(tx.read(EVENTS, "audit", 1))).containsExactly("1 a");
+    });
 
     assertThat(events.info().readers())
         .containsExactly(new ReaderInfo("audit", 1, 2), new ReaderInfo(BILLING, 2, 1));
@@ -110,13 +108,12 @@ public abstract class NamedReaderContract extends LogContractCase {
     events.reader(BILLING).read(3);
     commit(tx -> tx.put(INVOICES, key(1), Bytes.utf8("of the first run")));
 
-    commit(
-        tx -> {
-          tx.seek(EVENTS, BILLING, Seek.beginning());
-          tx.delete(INVOICES, key(1));
-          assertThat(text(tx.read(EVENTS, BILLING, 1))).containsExactly("1 a");
-          tx.seek(EVENTS, BILLING, Seek.fromEnd(1));
-        });
+    commit(tx -> {
+      tx.seek(EVENTS, BILLING, Seek.beginning());
+      tx.delete(INVOICES, key(1));
+      assertThat(text(tx.read(EVENTS, BILLING, 1))).containsExactly("1 a");
+      tx.seek(EVENTS, BILLING, Seek.fromEnd(1));
+    });
 
     assertThat(text(events.reader(BILLING).read(9))).containsExactly("3 c");
     assertThat(store.collections().get(INVOICES, key(1))).isEmpty();
@@ -182,13 +179,12 @@ public abstract class NamedReaderContract extends LogContractCase {
   @Test
   void aReadHasNoOutcomeOfItsOwn() {
     var receipt =
-        commit(
-            tx -> {
-              tx.get(INVOICES, key(1));
-              tx.put(INVOICES, key(1), Bytes.utf8("1"));
-              tx.read(EVENTS, BILLING, 1);
-              assertThat(tx.size()).isEqualTo(1);
-            });
+        commit(tx -> {
+          tx.get(INVOICES, key(1));
+          tx.put(INVOICES, key(1), Bytes.utf8("1"));
+          tx.read(EVENTS, BILLING, 1);
+          assertThat(tx.size()).isEqualTo(1);
+        });
 
     assertThat(receipt.outcomes()).hasSize(1);
   }
@@ -212,12 +208,11 @@ public abstract class NamedReaderContract extends LogContractCase {
     List<Long> page;
     do {
       page =
-          store.transact(
-              tx -> {
-                var read = tx.read(EVENTS, BILLING, 7).messages();
-                read.forEach(m -> tx.put(INVOICES, key(m.position()), m.message().value()));
-                return read.stream().map(StoredTopicMessage::position).toList();
-              });
+          store.transact(tx -> {
+            var read = tx.read(EVENTS, BILLING, 7).messages();
+            read.forEach(m -> tx.put(INVOICES, key(m.position()), m.message().value()));
+            return read.stream().map(StoredTopicMessage::position).toList();
+          });
       positions.addAll(page);
     } while (!page.isEmpty());
     return positions;
@@ -241,14 +236,12 @@ public abstract class NamedReaderContract extends LogContractCase {
   void aSumOfManyWritersIsExact() {
     IntStream.range(0, 100)
         .parallel()
-        .forEach(
-            i ->
-                store.transact(
-                    tx -> {
-                      int sum = tx.get(INVOICES, key(0)).map(NamedReaderContract::number).orElse(0);
-                      tx.put(INVOICES, key(0), Bytes.utf8("" + (sum + 1)));
-                      return sum;
-                    }));
+        .forEach(i ->
+            store.transact(tx -> {
+              int sum = tx.get(INVOICES, key(0)).map(NamedReaderContract::number).orElse(0);
+              tx.put(INVOICES, key(0), Bytes.utf8("" + (sum + 1)));
+              return sum;
+            }));
 
     assertThat(store.collections().get(INVOICES, key(0))).contains(Bytes.utf8("100"));
   }

@@ -121,11 +121,10 @@ public abstract class SequenceContract extends LogContractCase {
         .isEqualTo(OUT_OF_ORDER_SEQUENCE);
     assertThat(events.lastProducerSequence(TILL)).isEmpty();
 
-    commit(
-        tx -> {
-          tx.append(EVENTS, numbered(1));
-          tx.append(EVENTS, List.of(numbered(1), event("a"), numbered(2)));
-        });
+    commit(tx -> {
+      tx.append(EVENTS, numbered(1));
+      tx.append(EVENTS, List.of(numbered(1), event("a"), numbered(2)));
+    });
 
     assertThat(all(events)).containsExactly("1 t1", "2 a", "3 t2");
   }

@@ -126,16 +126,15 @@ public abstract class TopicConsumerContract extends LogContractCase {
   void aHandlerMayAcknowledgeByItselfAndItsEffectHappensOnceAlsoWhenItCommits() {
     append(events, "a", "b", "c");
     List<String> given = new CopyOnWriteArrayList<>();
-    drain(
-        (delivery, transaction) -> {
-          given.add(value(delivery));
-          send(delivery, transaction);
-          transaction.acknowledge(delivery);
-          if (value(delivery).equals("b")) {
-            transaction.commit();
-          }
-          return Settlement.ACKNOWLEDGE;
-        });
+    drain((delivery, transaction) -> {
+      given.add(value(delivery));
+      send(delivery, transaction);
+      transaction.acknowledge(delivery);
+      if (value(delivery).equals("b")) {
+        transaction.commit();
+      }
+      return Settlement.ACKNOWLEDGE;
+    });
 
     assertThat(given).containsExactly("a", "b", "c");
     assertThat(sent()).containsExactly("a", "b", "c");
@@ -240,11 +239,10 @@ public abstract class TopicConsumerContract extends LogContractCase {
   @Test
   void aHandlerThatWasInterruptedEndsNothing() {
     append(events, "a", "b");
-    drain(
-        (delivery, transaction) -> {
-          Thread.currentThread().interrupt();
-          return send(delivery, transaction);
-        });
+    drain((delivery, transaction) -> {
+      Thread.currentThread().interrupt();
+      return send(delivery, transaction);
+    });
     assertThat(sent()).containsExactly("a", "b");
   }
 
@@ -317,16 +315,15 @@ public abstract class TopicConsumerContract extends LogContractCase {
   void whoMeetsAnotherIsGivenTheMessageAgainWithoutAnotherDelivery() {
     append(events, "a");
     AtomicInteger times = new AtomicInteger();
-    drain(
-        (delivery, transaction) -> {
-          assertThat(delivery.deliveries()).isEqualTo(1);
-          Bytes seen = transaction.get(SENT, Bytes.utf8("sum")).orElse(Bytes.EMPTY);
-          if (times.incrementAndGet() == 1) {
-            commit(tx -> tx.put(SENT, Bytes.utf8("sum"), Bytes.utf8("another's")));
-          }
-          transaction.put(SENT, Bytes.utf8("sum"), Bytes.utf8(seen.toUtf8() + " and mine"));
-          return Settlement.ACKNOWLEDGE;
-        });
+    drain((delivery, transaction) -> {
+      assertThat(delivery.deliveries()).isEqualTo(1);
+      Bytes seen = transaction.get(SENT, Bytes.utf8("sum")).orElse(Bytes.EMPTY);
+      if (times.incrementAndGet() == 1) {
+        commit(tx -> tx.put(SENT, Bytes.utf8("sum"), Bytes.utf8("another's")));
+      }
+      transaction.put(SENT, Bytes.utf8("sum"), Bytes.utf8(seen.toUtf8() + " and mine"));
+      return Settlement.ACKNOWLEDGE;
+    });
 
     assertThat(times).hasValue(2);
     assertThat(store.collections().get(SENT, Bytes.utf8("sum")).map(Bytes::toUtf8))

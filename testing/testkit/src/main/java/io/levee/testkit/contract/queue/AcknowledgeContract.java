@@ -74,11 +74,10 @@ public abstract class AcknowledgeContract extends StoreContractCase {
     put(ORDERS, "b");
 
     Receipt receipt =
-        commit(
-            tx -> {
-              tx.acknowledge(position);
-              tx.acknowledge(position);
-            });
+        commit(tx -> {
+          tx.acknowledge(position);
+          tx.acknowledge(position);
+        });
 
     assertThat(receipt.outcomes()).extracting(Outcome::status).containsExactly(APPLIED, ABSENT);
     assertThat(receipt.appliedCount()).isEqualTo(1);
@@ -93,13 +92,12 @@ public abstract class AcknowledgeContract extends StoreContractCase {
     String before = StoreText.describe(store);
 
     Receipt receipt =
-        commit(
-            tx -> {
-              tx.acknowledge(new Position(orders, 0, 2));
-              tx.acknowledge(new Position(orders, 1, 1));
-              tx.acknowledge(new Position(orders, 0, Long.MAX_VALUE));
-              tx.acknowledge(new Position(Integer.MAX_VALUE, 0, 1));
-            });
+        commit(tx -> {
+          tx.acknowledge(new Position(orders, 0, 2));
+          tx.acknowledge(new Position(orders, 1, 1));
+          tx.acknowledge(new Position(orders, 0, Long.MAX_VALUE));
+          tx.acknowledge(new Position(Integer.MAX_VALUE, 0, 1));
+        });
 
     assertThat(receipt.outcomes()).extracting(Outcome::status).containsOnly(ABSENT);
     assertThat(receipt.appliedCount()).isZero();
@@ -155,11 +153,10 @@ public abstract class AcknowledgeContract extends StoreContractCase {
   void oneTransactionTakesAndStores() {
     Position taken = put(ORDERS, "request");
 
-    commit(
-        tx -> {
-          tx.acknowledge(taken);
-          tx.enqueue(BILLS, message("answer"));
-        });
+    commit(tx -> {
+      tx.acknowledge(taken);
+      tx.enqueue(BILLS, message("answer"));
+    });
 
     assertThat(bodies(ORDERS)).isEmpty();
     assertThat(bodies(BILLS)).containsExactly("answer");
@@ -170,12 +167,11 @@ public abstract class AcknowledgeContract extends StoreContractCase {
     Position expected = new Position(info(ORDERS).id(), 0, 1);
 
     Receipt receipt =
-        commit(
-            tx -> {
-              tx.acknowledge(expected);
-              tx.enqueue(ORDERS, message("a"));
-              tx.acknowledge(expected);
-            });
+        commit(tx -> {
+          tx.acknowledge(expected);
+          tx.enqueue(ORDERS, message("a"));
+          tx.acknowledge(expected);
+        });
 
     assertThat(receipt.outcomes())
         .extracting(Outcome::status)

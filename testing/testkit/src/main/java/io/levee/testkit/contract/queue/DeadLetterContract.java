@@ -332,11 +332,10 @@ public abstract class DeadLetterContract extends StoreContractCase {
     Position position = put(ORDERS, "a");
 
     Receipt receipt =
-        commit(
-            tx -> {
-              tx.deadLetter(position, "dead", "one");
-              tx.deadLetter(position, "dead", "two");
-            });
+        commit(tx -> {
+          tx.deadLetter(position, "dead", "one");
+          tx.deadLetter(position, "dead", "two");
+        });
 
     assertThat(receipt.outcomes()).extracting(Outcome::status).containsExactly(APPLIED, ABSENT);
     assertThat(dead()).hasSize(1);

@@ -41,14 +41,12 @@ public abstract class DelayEditContract extends WorkQueueContractCase {
     long now = clock.millis();
     Position late = waiting("late retry", 400);
     Position early = waiting("early retry", 200);
-    commit(
-        tx -> {
-          tx.enqueueAfter(
-              ORDERS, message("c").inLane(2).withIdentity(ID).expiringAt(now + 900), 300);
-          tx.enqueueAfter(ORDERS, message("a"), 100);
-          tx.enqueueAfter(ORDERS, message("b"), 100);
-          tx.enqueueAfter(BILLS, message("other"), 100);
-        });
+    commit(tx -> {
+      tx.enqueueAfter(ORDERS, message("c").inLane(2).withIdentity(ID).expiringAt(now + 900), 300);
+      tx.enqueueAfter(ORDERS, message("a"), 100);
+      tx.enqueueAfter(ORDERS, message("b"), 100);
+      tx.enqueueAfter(BILLS, message("other"), 100);
+    });
     reopen();
     Delays delays = store.delays();
 
@@ -105,11 +103,10 @@ public abstract class DelayEditContract extends WorkQueueContractCase {
     CompletableFuture<QueueDelivery> worker = blockedReceive();
 
     Receipt receipt =
-        commit(
-            tx -> {
-              tx.runJobNow(ORDERS, job);
-              tx.runJobNow(ORDERS, job);
-            });
+        commit(tx -> {
+          tx.runJobNow(ORDERS, job);
+          tx.runJobNow(ORDERS, job);
+        });
 
     QueueDelivery delivery = resultOf(worker);
     assertThat(receipt.outcomes())
@@ -225,12 +222,11 @@ public abstract class DelayEditContract extends WorkQueueContractCase {
         .containsExactly(free);
 
     Receipt receipt =
-        commit(
-            tx -> {
-              tx.cancelRetry(held);
-              tx.retryNow(held);
-              tx.retryNow(free);
-            });
+        commit(tx -> {
+          tx.cancelRetry(held);
+          tx.retryNow(held);
+          tx.retryNow(free);
+        });
 
     assertThat(receipt.outcomes())
         .map(Outcome::status)
@@ -282,10 +278,9 @@ public abstract class DelayEditContract extends WorkQueueContractCase {
       cancels.put("retry " + i, tx -> tx.cancelRetry(position));
       runs.add(tx -> tx.retryNow(position));
     }
-    commit(
-        tx ->
-            IntStream.rangeClosed(1, count)
-                .forEach(i -> tx.enqueueAfter(ORDERS, message("job " + i), i)));
+    commit(tx ->
+        IntStream.rangeClosed(1, count)
+            .forEach(i -> tx.enqueueAfter(ORDERS, message("job " + i), i)));
     for (DelayedJob job : store.delays().jobs(ORDERS, count).items()) {
       cancels.put(job.body().orElseThrow().toUtf8(), tx -> tx.cancelJob(ORDERS, job.key()));
       runs.add(tx -> tx.runJobNow(ORDERS, job.key()));
@@ -326,12 +321,11 @@ public abstract class DelayEditContract extends WorkQueueContractCase {
 
   private void assertJobIsAbsent(DelayedJob.Key job) {
     Receipt receipt =
-        commit(
-            tx -> {
-              tx.cancelJob(ORDERS, job);
-              tx.runJobNow(ORDERS, job);
-              tx.moveJob(ORDERS, job, BILLS);
-            });
+        commit(tx -> {
+          tx.cancelJob(ORDERS, job);
+          tx.runJobNow(ORDERS, job);
+          tx.moveJob(ORDERS, job, BILLS);
+        });
     assertThat(receipt.outcomes()).map(Outcome::status).containsOnly(Status.ABSENT);
     assertThat(store.delays().jobs(ORDERS, 1).items()).isEmpty();
     assertThat(store.delays().findJob(ORDERS, ID)).isEmpty();
@@ -340,11 +334,10 @@ public abstract class DelayEditContract extends WorkQueueContractCase {
 
   private void assertRetryIsAbsent(Position position) {
     Receipt receipt =
-        commit(
-            tx -> {
-              tx.cancelRetry(position);
-              tx.retryNow(position);
-            });
+        commit(tx -> {
+          tx.cancelRetry(position);
+          tx.retryNow(position);
+        });
     assertThat(receipt.outcomes()).map(Outcome::status).containsOnly(Status.ABSENT);
     assertThat(store.delays().retries(ORDERS, 1).items()).isEmpty();
     assertThat(store.delays().retryDueAt(position)).isEmpty();

@@ -72,11 +72,10 @@ public abstract class DelayedJobBranchContract extends WorkQueueContractCase {
   void aBranchCanReplaceAMessageWithAJobThatCanThenBeCancelled() {
     put(ORDERS, named("this run"));
     QueueDelivery run = receive();
-    prepare(
-        tx -> {
-          tx.acknowledge(run);
-          tx.enqueueAfter(ORDERS, named("next run"), 10);
-        });
+    prepare(tx -> {
+      tx.acknowledge(run);
+      tx.enqueueAfter(ORDERS, named("next run"), 10);
+    });
     assertThat(statusOf(tx -> tx.cancelDelayed(ORDERS, ID))).isEqualTo(Status.ABSENT);
     reopen();
 

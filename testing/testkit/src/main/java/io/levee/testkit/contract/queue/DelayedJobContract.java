@@ -87,12 +87,11 @@ public abstract class DelayedJobContract extends WorkQueueContractCase {
   @Test
   void aTimeThatHasPassedMeansNow() {
     Receipt receipt =
-        commit(
-            tx -> {
-              tx.enqueueAt(ORDERS, message("now"), clock.millis());
-              tx.enqueueAt(ORDERS, message("long ago"), 0);
-              tx.enqueueAfter(ORDERS, message("no delay"), 0);
-            });
+        commit(tx -> {
+          tx.enqueueAt(ORDERS, message("now"), clock.millis());
+          tx.enqueueAt(ORDERS, message("long ago"), 0);
+          tx.enqueueAfter(ORDERS, message("no delay"), 0);
+        });
 
     assertThat(receipt.outcomes()).allMatch(outcome -> outcome.position().isPresent());
     assertThat(bodies(ORDERS)).containsExactly("now", "long ago", "no delay");
@@ -147,10 +146,9 @@ public abstract class DelayedJobContract extends WorkQueueContractCase {
   @Test
   void manyJobsThatAreDueTogetherAllArriveInOrder() {
     int count = 3000;
-    commit(
-        tx ->
-            IntStream.range(0, count)
-                .forEach(i -> tx.enqueueAfter(ORDERS, message("" + (count - i)), count - i)));
+    commit(tx ->
+        IntStream.range(0, count)
+            .forEach(i -> tx.enqueueAfter(ORDERS, message("" + (count - i)), count - i)));
     advance(count);
 
     eventually().until(() -> info(ORDERS).delayedCount() == 0);
@@ -213,11 +211,10 @@ public abstract class DelayedJobContract extends WorkQueueContractCase {
     assertThat(refusal(() -> delay(named("next run"), 10))).isEqualTo(Code.DUPLICATE_ID);
 
     QueueDelivery run = receive();
-    commit(
-        tx -> {
-          tx.acknowledge(run);
-          tx.enqueueAfter(ORDERS, named("next run"), 10);
-        });
+    commit(tx -> {
+      tx.acknowledge(run);
+      tx.enqueueAfter(ORDERS, named("next run"), 10);
+    });
 
     assertThat(text(receiveAfter(10))).isEqualTo("next run");
   }
@@ -261,13 +258,12 @@ public abstract class DelayedJobContract extends WorkQueueContractCase {
   void oneTransactionCanRescheduleAJobRepeatedly() {
     delay(named("original"), 100);
 
-    commit(
-        tx -> {
-          tx.cancelDelayed(ORDERS, ID);
-          tx.enqueueAfter(ORDERS, named("earlier"), 10);
-          tx.cancelDelayed(ORDERS, ID);
-          tx.enqueueAfter(ORDERS, named("later"), 500);
-        });
+    commit(tx -> {
+      tx.cancelDelayed(ORDERS, ID);
+      tx.enqueueAfter(ORDERS, named("earlier"), 10);
+      tx.cancelDelayed(ORDERS, ID);
+      tx.enqueueAfter(ORDERS, named("later"), 500);
+    });
 
     assertThat(info(ORDERS).delayedCount()).isOne();
     assertThat(text(receiveAfter(500))).isEqualTo("later");
@@ -357,11 +353,10 @@ public abstract class DelayedJobContract extends WorkQueueContractCase {
     store.declare(offers, DestinationOptions.DEFAULT.deadLetteringExpiredTo(DEAD.name()));
     queue = store.workQueue(offers);
     long now = clock.millis();
-    commit(
-        tx -> {
-          tx.enqueueAfter(offers, message("expired").expiringAt(now + 10), 20);
-          tx.enqueueAfter(offers, message("valid").expiringAt(now + 21), 20);
-        });
+    commit(tx -> {
+      tx.enqueueAfter(offers, message("expired").expiringAt(now + 10), 20);
+      tx.enqueueAfter(offers, message("valid").expiringAt(now + 21), 20);
+    });
     advance(19);
     assertThat(store.expire(clock.millis(), 10)).isZero();
     assertThat(info(offers).delayedCount()).isEqualTo(2);

@@ -144,12 +144,11 @@ public abstract class EnqueueContract extends StoreContractCase {
   @Test
   void oneTransactionStoresInSeveralDestinations() {
     Receipt receipt =
-        commit(
-            tx -> {
-              tx.enqueue(ORDERS, message("a"));
-              tx.enqueue(BILLS, message("b"));
-              tx.enqueue(ORDERS, message("c"));
-            });
+        commit(tx -> {
+          tx.enqueue(ORDERS, message("a"));
+          tx.enqueue(BILLS, message("b"));
+          tx.enqueue(ORDERS, message("c"));
+        });
 
     assertThat(receipt.outcomes()).extracting(Outcome::status).containsOnly(APPLIED);
     assertThat(receipt.outcomes())
@@ -165,13 +164,12 @@ public abstract class EnqueueContract extends StoreContractCase {
     String before = StoreText.describe(store);
 
     assertThat(
-            refusalOf(
-                tx -> {
-                  tx.enqueue(ORDERS, message("a"));
-                  tx.acknowledge(kept);
-                  tx.enqueue(NEWS, message("refused"));
-                  tx.enqueue(BILLS, message("b"));
-                }))
+            refusalOf(tx -> {
+              tx.enqueue(ORDERS, message("a"));
+              tx.acknowledge(kept);
+              tx.enqueue(NEWS, message("refused"));
+              tx.enqueue(BILLS, message("b"));
+            }))
         .isEqualTo(UNKNOWN_DESTINATION);
 
     assertThat(StoreText.describe(store)).isEqualTo(before);
@@ -181,11 +179,10 @@ public abstract class EnqueueContract extends StoreContractCase {
 
   @Test
   void aRefusalUsesNoSequence() {
-    refusalOf(
-        tx -> {
-          tx.enqueue(ORDERS, message("a"));
-          tx.enqueue(NEWS, message("refused"));
-        });
+    refusalOf(tx -> {
+      tx.enqueue(ORDERS, message("a"));
+      tx.enqueue(NEWS, message("refused"));
+    });
 
     assertThat(put(ORDERS, "b").sequence()).isEqualTo(1);
   }

@@ -226,11 +226,10 @@ public abstract class ExpiryContract extends StoreContractCase {
     clock.advance(Duration.ofSeconds(2));
 
     await()
-        .untilAsserted(
-            () -> {
-              assertThat(bodies(ORDERS)).containsExactly("d");
-              assertThat(bodies(DEAD)).containsExactly("b");
-              assertThat(bodies(KEPT)).containsExactly("c");
-            });
+        .untilAsserted(() -> {
+          assertThat(bodies(ORDERS)).containsExactly("d");
+          assertThat(bodies(DEAD)).containsExactly("b");
+          assertThat(bodies(KEPT)).containsExactly("c");
+        });
   }
 }

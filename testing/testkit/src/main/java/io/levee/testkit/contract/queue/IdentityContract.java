@@ -68,11 +68,10 @@ public abstract class IdentityContract extends StoreContractCase {
     put(ORDERS, seventh("first"));
 
     assertThat(
-            refusalOf(
-                tx -> {
-                  tx.enqueue(BILLS, message("beside"));
-                  tx.enqueue(ORDERS, seventh("second"));
-                }))
+            refusalOf(tx -> {
+              tx.enqueue(BILLS, message("beside"));
+              tx.enqueue(ORDERS, seventh("second"));
+            }))
         .isEqualTo(DUPLICATE_ID);
     assertThat(bodies(BILLS)).isEmpty();
   }
@@ -91,11 +90,10 @@ public abstract class IdentityContract extends StoreContractCase {
     Position first = put(ORDERS, seventh("first"));
 
     Receipt receipt =
-        commit(
-            tx -> {
-              tx.enqueue(ORDERS, seventh("second"), KEEP_STORED);
-              tx.enqueue(BILLS, message("beside"));
-            });
+        commit(tx -> {
+          tx.enqueue(ORDERS, seventh("second"), KEEP_STORED);
+          tx.enqueue(BILLS, message("beside"));
+        });
 
     assertThat(receipt.outcomes()).extracting(Outcome::status).containsExactly(DUPLICATE, APPLIED);
     assertThat(receipt.outcomes().get(0).position()).contains(first);
@@ -109,11 +107,10 @@ public abstract class IdentityContract extends StoreContractCase {
   @Test
   void aDuplicateWithinOneTransactionIsRefused() {
     assertThat(
-            refusalOf(
-                tx -> {
-                  tx.enqueue(ORDERS, seventh("first"));
-                  tx.enqueue(ORDERS, seventh("second"));
-                }))
+            refusalOf(tx -> {
+              tx.enqueue(ORDERS, seventh("first"));
+              tx.enqueue(ORDERS, seventh("second"));
+            }))
         .isEqualTo(DUPLICATE_ID);
     assertThat(bodies(ORDERS)).isEmpty();
   }
@@ -121,11 +118,10 @@ public abstract class IdentityContract extends StoreContractCase {
   @Test
   void aDuplicateWithinOneTransactionOnRequestKeepsTheFirst() {
     Receipt receipt =
-        commit(
-            tx -> {
-              tx.enqueue(ORDERS, seventh("first"), KEEP_STORED);
-              tx.enqueue(ORDERS, seventh("second"), KEEP_STORED);
-            });
+        commit(tx -> {
+          tx.enqueue(ORDERS, seventh("first"), KEEP_STORED);
+          tx.enqueue(ORDERS, seventh("second"), KEEP_STORED);
+        });
 
     assertThat(receipt.outcomes()).extracting(Outcome::status).containsExactly(APPLIED, DUPLICATE);
     assertThat(receipt.outcomes().get(1).position())
@@ -147,11 +143,10 @@ public abstract class IdentityContract extends StoreContractCase {
   void anIdentityIsFreeAgainWithinTheTransactionThatAcknowledges() {
     Position first = put(ORDERS, seventh("first"));
 
-    commit(
-        tx -> {
-          tx.acknowledge(first);
-          tx.enqueue(ORDERS, seventh("second"));
-        });
+    commit(tx -> {
+      tx.acknowledge(first);
+      tx.enqueue(ORDERS, seventh("second"));
+    });
 
     assertThat(bodies(ORDERS)).containsExactly("second");
     assertThat(store.locate(ORDERS, SEVENTH)).isPresent();
@@ -283,11 +278,10 @@ public abstract class IdentityContract extends StoreContractCase {
 
   @Test
   void aRefusedMessageDoesNotCountForItsProducer() {
-    refusalOf(
-        tx -> {
-          tx.enqueue(ORDERS, seventh("a"));
-          tx.enqueue(NEWS, message("refused"));
-        });
+    refusalOf(tx -> {
+      tx.enqueue(ORDERS, seventh("a"));
+      tx.enqueue(NEWS, message("refused"));
+    });
 
     assertThat(store.lastProducerSequence(Bytes.utf8("producer"))).isEmpty();
     assertThat(store.locate(SEVENTH)).isEmpty();

@@ -223,11 +223,10 @@ public abstract class LargeBodyContract extends StoreContractCase {
     Message message = Message.of(Bytes.EMPTY, stream(body, 1000));
 
     assertThat(
-            refusalOf(
-                tx -> {
-                  tx.enqueue(ORDERS, message);
-                  tx.enqueue(BILLS, message);
-                }))
+            refusalOf(tx -> {
+              tx.enqueue(ORDERS, message);
+              tx.enqueue(BILLS, message);
+            }))
         .isEqualTo(CONTENT_NOT_READY);
     assertThat(info(ORDERS).messageCount()).isZero();
   }
@@ -245,11 +244,10 @@ public abstract class LargeBodyContract extends StoreContractCase {
   void contentOfARefusedTransactionIsStillThere() {
     Message message = Message.of(Bytes.EMPTY, stream(body, 1000));
     assertThat(
-            refusalOf(
-                tx -> {
-                  tx.enqueue(ORDERS, message);
-                  tx.enqueue(NEWS, message("refused"));
-                }))
+            refusalOf(tx -> {
+              tx.enqueue(ORDERS, message);
+              tx.enqueue(NEWS, message("refused"));
+            }))
         .isEqualTo(UNKNOWN_DESTINATION);
 
     Position position = put(ORDERS, message);

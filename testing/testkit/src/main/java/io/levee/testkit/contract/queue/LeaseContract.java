@@ -217,13 +217,12 @@ public abstract class LeaseContract extends WorkQueueContractCase {
   void changesToWaitingMessagesAreSeen() {
     List<Position> at = putAll(ORDERS, "first", "acknowledged", "moved", "changed");
     receive();
-    commit(
-        tx -> {
-          tx.acknowledge(at.get(1));
-          tx.move(at.get(2), BILLS);
-          tx.updateHeader(at.get(3), Bytes.utf8("new"));
-          tx.recordRedelivery(at.get(3));
-        });
+    commit(tx -> {
+      tx.acknowledge(at.get(1));
+      tx.move(at.get(2), BILLS);
+      tx.updateHeader(at.get(3), Bytes.utf8("new"));
+      tx.recordRedelivery(at.get(3));
+    });
 
     assertThat(receive().message()).isEqualTo(stored(at.get(3)));
     assertThat(queue.receive(0)).isEmpty();
@@ -267,14 +266,13 @@ public abstract class LeaseContract extends WorkQueueContractCase {
     QueueDelivery dead = receive();
 
     Receipt receipt =
-        commit(
-            tx -> {
-              tx.acknowledge(moved);
-              tx.acknowledge(dead);
-              tx.acknowledge(dead);
-              tx.move(moved.position(), BILLS);
-              tx.deadLetter(dead.position(), DEAD.name(), "invalid");
-            });
+        commit(tx -> {
+          tx.acknowledge(moved);
+          tx.acknowledge(dead);
+          tx.acknowledge(dead);
+          tx.move(moved.position(), BILLS);
+          tx.deadLetter(dead.position(), DEAD.name(), "invalid");
+        });
 
     assertThat(receipt.outcomes()).hasSize(4);
     assertThat(bodies(BILLS)).containsExactly("moved");

@@ -101,12 +101,11 @@ public abstract class MoveContract extends StoreContractCase {
     Position position = put(ORDERS, "a");
 
     Receipt receipt =
-        commit(
-            tx -> {
-              tx.move(position, BILLS);
-              tx.move(position, BILLS);
-              tx.acknowledge(position);
-            });
+        commit(tx -> {
+          tx.move(position, BILLS);
+          tx.move(position, BILLS);
+          tx.acknowledge(position);
+        });
 
     assertThat(receipt.outcomes())
         .extracting(Outcome::status)
@@ -128,11 +127,10 @@ public abstract class MoveContract extends StoreContractCase {
     Position position = put(ORDERS, "a");
 
     assertThat(statusOf(tx -> tx.recordRedelivery(position))).isEqualTo(APPLIED);
-    commit(
-        tx -> {
-          tx.recordRedelivery(position);
-          tx.recordRedelivery(position);
-        });
+    commit(tx -> {
+      tx.recordRedelivery(position);
+      tx.recordRedelivery(position);
+    });
 
     assertThat(stored(position).redeliveries()).isEqualTo(3);
     assertThat(store.browse(ORDERS, PageRequest.first(1)).items())
@@ -179,11 +177,10 @@ public abstract class MoveContract extends StoreContractCase {
     commit(tx -> tx.updateHeader(position, bytes(3)));
     assertThat(info(ORDERS).messageBytes()).isEqualTo(8);
 
-    commit(
-        tx -> {
-          tx.updateHeader(position, bytes(50));
-          tx.updateHeader(position, bytes(20));
-        });
+    commit(tx -> {
+      tx.updateHeader(position, bytes(50));
+      tx.updateHeader(position, bytes(20));
+    });
     assertThat(info(ORDERS).messageBytes()).isEqualTo(25);
     assertThat(info(ORDERS).messageCount()).isEqualTo(1);
     reopen();
@@ -195,11 +192,10 @@ public abstract class MoveContract extends StoreContractCase {
     Position position = put(ORDERS, "a");
 
     Receipt receipt =
-        commit(
-            tx -> {
-              tx.acknowledge(position);
-              tx.updateHeader(position, bytes(9));
-            });
+        commit(tx -> {
+          tx.acknowledge(position);
+          tx.updateHeader(position, bytes(9));
+        });
 
     assertThat(receipt.outcomes()).extracting(Outcome::status).containsExactly(APPLIED, ABSENT);
     assertThat(store.read(position)).isEmpty();
@@ -220,12 +216,11 @@ public abstract class MoveContract extends StoreContractCase {
     Position position = put(ORDERS, "a");
 
     Receipt receipt =
-        commit(
-            tx -> {
-              tx.updateHeader(position, Bytes.utf8("new"));
-              tx.recordRedelivery(position);
-              tx.move(position, BILLS);
-            });
+        commit(tx -> {
+          tx.updateHeader(position, Bytes.utf8("new"));
+          tx.recordRedelivery(position);
+          tx.move(position, BILLS);
+        });
 
     StoredMessage moved = stored(receipt.outcomes().get(2).position().orElseThrow());
     assertThat(moved.header()).isEqualTo(Bytes.utf8("new"));

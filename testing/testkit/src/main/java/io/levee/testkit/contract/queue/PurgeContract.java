@@ -29,12 +29,11 @@ public abstract class PurgeContract extends StoreContractCase {
   }
 
   private void putMany(Destination destination) {
-    commit(
-        tx -> {
-          for (int i = 0; i < MANY; i++) {
-            tx.enqueue(destination, message("m" + i));
-          }
-        });
+    commit(tx -> {
+      for (int i = 0; i < MANY; i++) {
+        tx.enqueue(destination, message("m" + i));
+      }
+    });
   }
 
   private void assertEmpty(Destination destination) {
@@ -150,11 +149,10 @@ public abstract class PurgeContract extends StoreContractCase {
   void aChannelIsPurgedLikeOthers() {
     Position order = put(ORDERS, "a");
     Position bill = put(BILLS, "b");
-    commit(
-        tx -> {
-          tx.deadLetter(order, "dead", "why");
-          tx.deadLetter(bill, "dead", "why");
-        });
+    commit(tx -> {
+      tx.deadLetter(order, "dead", "why");
+      tx.deadLetter(bill, "dead", "why");
+    });
 
     assertThat(store.purge(DEAD)).isEqualTo(2);
 

@@ -415,12 +415,11 @@ public abstract class QueueConsumerContract extends WorkQueueContractCase {
 
     start(
             3,
-            ConsumerOptions.DEFAULT.withThreadFactory(
-                work -> {
-                  Thread thread = new Thread(work);
-                  threads.add(thread);
-                  return thread;
-                }),
+            ConsumerOptions.DEFAULT.withThreadFactory(work -> {
+              Thread thread = new Thread(work);
+              threads.add(thread);
+              return thread;
+            }),
             (delivery, tx) -> {
               assertThat(threads).contains(Thread.currentThread());
               if (text(delivery).equals("split")) {

@@ -130,11 +130,10 @@ public abstract class StoredBackoffContract extends WorkQueueContractCase {
   void changingAWaitingMessageKeepsItsBackoff() {
     Position position = put(ORDERS, "a");
     queue.retry(receive(), "failed");
-    commit(
-        tx -> {
-          tx.updateHeader(position, Bytes.utf8("new"));
-          tx.recordRedelivery(position);
-        });
+    commit(tx -> {
+      tx.updateHeader(position, Bytes.utf8("new"));
+      tx.recordRedelivery(position);
+    });
     reopen();
 
     QueueDelivery delivery = receiveAfter(100);

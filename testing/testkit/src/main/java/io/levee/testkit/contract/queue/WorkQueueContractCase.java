@@ -85,14 +85,13 @@ abstract class WorkQueueContractCase extends StoreContractCase {
   }
 
   Thread startBlocked(CompletableFuture<QueueDelivery> result) {
-    return startAndAwaitBlocked(
-        () -> {
-          try {
-            result.complete(queue.receive(FOREVER).orElseThrow());
-          } catch (RuntimeException e) {
-            result.completeExceptionally(e);
-          }
-        });
+    return startAndAwaitBlocked(() -> {
+      try {
+        result.complete(queue.receive(FOREVER).orElseThrow());
+      } catch (RuntimeException e) {
+        result.completeExceptionally(e);
+      }
+    });
   }
 
   static <T> T resultOf(CompletableFuture<T> future) {

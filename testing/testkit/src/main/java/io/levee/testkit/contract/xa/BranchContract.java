@@ -157,15 +157,14 @@ public abstract class BranchContract extends StoreContractCase {
     String before = StoreText.describe(store);
 
     assertThat(
-            refusal(
-                () ->
-                    prepare(
-                        ONE,
-                        tx -> {
-                          tx.acknowledge(kept);
-                          tx.enqueue(BILLS, message("x"));
-                          tx.enqueue(NEWS, message("y"));
-                        })))
+            refusal(() ->
+                prepare(
+                    ONE,
+                    tx -> {
+                      tx.acknowledge(kept);
+                      tx.enqueue(BILLS, message("x"));
+                      tx.enqueue(NEWS, message("y"));
+                    })))
         .isEqualTo(UNKNOWN_DESTINATION);
 
     assertThat(StoreText.describe(store)).isEqualTo(before);
@@ -336,14 +335,13 @@ public abstract class BranchContract extends StoreContractCase {
     var twin = message("a").withIdentity(new MessageIdentity(Bytes.utf8("p"), 1));
 
     assertThat(
-            refusal(
-                () ->
-                    prepare(
-                        ONE,
-                        tx -> {
-                          tx.enqueue(ORDERS, twin);
-                          tx.enqueue(ORDERS, twin);
-                        })))
+            refusal(() ->
+                prepare(
+                    ONE,
+                    tx -> {
+                      tx.enqueue(ORDERS, twin);
+                      tx.enqueue(ORDERS, twin);
+                    })))
         .isEqualTo(DUPLICATE_ID);
     assertThat(listed()).isEmpty();
   }

@@ -170,14 +170,13 @@ public abstract class BranchEffectContract extends LogContractCase {
 
     assertThat(refusal(() -> store.dtx().prepare(ONE, late))).isEqualTo(CONFLICT);
     assertThat(
-            refusal(
-                () ->
-                    prepare(
-                        ONE,
-                        tx -> {
-                          tx.append(EVENTS, event("x").withIdentity("twice"));
-                          tx.append(EVENTS, event("y").withIdentity("twice"));
-                        })))
+            refusal(() ->
+                prepare(
+                    ONE,
+                    tx -> {
+                      tx.append(EVENTS, event("x").withIdentity("twice"));
+                      tx.append(EVENTS, event("y").withIdentity("twice"));
+                    })))
         .isEqualTo(IDENTITY_EXISTS);
     assertThat(refusal(() -> prepare(ONE, tx -> tx.expectLast(EVENTS, 3))))
         .isEqualTo(NOT_IN_BRANCH);

@@ -460,19 +460,16 @@ public abstract class BranchWorkContract extends StoreContractCase {
     Bytes tooLarge = bytes((int) limits.maxBodyBytes() + 1);
 
     assertThat(
-            refusal(
-                () ->
-                    prepare(ONE, tx -> tx.enqueue(ORDERS, message("b").withIdentity(identity(1))))))
+            refusal(() ->
+                prepare(ONE, tx -> tx.enqueue(ORDERS, message("b").withIdentity(identity(1))))))
         .isEqualTo(DUPLICATE_ID);
     assertThat(
             refusal(
                 () -> prepare(ONE, tx -> tx.enqueue(ORDERS, Message.of(Bytes.EMPTY, tooLarge)))))
         .isEqualTo(MESSAGE_TOO_LARGE);
     assertThat(
-            refusal(
-                () ->
-                    prepare(
-                        ONE, tx -> tx.enqueue(ORDERS, message("c").expiringAt(clock.millis())))))
+            refusal(() ->
+                prepare(ONE, tx -> tx.enqueue(ORDERS, message("c").expiringAt(clock.millis())))))
         .isEqualTo(ALREADY_EXPIRED);
     assertThat(store.dtx().find(ONE)).isEmpty();
   }
