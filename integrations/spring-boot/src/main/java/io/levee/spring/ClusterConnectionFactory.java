@@ -11,6 +11,7 @@ import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.util.ReflectionUtils;
 
 /** Creates {@link ClusterConnection}s. A subclass, so that casts to ActiveMQ's types still work. */
+@SuppressWarnings("serial") // writeReplace serializes a stock factory
 final class ClusterConnectionFactory extends ActiveMQConnectionFactory {
 
   private static final long serialVersionUID = 1;

@@ -2,7 +2,6 @@ package io.levee.activemq.reflect;
 
 import io.levee.activemq.config.BadProperty;
 import org.springframework.beans.BeanWrapperImpl;
-import org.springframework.beans.PropertyAccessorUtils;
 import org.springframework.beans.PropertyMatches;
 import org.springframework.beans.PropertyValue;
 import org.springframework.beans.PropertyValues;
@@ -20,7 +19,7 @@ final class PropertyCheck implements InstantiationAwareBeanPostProcessor {
   public PropertyValues postProcessProperties(PropertyValues values, Object bean, String beanName) {
     if (DurationBeanInfo.isLevees(bean.getClass())) {
       for (PropertyValue property : values.getPropertyValues()) {
-        if (!PropertyAccessorUtils.isNestedOrIndexedProperty(property.getName())) {
+        if (!property.getName().contains(".") && !property.getName().contains("[")) {
           check(new BeanWrapperImpl(bean), property.getName(), property.getValue());
         }
       }

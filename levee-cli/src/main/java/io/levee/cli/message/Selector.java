@@ -93,6 +93,7 @@ public final class Selector {
   }
 
   /** The value of {@code JMSDestination}. ActiveMQ would parse a name with a comma or a '?'. */
+  @SuppressWarnings("serial") // never serialized
   private static final class Address extends ActiveMQQueue {
     private static final long serialVersionUID = 1;
     private final String text;

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.ParameterizedPreparedStatementSetter;
 import org.springframework.jdbc.core.RowMapper;
 
 /** The statements on {@code levee_jobs}. Each joins the thread's transaction. */
@@ -126,7 +127,20 @@ final class JobTable {
   }
 
   void insertAll(List<JobRow> rows, String owner) {
-    jdbc.batchUpdate(insert, rows, PAGE, (statement, row) -> bind(statement, row, owner, null));
+    batch(insert, rows, (statement, row) -> bind(statement, row, owner, null));
+  }
+
+  private <T> void batch(
+      String sql, Collection<T> rows, ParameterizedPreparedStatementSetter<T> setter) {
+    jdbc.execute(
+        sql,
+        (PreparedStatement statement) -> {
+          for (T row : rows) {
+            setter.setValues(statement, row);
+            statement.addBatch();
+          }
+          return statement.executeBatch();
+        });
   }
 
   private void bind(PreparedStatement statement, JobRow row, String owner, String key)
@@ -287,8 +301,7 @@ final class JobTable {
   }
 
   void delete(Collection<String> ids) {
-    jdbc.batchUpdate(
-        "delete from " + table + " where id = ?", ids, PAGE, (row, id) -> row.setString(1, id));
+    batch("delete from " + table + " where id = ?", ids, (row, id) -> row.setString(1, id));
   }
 
   void deleteAll() {

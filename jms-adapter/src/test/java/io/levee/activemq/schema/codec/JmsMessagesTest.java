@@ -3,7 +3,7 @@ package io.levee.activemq.schema.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.StartedAdapter;
-import java.net.URL;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -127,7 +127,7 @@ final class JmsMessagesTest {
   @Test
   void aReferenceToABlob() throws Exception {
     ActiveMQBlobMessage message = new ActiveMQBlobMessage();
-    message.setURL(new URL("http://localhost/picture"));
+    message.setURL(URI.create("http://localhost/picture").toURL());
     message.setMimeType("image/png");
     ActiveMQBlobMessage stored = throughTheStore(message);
     assertThat(stored.getURL()).isEqualTo(message.getURL());
