@@ -73,7 +73,7 @@ public final class MariaDbServer extends SqlServer {
 
   @Override
   public String url(String user) {
-    return "jdbc:mariadb://%s:%d/%s?user=%s".formatted(HOST, port, DATABASE, user);
+    return "jdbc:mariadb://%s:%d/%s?sslMode=disable&user=%s".formatted(HOST, port, DATABASE, user);
   }
 
   @Override
