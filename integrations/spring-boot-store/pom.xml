@@ -17,6 +17,8 @@
 
   <properties>
     <levee.module.name>io.levee.spring.store</levee.module.name>
+    <!-- The release of the recorded service's database. Later ones fail to commit what it has prepared. -->
+    <h2.version>2.4.240</h2.version>
   </properties>
 
   <dependencyManagement>

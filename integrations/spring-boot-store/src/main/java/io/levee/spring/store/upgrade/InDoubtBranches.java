@@ -298,7 +298,15 @@ public final class InDoubtBranches {
         refusal.initCause(e);
         throw refusal;
       }
-      // MariaDB reports an error for a branch without writes, and a copy may have been faster.
+      if (commit && !XaSql.meansEnded(e)) {
+        IllegalStateException refusal =
+            refusal(
+                ("the database has failed %s, and no longer lists that branch: %s. Its writes may be"
+                        + " lost. Check the transaction's rows; the next start takes it as committed.")
+                    .formatted(dialect.statement(branch, true), e.getMessage()));
+        refusal.initCause(e);
+        throw refusal;
+      }
       LOG.info("The XA branch {} has already ended in the database: {}", id, e.getMessage());
       return;
     }

@@ -247,4 +247,17 @@ enum XaSql {
       return row.getString(1);
     }
   }
+
+  /**
+   * Whether {@code failure} only says that the branch needs no commit: a copy of the service was
+   * faster, or on MariaDB it has no writes.
+   */
+  static boolean meansEnded(SQLException failure) {
+    return switch (failure.getSQLState()) {
+      case "42704", "55000" -> true; // PostgreSQL: unknown, busy
+      case "XAE04", "XA100" -> true; // MariaDB and MySQL: unknown, rolled back
+      case "90129" -> true; // H2: unknown
+      case null, default -> false;
+    };
+  }
 }

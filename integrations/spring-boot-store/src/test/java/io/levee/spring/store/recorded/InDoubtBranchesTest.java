@@ -16,6 +16,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Arrays;
 import java.util.List;
@@ -72,6 +73,31 @@ final class InDoubtBranchesTest extends InDoubtCase {
               }
               return Set.of(Connection.class, Statement.class).contains(method.getReturnType())
                   ? dying(method.getReturnType(), result)
+                  : result;
+            }));
+  }
+
+  @Test
+  void aCommitThatFailsAndLosesItsBranchStopsTheStart() {
+    assertRefused(losingCommits(DataSource.class, h2), "COMMIT TRANSACTION", "may be lost");
+  }
+
+  /** Rolls a branch back instead of committing it, and reports a general error. */
+  private static <T> T losingCommits(Class<T> type, Object target) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            InDoubtBranchesTest.class.getClassLoader(),
+            new Class<?>[] {type},
+            (_, method, arguments) -> {
+              if (method.getName().equals("execute")
+                  && arguments[0] instanceof String sql
+                  && sql.startsWith("COMMIT")) {
+                method.invoke(target, sql.replaceFirst("COMMIT", "ROLLBACK"));
+                throw new SQLException("General error", "HY000");
+              }
+              Object result = method.invoke(target, arguments);
+              return Set.of(Connection.class, Statement.class).contains(method.getReturnType())
+                  ? losingCommits(method.getReturnType(), result)
                   : result;
             }));
   }
