@@ -69,7 +69,7 @@ abstract class InspectionCase {
       assertThat(result.has("snapshot")).as(line).isEqualTo(!of.isEmpty());
       if (line.startsWith("export") && !of.isEmpty()) {
         ArrayNode warnings = (ArrayNode) result.get("warnings");
-        assertThat(warnings.removeLast().asText()).contains("are missing");
+        assertThat(warnings.remove(warnings.size() - 1).asText()).contains("are missing");
       }
       contents.add(
           result.remove(

@@ -163,7 +163,9 @@ final class ExportTest {
         assertThat(json.nextToken()).isNotNull();
       }
       json.nextToken();
-      assertThat(Arrays.equals(json.getBinaryValue(), body)).isTrue();
+      var exported = new ByteArrayOutputStream();
+      json.readBinaryValue(exported);
+      assertThat(Arrays.equals(exported.toByteArray(), body)).isTrue();
     }
   }
 

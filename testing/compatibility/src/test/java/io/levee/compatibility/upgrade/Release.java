@@ -13,9 +13,11 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 
 /** The class path of this build or of the baseline. */
@@ -29,7 +31,10 @@ record Release(String name, List<Path> entries) {
     return new Release("this build", entries);
   }
 
-  /** The recorded jars of the baseline, with this build's libraries and broker launcher. */
+  /**
+   * The recorded jars of the baseline, with its Ratis and RocksDB, and otherwise this build's
+   * libraries and broker launcher.
+   */
   static Release baseline(Path scratch) throws IOException, URISyntaxException {
     Path jars = Resources.path("jars/" + Resources.BASELINE);
     List<Path> entries = new ArrayList<>();
@@ -42,18 +47,29 @@ record Release(String name, List<Path> entries) {
     copyPackage(TestCluster.class, scratch);
     copyPackage(Release.class, scratch);
     entries.add(scratch);
+    Map<String, Path> libraries = new LinkedHashMap<>();
     for (Path entry : current().entries()) {
       if (isLibrary(entry)) {
-        entries.add(entry);
+        libraries.put(artifact(entry), entry);
       }
     }
+    try (Stream<Path> own = Files.list(Path.of("target", "baseline-libraries"))) {
+      own.forEach(jar -> libraries.put(artifact(jar), jar.toAbsolutePath()));
+    }
+    entries.addAll(libraries.values());
     assertThat(entries.stream().map(entry -> entry.getFileName().toString()))
-        .as("A baseline must run on its own Ratis. Fetch that version for this test.")
+        .as("A baseline must run on its own Ratis and RocksDB. Name them in the POM.")
         .containsAll(
             Files.readAllLines(jars.resolve("libraries.txt")).stream()
-                .filter(library -> library.startsWith("ratis-"))
+                .filter(library -> library.matches("(ratis|rocksdbjni)-.*"))
                 .toList());
     return new Release(Resources.BASELINE, entries);
+  }
+
+  /** Equal for all versions of a jar of Ratis or RocksDB. */
+  private static String artifact(Path jar) {
+    String name = jar.getFileName().toString();
+    return name.matches("(ratis|rocksdbjni)-.*") ? name.replaceFirst("-\\d.*", "") : jar.toString();
   }
 
   private static void copyPackage(Class<?> member, Path target)
