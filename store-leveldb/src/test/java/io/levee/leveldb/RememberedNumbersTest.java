@@ -2,12 +2,17 @@ package io.levee.leveldb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.engine.Engine;
+import io.levee.engine.ForwardingEngine;
+import io.levee.engine.KeyRange;
+import io.levee.engine.ScanVisitor;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
 import io.levee.store.Position;
 import io.levee.store.StoreTransaction;
+import io.levee.store.StoreTransaction.OnDuplicate;
 import io.levee.store.topic.ConsumerGroup;
 import io.levee.store.topic.Delivery;
 import io.levee.store.topic.GroupOptions;
@@ -16,6 +21,7 @@ import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicOptions;
 import io.levee.testkit.MemoryDisk;
 import io.levee.testkit.MemoryEngine;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Numbers by which somebody is recognized, also after others had their turn. */
@@ -26,8 +32,12 @@ class RememberedNumbersTest {
   private final MemoryDisk disk = new MemoryDisk();
 
   private LevelDbMessageStore open() {
+    return open(MemoryEngine.open(disk));
+  }
+
+  private static LevelDbMessageStore open(Engine engine) {
     return LevelDbMessageStore.open(
-        MemoryEngine.open(disk),
+        engine,
         StoreOptions.DEFAULT
             .withDiskReserveBytes(0)
             .withHousekeepingIntervalMillis(0)
@@ -57,6 +67,37 @@ class RememberedNumbersTest {
       taking.commit();
 
       assertThat(store.lastProducerSequence(Bytes.utf8("a"))).hasValue(11);
+    }
+  }
+
+  /** LevelDB would walk the tombstones that follow the producer's keys. */
+  @Test
+  void aForgottenProducersDuplicateIsFoundWithoutAScan() {
+    AtomicInteger scans = new AtomicInteger();
+    Engine counting =
+        new ForwardingEngine(MemoryEngine.open(disk)) {
+          @Override
+          public boolean scan(KeyRange range, ScanVisitor visitor) {
+            scans.incrementAndGet();
+            return super.scan(range, visitor);
+          }
+        };
+    try (LevelDbMessageStore store = open(counting)) {
+      store.declare(ORDERS);
+      Position original = send(store, "a", 10);
+      send(store, "b", 1);
+      send(store, "c", 1);
+      scans.set(0);
+
+      send(store, "new", 1);
+      send(store, "a", 9);
+      StoreTransaction resend = store.begin();
+      Message message = Message.of(Bytes.EMPTY, Bytes.EMPTY);
+      resend.enqueue(
+          ORDERS, message.withIdentity(MessageIdentity.of("a", 10)), OnDuplicate.KEEP_STORED);
+
+      assertThat(resend.commit().outcomes().getFirst().position()).hasValue(original);
+      assertThat(scans).hasValue(0);
     }
   }
 

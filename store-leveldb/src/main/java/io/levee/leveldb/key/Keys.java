@@ -115,13 +115,6 @@ public final class Keys {
     return KeyRange.prefix(Arrays.copyOf(first, first.length - 4));
   }
 
-  /** All identities of one producer. */
-  public static KeyRange identitiesOf(Bytes producer) {
-    byte[] prefix =
-        start(KeyFamily.IDENTITY, ProducerHash.BYTES).put(ProducerHash.of(producer)).array();
-    return KeyRange.prefix(prefix);
-  }
-
   /** The destination in an identity key. */
   public static int destinationOfIdentity(byte[] key) {
     return ByteBuffer.wrap(key).getInt(1 + ProducerHash.BYTES + 8);

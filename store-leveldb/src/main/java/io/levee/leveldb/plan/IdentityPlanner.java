@@ -46,15 +46,16 @@ final class IdentityPlanner {
     long last = known.map(ProducerRecord::lastSequence).orElse(-1L);
     boolean above =
         identity.sequence() > Math.max(last, draft.producerSequence(identity.producer()));
-    return above && (known.isPresent() || neverStored(identity.producer(), draft));
+    return above && (known.isPresent() || noneWasEvicted(draft));
   }
 
   /**
    * An unknown producer may have been evicted from the table while its messages are still stored.
+   * Its messages are then looked up one by one: a seek for any of its identities would walk the
+   * tombstones of other producers.
    */
-  private static boolean neverStored(Bytes producer, Draft draft) {
-    return !draft.image().head().producersForgotten()
-        || !draft.pending().anyStored(Keys.identitiesOf(producer));
+  private static boolean noneWasEvicted(Draft draft) {
+    return !draft.image().head().producersForgotten();
   }
 
   static void remember(Intent.Remember intent, Draft draft) {
@@ -71,8 +72,7 @@ final class IdentityPlanner {
     Bytes producer = identity.get().producer();
     long sequence = identity.get().sequence();
     Optional<ProducerRecord> known = draft.image().producer(producer);
-    boolean complete =
-        known.map(ProducerRecord::complete).orElseGet(() -> neverStored(producer, draft));
+    boolean complete = known.map(ProducerRecord::complete).orElseGet(() -> noneWasEvicted(draft));
     long last = known.map(ProducerRecord::lastSequence).orElse(-1L);
     draft.producerSequence(producer, sequence);
     long highest = Math.max(last, draft.producerSequence(producer));

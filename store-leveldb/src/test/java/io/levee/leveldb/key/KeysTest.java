@@ -93,8 +93,9 @@ class KeysTest {
   void identitiesOfProducersWithTheSameBeginningNeverMix() {
     byte[] key = Keys.identity(MessageIdentity.of("p", 11), 3);
 
-    assertThat(Keys.identitiesOf(Bytes.utf8("p")).contains(key)).isTrue();
-    assertThat(Keys.identitiesOf(Bytes.utf8("p1")).contains(key)).isFalse();
+    byte[] other = Keys.identity(MessageIdentity.of("p1", 1), 3);
+    assertThat(KeyShapes.identitiesOfProducer(key).contains(key)).isTrue();
+    assertThat(KeyShapes.identitiesOfProducer(other).contains(key)).isFalse();
     assertThat(Keys.identities(MessageIdentity.of("p", 11)).contains(key)).isTrue();
     assertThat(Keys.identities(MessageIdentity.of("p", 1)).contains(key)).isFalse();
     assertThat(Keys.destinationOfIdentity(key)).isEqualTo(3);

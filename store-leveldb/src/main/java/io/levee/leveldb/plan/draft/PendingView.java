@@ -40,11 +40,6 @@ public final class PendingView implements WriteSet {
     return pending != null ? pending.read() : engine.get(key);
   }
 
-  /** Whether any key of {@code range} is stored. Ignores the pending batch. */
-  public boolean anyStored(KeyRange range) {
-    return !engine.scan(range, (key, value) -> false);
-  }
-
   /** Scans the stored keys. Ignores the pending batch. */
   public boolean scanStored(KeyRange range, ScanVisitor visitor) {
     return engine.scan(range, visitor);
