@@ -30,7 +30,12 @@ final class FanOut {
     /** It fails the attempt at once. */
     GIVE_UP,
     /** It accepts the copy, because the send has already waited for room. */
-    ACCEPT
+    ACCEPT,
+    /**
+     * It fails the attempt, and neither refuses nor drops the copy: the earlier sends of the same
+     * transaction may be what fills it.
+     */
+    SEND_ALONE
   }
 
   private final SystemUsage usage;
@@ -64,6 +69,18 @@ final class FanOut {
    * @return true if every destination has the message, false if none has it because one is full
    */
   boolean send(Broker next, ProducerBrokerExchange producer, Message original) throws Exception {
+    try {
+      if (stage(next, producer, original)) {
+        transaction.commit(true);
+      }
+      return !full;
+    } finally {
+      transaction.rollback(); // does nothing after a commit
+    }
+  }
+
+  /** As {@link #send}, but leaves the commit or the rollback to the caller. */
+  boolean stage(Broker next, ProducerBrokerExchange producer, Message original) throws Exception {
     persistent = original.isPersistent();
     Message message = original.copy();
     message.setTransactionId(transaction.getTransactionId());
@@ -72,18 +89,11 @@ final class FanOut {
     }
     ProducerBrokerExchange exchange = producer.copy();
     exchange.setConnectionContext(new FanOutContext(producer.getConnectionContext(), this));
-    try {
-      ReportedSize.withoutGrowth(() -> {
-        next.send(exchange, message);
-        return null;
-      });
-      if (!full) {
-        transaction.commit(true);
-      }
-      return !full;
-    } finally {
-      transaction.rollback(); // does nothing after a commit
-    }
+    ReportedSize.withoutGrowth(() -> {
+      next.send(exchange, message);
+      return null;
+    });
+    return !full;
   }
 
   /**
@@ -99,6 +109,10 @@ final class FanOut {
 
   /** Called before a droppable copy. The virtual topic catches the exception, and goes on. */
   void requireRoom(Destination queue) throws ResourceAllocationException {
+    if (whenFull == WhenFull.SEND_ALONE && queue.getMemoryUsage().isFull()) {
+      full = true;
+      return;
+    }
     // A scheduled message does not wait in the queue, which would time it out.
     if (persistent && StoreQuotas.isAtQuota(queue) && hasWaitedEnough(queue)) {
       throw new ResourceAllocationException(
@@ -135,7 +149,9 @@ final class FanOut {
       return false;
     }
     if (whenFull == WhenFull.POSTPONE
-        || (usage.isSendFailIfNoSpace() && !context.isNetworkConnection())) {
+        || (whenFull == WhenFull.GIVE_UP
+            && usage.isSendFailIfNoSpace()
+            && !context.isNetworkConnection())) {
       return true;
     }
     full = true;

@@ -16,8 +16,9 @@ import org.apache.activemq.transaction.Transaction;
 import org.slf4j.Logger;
 
 /**
- * The transaction of one {@link FanOut}, or of an edit. Unlike the broker's local transaction, it
- * syncs only if the send needs that, and fails with the store's own exception.
+ * The transaction of one {@link FanOut}, of a batch of due jobs, or of an edit. Unlike the broker's
+ * local transaction, it syncs only if the send needs that, and fails with the store's own
+ * exception.
  */
 public final class FanOutTransaction extends Transaction {
 
@@ -27,9 +28,9 @@ public final class FanOutTransaction extends Transaction {
 
   private final TransactionId id = new LocalTransactionId(OWNER, NUMBERS.incrementAndGet());
   private final TransactionStoreAdapter store;
-  private final CommitDurability durability;
   private final boolean transactedSend;
   private final List<Synchronization> copies = new ArrayList<>();
+  private CommitDurability durability;
   private boolean rolledBack;
   private volatile boolean committed;
   private volatile Throwable refusal;
@@ -43,6 +44,13 @@ public final class FanOutTransaction extends Transaction {
     this.store = store;
     this.durability = durability;
     this.transactedSend = transactedSend;
+  }
+
+  /** Makes the commit at least as durable as {@code least}. */
+  void require(CommitDurability least) {
+    if (least == CommitDurability.SYNC) {
+      durability = least;
+    }
   }
 
   /** With {@code concurrentSend}, a copy can arrive after another one has failed the send. */

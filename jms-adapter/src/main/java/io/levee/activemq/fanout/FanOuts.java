@@ -28,11 +28,20 @@ public final class FanOuts {
 
   /** Begins an attempt of a send that arrived, or was due, at {@code sinceMillis}. */
   FanOut begin(Message message, FanOut.WhenFull whenFull, long sinceMillis) throws IOException {
-    CommitDurability durability =
-        DestinationStore.durability(message.isPersistent() && message.isResponseRequired());
     FanOutTransaction transaction =
-        new FanOutTransaction(store.transactions(), durability, hasTransactedSend(message));
+        new FanOutTransaction(
+            store.transactions(), durability(message), hasTransactedSend(message));
     return new FanOut(broker, transaction, whenFull, stalled, sinceMillis);
+  }
+
+  /** Begins an attempt that shares the transaction of earlier ones. */
+  FanOut join(FanOutTransaction transaction, Message message, long sinceMillis) {
+    transaction.require(durability(message));
+    return new FanOut(broker, transaction, FanOut.WhenFull.SEND_ALONE, stalled, sinceMillis);
+  }
+
+  private static CommitDurability durability(Message message) {
+    return DestinationStore.durability(message.isPersistent() && message.isResponseRequired());
   }
 
   private boolean hasTransactedSend(Message message) {

@@ -16,9 +16,10 @@ import org.apache.activemq.command.Message;
 import org.slf4j.Logger;
 
 /**
- * Sends the message of a scheduled job as a {@link FanOut}, and tells the {@link FiredJob} the
- * outcome. The broker's own listener only logs a failure, and blocks on a full destination. A
- * second instance of it therefore builds the message, and sends it through this filter.
+ * Sends the message of a scheduled job as a {@link FanOut} in its batch, and tells the {@link
+ * FiredJob} the outcome. The broker's own listener only logs a failure, and blocks on a full
+ * destination. A second instance of it therefore builds the message, and sends it through this
+ * filter.
  */
 final class JobSender extends BrokerFilter {
 
@@ -61,26 +62,27 @@ final class JobSender extends BrokerFilter {
   }
 
   private void send(FiredJob job, ProducerBrokerExchange producer, Message message) {
+    if (wouldBlockOnTempStore(message)) {
+      job.delivery().waitBriefly();
+      return;
+    }
+    Optional<FanOutTransaction> shared = job.batch().take().map(FanOutTransaction.class::cast);
     try (InternalSend send = InternalSend.begin()) {
-      if (wouldBlockOnTempStore(message)) {
-        job.delivery().waitBriefly();
-        return;
-      }
       FanOut fanOut =
-          fanOuts.begin(
-              message,
-              job.delivery().isAdmitted() ? FanOut.WhenFull.ACCEPT : FanOut.WhenFull.POSTPONE,
-              job.dueAtMillis());
-      job.sendIn(fanOut.transaction().getTransactionId());
-      Broker route = job.isRedelivery() ? new RedeliveryJobs.Route(getNext()) : getNext();
-      if (!fanOut.send(route, send.follow(producer), message)) {
+          shared.isPresent()
+              ? fanOuts.join(shared.get(), message, job.dueAtMillis())
+              : fanOuts.begin(
+                  message,
+                  job.delivery().isAdmitted() ? FanOut.WhenFull.ACCEPT : FanOut.WhenFull.POSTPONE,
+                  job.dueAtMillis());
+      if (!stage(job, fanOut, send.follow(producer), message) && shared.isEmpty()) {
         job.delivery().waitFor(fanOut.room());
       }
     } catch (ResourceAllocationException e) {
       LOG.debug("Scheduled message {} waits for room", message.getMessageId(), e);
       job.delivery().waitBriefly();
     } catch (DestinationDoesNotExistException e) {
-      if (message.getDestination().isTemporary()) {
+      if (message.getDestination().isTemporary() && shared.isEmpty()) {
         LOG.warn(
             "Dropped scheduled message {}: temporary destination {} no longer exists",
             message.getMessageId(),
@@ -90,6 +92,29 @@ final class JobSender extends BrokerFilter {
       }
     } catch (Exception e) {
       job.refused(e);
+    } finally {
+      if (!job.batch().isOpen()) { // also if the heap ran out before the send
+        shared.ifPresent(FanOutTransaction::rollback);
+      }
+    }
+  }
+
+  /** Leaves the transaction in the job's batch, or rolls it back and returns false. */
+  private boolean stage(
+      FiredJob job, FanOut fanOut, ProducerBrokerExchange producer, Message message)
+      throws Exception {
+    FanOutTransaction transaction = fanOut.transaction();
+    try {
+      job.sendIn(transaction.getTransactionId());
+      Broker route = job.isRedelivery() ? new RedeliveryJobs.Route(getNext()) : getNext();
+      if (fanOut.stage(route, producer, message)) {
+        job.batch().put(transaction);
+      }
+      return job.batch().isOpen();
+    } finally {
+      if (!job.batch().isOpen()) {
+        transaction.rollback();
+      }
     }
   }
 

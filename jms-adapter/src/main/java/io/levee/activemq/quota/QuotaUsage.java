@@ -77,10 +77,14 @@ final class QuotaUsage extends StoreUsage {
 
   /** Whether the quota blocks or refuses the calling thread's send. */
   boolean holdsBackSend() {
-    if (!member.isAtQuota() || InternalSend.isDeadLetter() || Boolean.TRUE.equals(gotRoom.get())) {
+    boolean atQuota = member.isAtQuota();
+    Optional<FiredJob> job = InternalSend.job();
+    if (job.isPresent()) {
+      job.get().noteQuota(member.account().rule().limitBytes() - retrieveUsage());
+    }
+    if (!atQuota || InternalSend.isDeadLetter() || Boolean.TRUE.equals(gotRoom.get())) {
       return false;
     }
-    Optional<FiredJob> job = InternalSend.job();
     if (job.isPresent()) { // it must not block the scheduler, so the store refuses it instead
       job.get().noteRoom(false, true);
       return false;

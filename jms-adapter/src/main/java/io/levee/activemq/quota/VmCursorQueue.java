@@ -32,11 +32,11 @@ final class VmCursorQueue extends DestinationFilter {
 
   @Override
   public void send(ProducerBrokerExchange producer, Message message) throws Exception {
-    if (message.isPersistent() && usage.member().isAtQuota()) {
+    if (message.isPersistent()) {
       Optional<FiredJob> job = InternalSend.job();
       if (usage.holdsBackSend()) {
         awaitRoom(producer);
-      } else if (job.isPresent() && !InternalSend.isDeadLetter()) {
+      } else if (job.isPresent() && !InternalSend.isDeadLetter() && usage.member().isAtQuota()) {
         job.get().requireRoom(); // now, because the queue's own check overwrites the quota's note
       }
     }

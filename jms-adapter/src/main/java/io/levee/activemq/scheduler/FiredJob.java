@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.TransactionId;
@@ -46,34 +45,37 @@ public final class FiredJob {
   private final List<Integer> storedBefore;
   private final boolean last;
   private final JobDelivery delivery;
-  private final Consumer<StoreTransaction> removePrevious;
+  private final DeliveryBatch batch;
+  private final long bytes;
   private volatile boolean belowStoreLimit = true;
   private volatile boolean aboveDiskReserve = true;
   private volatile Throwable refusal;
   private volatile TransactionId sentIn;
 
-  /**
-   * A job that was stored in some destinations before; {@code last} when it goes afterwards. {@code
-   * removePrevious} joins each transaction that stores its message.
-   */
+  /** A job that was stored in some destinations before; {@code last} when it goes afterwards. */
   FiredJob(
       String collection,
       DueJob due,
       List<Integer> storedBefore,
       boolean last,
       JobDelivery delivery,
-      Consumer<StoreTransaction> removePrevious) {
+      DeliveryBatch batch) {
     this.collection = collection;
     this.id = due.job().id();
     this.key = due.key();
     this.storedBefore = new ArrayList<>(storedBefore);
     this.last = last;
     this.delivery = delivery;
-    this.removePrevious = removePrevious;
+    this.batch = batch;
+    this.bytes = due.job().payload().size();
   }
 
   public JobDelivery delivery() {
     return delivery;
+  }
+
+  public DeliveryBatch batch() {
+    return batch;
   }
 
   /** Whether the job stands for a message that a consumer has failed to process. */
@@ -118,13 +120,17 @@ public final class FiredJob {
     return transaction.equals(sentIn);
   }
 
+  interface Firing {
+    void run() throws Exception;
+  }
+
   /** Does {@code firing} as this job; what it throws is a refusal. */
-  void during(Runnable firing) {
+  void during(Firing firing) {
     CURRENT.set(this);
     FIRING.put(id, this);
     try {
       firing.run();
-    } catch (RuntimeException | Error e) {
+    } catch (Exception | Error e) {
       refusal = e;
     } finally {
       FIRING.remove(id, this);
@@ -150,6 +156,11 @@ public final class FiredJob {
     this.aboveDiskReserve = aboveDiskReserve;
   }
 
+  /** Notes that a copy of the message goes to a destination with this much room in its quota. */
+  public void noteQuota(long roomBytes) {
+    batch.countAgainstQuota(bytes, roomBytes);
+  }
+
   /** Throws unless the message may be stored now. A job's last message frees its disk space. */
   public void requireRoom() throws IOException {
     if (!belowStoreLimit && !isRedelivery()) { // its message was admitted before
@@ -163,9 +174,9 @@ public final class FiredJob {
   }
 
   /**
-   * Notes in the transaction that stores the message that the destination gets it, and removes the
-   * previous job. A message whose job goes then was in the store before, and may use the disk
-   * reserve: else jobs that have filled a disk could never leave it.
+   * Notes in the transaction that stores the message that the destination gets it. A message whose
+   * job goes then was in the store before, and may use the disk reserve: else jobs that have filled
+   * a disk could never leave it.
    */
   public void noteStoredIn(int destinationId, StoreTransaction transaction) {
     if (last) {
@@ -177,7 +188,6 @@ public final class FiredJob {
     noted.putLong(key.dueAtMillis());
     all.forEach(noted::putInt);
     transaction.put(collection, key.stored(), Bytes.wrap(noted.array()));
-    removePrevious.accept(transaction);
   }
 
   /** The transaction has the message. */
@@ -196,6 +206,11 @@ public final class FiredJob {
   /** Why the job has to be fired again, or empty when all went well. */
   Optional<Throwable> refusal() {
     return Optional.ofNullable(refusal);
+  }
+
+  /** Whether a crash cannot send the message again, once its transaction has committed. */
+  synchronized boolean isStored() {
+    return !stored.isEmpty();
   }
 
   /** Where the message is, from this firing and from those before. */

@@ -50,6 +50,11 @@ public final class JobDelivery {
             .completeOnTimeout(false, RETRY_MILLIS, TimeUnit.MILLISECONDS);
   }
 
+  /** Whether nothing was sent, because earlier jobs wait for the destination. */
+  boolean isQueued() {
+    return queued;
+  }
+
   boolean waits() {
     return hasBegun() && (queued || room != null);
   }

@@ -5,20 +5,23 @@ import io.levee.activemq.schema.DueJob;
 import io.levee.activemq.schema.JobKey;
 import io.levee.store.ItemRequest;
 import io.levee.store.Page;
-import io.levee.store.StoreTransaction;
 import io.levee.store.worker.OomSafeLoop;
 import java.io.IOException;
-import java.util.Iterator;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import javax.transaction.xa.XAException;
 import org.slf4j.Logger;
 
 /**
- * The thread that fires the jobs of one scheduler when they are due, one after another in their
- * order. A job is removed after its listeners have taken it, in a backlog together with the next
- * message. A job whose send fails stays and is retried ({@link TriedJobs}), as is one that was
+ * The thread that fires the jobs of one scheduler when they are due, in their order. The messages
+ * of up to a page of jobs are one commit ({@link DeliveryBatch}), and the removal of those jobs is
+ * a second. A job whose send fails stays and is retried ({@link TriedJobs}), as are those that were
  * being fired when the broker died. A job for a full destination waits without blocking the thread
  * ({@link WaitingJobs}).
  */
@@ -37,14 +40,8 @@ final class JobDispatcher {
   private final WaitingJobs waiting = new WaitingJobs();
   private boolean begun;
 
-  /** The job whose message is sent while nothing else records that, or null. Needs no heap. */
-  private JobKey unfinished;
-
-  /**
-   * The sent job that the commit of the next job's message removes, or null. On a busy store, each
-   * commit waits for an fsync of others, so two for each job would halve the rate of a backlog.
-   */
-  private DueJob previous;
+  /** The jobs whose messages are sent while nothing else records that, or null. Needs no heap. */
+  private List<DueJob> unfinished;
 
   private volatile boolean stopped;
   private volatile boolean abandoned;
@@ -108,10 +105,12 @@ final class JobDispatcher {
   /** Rereads the stored jobs, because a failure can leave the state in memory half updated. */
   private void begin() throws IOException {
     if (unfinished != null) {
-      tried.add(unfinished, true, System.currentTimeMillis());
+      for (DueJob due : unfinished) {
+        tried.add(due.key(), true, System.currentTimeMillis());
+        waiting.remove(due.key());
+      }
       unfinished = null;
     }
-    ensurePreviousRemoved();
     waiting.removeHalfAdded();
     table.earliest().add(0);
     table.forgetRemoved();
@@ -125,34 +124,34 @@ final class JobDispatcher {
     }
     long nowMillis = System.currentTimeMillis();
     for (JobKey key : tried.toTryAgain(nowMillis, PAGE)) {
-      fireAgain(key, false);
+      fireBatch(List.of(key), this::reread, false);
     }
     fireWaiting();
     long from = table.earliest().beginLook();
     long first = from > nowMillis ? from : fireNew(from, nowMillis);
-    ensurePreviousRemoved();
     long oldest = Math.min(tried.firstDueAtMillis(), waiting.firstDueAtMillis());
     long next = table.earliest().endLook(first, oldest);
-    return waiting.turns().isEmpty() ? Math.min(next, tried.nextMillis()) : nowMillis;
+    return waiting.turns(1).isEmpty() ? Math.min(next, tried.nextMillis()) : nowMillis;
   }
 
-  /** Fires at most a page of each line, so that a long line does not delay the other jobs. */
+  /** Fires one batch of each line, so that a long line does not delay the other jobs. */
   private void fireWaiting() throws IOException {
-    for (int round = 0; round < PAGE && !waiting.turns().isEmpty(); round++) {
-      for (WaitingJobs.Turn turn : waiting.turns()) {
-        fireAgain(turn.key(), turn.admitted());
-      }
+    for (WaitingJobs.Turn turn : waiting.turns(PAGE)) {
+      fireBatch(turn.keys(), this::reread, turn.admitted());
     }
   }
 
-  private void fireAgain(JobKey key, boolean admitted) throws IOException {
+  private Optional<DueJob> reread(JobKey key) throws IOException {
     Optional<DueJob> job = table.get(key);
     if (job.isEmpty()) { // it was removed meanwhile
       tried.remove(key);
       waiting.remove(key);
-    } else if (!stopped) {
-      fire(job.get(), admitted, false);
     }
+    return job;
+  }
+
+  private static long bytes(DueJob due) {
+    return due.job().payload().size();
   }
 
   /** Fires what is due from one time to another, and answers when the first after it is due. */
@@ -162,15 +161,13 @@ final class JobDispatcher {
     while (more) {
       Page<DueJob> page = table.due(request);
       more = page.more();
-      for (Iterator<DueJob> jobs = page.items().iterator(); jobs.hasNext(); ) {
-        DueJob due = jobs.next();
-        if (stopped) {
-          return fromMillis;
-        }
-        if (!tried.contains(due.key()) && !waiting.contains(due.key())) {
-          fire(due, false, jobs.hasNext());
-        }
-        request = request.after(due.key().job());
+      fire(page.items());
+      if (stopped) {
+        return fromMillis;
+      }
+      if (more) {
+        request = request.after(page.items().getLast().key().job());
+        fireWaiting();
       }
     }
     return table
@@ -179,31 +176,156 @@ final class JobDispatcher {
         .orElse(Long.MAX_VALUE);
   }
 
-  /** What goes wrong with a job is noted, so that the next one has its time. */
-  private void fire(DueJob due, boolean admitted, boolean anotherFollows) {
-    boolean sent = tried.isSent(due.key()) || !JobTimes.isFired(due.job());
+  private void fire(List<DueJob> page) throws IOException {
+    Map<JobKey, DueJob> jobs = new LinkedHashMap<>();
+    for (DueJob due : page) {
+      if (!tried.contains(due.key()) && !waiting.contains(due.key())) {
+        jobs.put(due.key(), due);
+      }
+    }
+    List<JobKey> keys = List.copyOf(jobs.keySet());
+    for (int done = 0; done < keys.size() && !stopped; ) {
+      done += fireBatch(keys.subList(done, keys.size()), key -> Optional.of(jobs.get(key)), false);
+    }
+  }
+
+  private interface Jobs {
+    Optional<DueJob> find(JobKey key) throws IOException;
+  }
+
+  /**
+   * Fires the first jobs of {@code keys}, as many as can share a commit, and returns their number.
+   *
+   * @param admitted whether the destination has reported room for the first job
+   */
+  private int fireBatch(List<JobKey> keys, Jobs jobs, boolean admitted) throws IOException {
+    Batch batch = new Batch();
+    int count = 0;
     try {
-      if (!sent && !send(due, admitted)) {
-        tried.remove(due.key());
-        ensurePreviousRemoved();
+      for (; count < keys.size() && !batch.ended && !stopped; count++) {
+        Optional<DueJob> due = jobs.find(keys.get(count));
+        if (due.isPresent() && !batch.add(due.get(), admitted && count == 0)) {
+          break;
+        }
+      }
+      batch.commit();
+    } finally {
+      batch.rollback();
+    }
+    if (batch.laterSendFailed) { // that job then starts a batch, where it can wait or fail alone
+      return fireBatch(keys.subList(0, count), jobs, admitted);
+    }
+    if (batch.commitFailed) {
+      for (int i = 0; i < count; i++) {
+        fireBatch(keys.subList(i, i + 1), jobs, admitted && i == 0);
+      }
+    } else {
+      finish(batch.sent);
+    }
+    return count;
+  }
+
+  /** One attempt to send the messages of several jobs in one transaction. */
+  private final class Batch {
+    private final DeliveryBatch deliveries = new DeliveryBatch();
+    private final List<DueJob> sent = new ArrayList<>(PAGE);
+    private DueJob lastJob;
+    private FiredJob last;
+    private boolean ended;
+    private boolean laterSendFailed;
+    private boolean commitFailed;
+
+    /** Returns false if the job is left for another batch. */
+    boolean add(DueJob due, boolean admitted) throws IOException {
+      boolean shared = deliveries.isOpen();
+      if (shared && !deliveries.hasRoomFor(bytes(due))) {
+        return false;
+      }
+      JobKey key = due.key();
+      if (tried.isSent(key) || !JobTimes.isFired(due.job())) {
+        sent.add(due);
+        return true;
+      }
+      List<Integer> storedBefore;
+      boolean goes;
+      try {
+        storedBefore = table.storedIn(key);
+        goes = JobTimes.again(due.job(), System.currentTimeMillis()).isEmpty();
+      } catch (Exception e) {
+        retryLater(due, false, e);
+        return true;
+      }
+      if (shared && !storedBefore.isEmpty()) {
+        return false; // its dispatch has to know the job
+      }
+      JobDelivery delivery =
+          new JobDelivery(
+              name -> waiting.before(name, key).filter(it -> !has(it)).isPresent(), admitted);
+      FiredJob fired =
+          new FiredJob(table.collection(), due, storedBefore, goes, delivery, deliveries);
+      fired.during(() -> listeners.accept(due));
+      if (delivery.isQueued()) {
+        defer(due, fired);
+        return true;
+      }
+      boolean failed = delivery.waits() || fired.refusal().isPresent();
+      if (shared && (failed || !deliveries.isOpen())) {
+        laterSendFailed = true;
+        return false;
+      }
+      lastJob = due;
+      last = fired;
+      deliveries.count(bytes(due));
+      // Only a stored message is safe from being sent again after a crash.
+      ended = failed || !deliveries.isOpen() || !fired.isStored() || !storedBefore.isEmpty();
+      sent.add(due);
+      return true;
+    }
+
+    private boolean has(JobKey key) {
+      return sent.reversed().stream().anyMatch(due -> due.key().equals(key));
+    }
+
+    /** Runs as the last job, so that no limit blocks what the dispatch sends in turn. */
+    void commit() {
+      if (laterSendFailed || last == null) {
         return;
       }
-      sent = true;
-      unfinished = due.key();
-      waiting.remove(due.key());
-      if (!abandoned) { // or else the listener was interrupted, and its message may be nowhere
-        end(due, anotherFollows);
-        tried.remove(due.key());
+      last.during(deliveries::commit);
+      if (deliveries.isOpen() && sent.size() > 1) {
+        commitFailed = true;
+      } else if (last.delivery().waits() || last.refusal().isPresent()) {
+        sent.remove(lastJob);
+        unfinished = sent;
+        defer(lastJob, last);
+      } else {
+        unfinished = sent;
       }
-    } catch (Exception e) {
-      waiting.remove(due.key());
-      retryLater(due, sent, e);
-      ensurePreviousRemoved();
     }
-    unfinished = null;
+
+    void rollback() throws IOException {
+      try {
+        deliveries.rollback();
+      } catch (XAException e) {
+        throw new IOException(e);
+      }
+    }
+  }
+
+  /** Puts a job into its destination's line, or among those that are retried. */
+  private void defer(DueJob due, FiredJob fired) {
+    JobDelivery delivery = fired.delivery();
+    if (delivery.waits()) {
+      waiting.add(delivery.destination(), due.key());
+      delivery.room().ifPresent(room -> pause(delivery.destination(), room));
+      tried.remove(due.key());
+    } else {
+      retryLater(due, false, new IOException(fired.refusal().orElseThrow()));
+    }
   }
 
   private void retryLater(DueJob due, boolean sent, Exception failure) {
+    waiting.remove(due.key());
     boolean first = tried.add(due.key(), sent, System.currentTimeMillis());
     if (first && !stopped) {
       LOG.warn(
@@ -216,67 +338,37 @@ final class JobDispatcher {
     LOG.debug("Scheduled job {} failed, will retry", due.job().id(), failure);
   }
 
-  /** Returns false if the job has to wait for its destination. */
-  private boolean send(DueJob due, boolean admitted) throws Exception {
-    JobKey key = due.key();
-    boolean last = JobTimes.again(due.job(), System.currentTimeMillis()).isEmpty();
-    JobDelivery delivery = new JobDelivery(name -> waiting.hasEarlier(name, key), admitted);
-    Optional<DueJob> done = Optional.ofNullable(previous);
-    Consumer<StoreTransaction> removePrevious =
-        tx -> done.ifPresent(job -> table.delete(tx, job.key(), job.job().id()));
-    FiredJob fired =
-        new FiredJob(table.collection(), due, table.storedIn(key), last, delivery, removePrevious);
-    fired.during(() -> listeners.accept(due));
-    if (delivery.waits()) {
-      waiting.add(delivery.destination(), key);
-      delivery.room().ifPresent(room -> pause(delivery.destination(), room));
-      return false;
-    }
-    if (fired.refusal().isPresent()) {
-      throw new IOException(fired.refusal().get());
-    }
-    return true;
-  }
-
   private void pause(String destination, CompletableFuture<Boolean> room) {
     waiting.pause(destination, room);
     var _ = room.thenRun(table.earliest()::wake);
   }
 
-  private void end(DueJob due, boolean anotherFollows) throws Exception {
-    ensurePreviousRemoved();
-    long nowMillis = System.currentTimeMillis();
-    OptionalLong next = JobTimes.again(due.job(), nowMillis);
-    Optional<DueJob> again =
-        next.isEmpty()
-            ? Optional.empty()
-            : Optional.of(
-                new DueJob(
-                    new JobKey(next.getAsLong(), due.key().number()), due.job().firedOnce()));
-    Optional<DueJob> started = JobTimes.started(due.job(), table, nowMillis);
-    boolean leavesNone = again.isEmpty() && started.isEmpty();
-    // Only a stored message is safe from being sent again after a crash.
-    if (anotherFollows && leavesNone && !table.storedIn(due.key()).isEmpty()) {
-      previous = due;
-    } else {
-      table.finish(due, again, started);
+  /** Removes the jobs whose messages are sent, or schedules their repeats. */
+  private void finish(List<DueJob> sent) {
+    // Once abandoned, the listener was interrupted, and its message may be nowhere.
+    if (!sent.isEmpty() && !abandoned) {
+      try {
+        Map<DueJob, List<DueJob>> successors = new HashMap<>();
+        for (DueJob due : sent) {
+          waiting.remove(due.key());
+          successors.put(due, successors(due));
+        }
+        table.finish(successors);
+        sent.forEach(due -> tried.remove(due.key()));
+      } catch (Exception e) {
+        sent.forEach(due -> retryLater(due, true, e));
+      }
     }
+    unfinished = null;
   }
 
-  /**
-   * Removes the previous job if the next one's commit has not. Its note shows that, because the
-   * note outlasts a job that was deleted while it fired.
-   */
-  private void ensurePreviousRemoved() {
-    if (previous != null) {
-      try {
-        if (!table.storedIn(previous.key()).isEmpty()) {
-          table.finish(previous, Optional.empty(), Optional.empty());
-        }
-      } catch (IOException | RuntimeException e) {
-        retryLater(previous, true, e);
-      }
-      previous = null;
-    }
+  private List<DueJob> successors(DueJob due) throws Exception {
+    long nowMillis = System.currentTimeMillis();
+    List<DueJob> next = new ArrayList<>(0);
+    JobTimes.again(due.job(), nowMillis)
+        .ifPresent(
+            at -> next.add(new DueJob(new JobKey(at, due.key().number()), due.job().firedOnce())));
+    JobTimes.started(due.job(), table, nowMillis).ifPresent(next::add);
+    return next;
   }
 }

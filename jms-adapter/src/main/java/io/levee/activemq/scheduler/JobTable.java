@@ -261,23 +261,22 @@ public final class JobTable {
   }
 
   /**
-   * Ends a firing: the job is gone, or due again; unless it was removed meanwhile.
+   * Ends firings in one commit: each job is gone, unless it was removed meanwhile.
    *
-   * @param again the job as it is now and when it is due, or empty when it was fired for good
-   * @param started another job that this one starts
+   * @param successors for each job, itself if it is due again, and the job that it starts
    */
-  synchronized void finish(DueJob fired, Optional<DueJob> again, Optional<DueJob> started)
-      throws IOException {
-    boolean there = get(fired.key()).isPresent();
+  synchronized void finish(Map<DueJob, List<DueJob>> successors) throws IOException {
     Map<DueJob, Bytes> values = new HashMap<>();
-    for (Optional<DueJob> each : there ? List.of(again, started) : List.<Optional<DueJob>>of()) {
-      if (each.isPresent()) {
-        values.put(each.get(), each.get().job().toBytes());
+    for (Map.Entry<DueJob, List<DueJob>> fired : successors.entrySet()) {
+      if (!fired.getValue().isEmpty() && get(fired.getKey().key()).isPresent()) {
+        for (DueJob next : fired.getValue()) {
+          values.put(next, next.job().toBytes());
+        }
       }
     }
     commit(
         tx -> {
-          delete(tx, fired.key(), fired.job().id());
+          successors.keySet().forEach(fired -> delete(tx, fired.key(), fired.job().id()));
           values.forEach((due, value) -> put(tx, due.key(), due.job().id(), value));
         },
         CommitDurability.BUFFERED);

@@ -16,6 +16,9 @@ public final class JobTimes {
   /** Jobs are due at full half seconds, so that many are fired together. */
   private static final long ROUNDED_TO_MILLIS = 500;
 
+  /** The shortest pause between two rounds of KahaDB's scheduler. */
+  private static final long PAUSE_WITHOUT_PERIOD_MILLIS = 100;
+
   private JobTimes() {}
 
   static long rounded(long nowMillis) {
@@ -61,7 +64,10 @@ public final class JobTimes {
     }
     return job.repeat() == 0
         ? OptionalLong.empty()
-        : OptionalLong.of(later(nowMillis, Math.max(1, job.periodMillis())));
+        : OptionalLong.of(
+            later(
+                nowMillis,
+                job.periodMillis() > 0 ? job.periodMillis() : PAUSE_WITHOUT_PERIOD_MILLIS));
   }
 
   /** Whether the job itself is handed to the listeners, and not one that it starts. */

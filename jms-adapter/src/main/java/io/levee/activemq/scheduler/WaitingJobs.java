@@ -6,21 +6,22 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The due jobs of full destinations, in one line per destination. Only the first job of a line is
- * tried, so the jobs keep their order. Used by the firing thread only.
+ * The due jobs of full destinations, in one line per destination. A line is tried from its head, so
+ * the jobs keep their order. Used by the firing thread only.
  */
 final class WaitingJobs {
 
   /**
-   * The first job of a line.
+   * The first jobs of a line.
    *
-   * @param admitted whether the destination has reported room for it
+   * @param admitted whether the destination has reported room for the first
    */
-  record Turn(JobKey key, boolean admitted) {}
+  record Turn(List<JobKey> keys, boolean admitted) {}
 
   private static final Comparator<JobKey> DUE_ORDER =
       Comparator.comparingLong(JobKey::dueAtMillis).thenComparingLong(JobKey::number);
@@ -39,10 +40,9 @@ final class WaitingJobs {
     return destinations.containsKey(job);
   }
 
-  /** Whether an earlier job waits for {@code destination}. */
-  boolean hasEarlier(String destination, JobKey job) {
-    Line line = lines.get(destination);
-    return line != null && line.jobs.lower(job) != null;
+  /** Returns the job that waits for {@code destination} just before {@code job}. */
+  Optional<JobKey> before(String destination, JobKey job) {
+    return Optional.ofNullable(lines.get(destination)).map(line -> line.jobs.lower(job));
   }
 
   void add(String destination, JobKey job) {
@@ -74,11 +74,11 @@ final class WaitingJobs {
     }
   }
 
-  /** The first job of each line that is not held. */
-  List<Turn> turns() {
+  /** The first jobs of each line that is not held. */
+  List<Turn> turns(int jobs) {
     return lines.values().stream()
         .filter(line -> line.admitted.isDone())
-        .map(line -> new Turn(line.jobs.first(), line.admitted.join()))
+        .map(line -> new Turn(line.jobs.stream().limit(jobs).toList(), line.admitted.join()))
         .toList();
   }
 

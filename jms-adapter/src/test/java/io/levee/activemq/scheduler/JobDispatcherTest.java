@@ -17,13 +17,17 @@ import io.levee.testkit.FullHeap;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.apache.activemq.transaction.LocalTransaction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class JobDispatcherTest {
 
   private final List<String> sent = new CopyOnWriteArrayList<>();
+  private final List<String> commits = new CopyOnWriteArrayList<>();
+  private final List<String> refusedCommits = new CopyOnWriteArrayList<>();
   private boolean destinationIsFull = true;
 
   @TempDir private Path directory;
@@ -75,23 +81,62 @@ final class JobDispatcherTest {
   }
 
   @Test
-  void theCommitOfAStoredMessageRemovesThePreviousJob() throws Exception {
+  void storedMessagesShareOneCommit() throws Exception {
     try (MessageStore store = open()) {
-      JobTable table = backlog(new FailingAccess(store, null));
-      List<Integer> before = new CopyOnWriteArrayList<>();
-      List<Integer> after = new CopyOnWriteArrayList<>();
+      drain(backlog(new FailingAccess(store, null)), due -> store(store, due));
 
+      assertThat(commits).containsExactly("abcd");
+      assertThat(store.collections().browse("jobs", JobKey.ALL_STORED).items()).isEmpty();
+    }
+  }
+
+  @Test
+  void aCommitTakesAtMostAMebibyte() throws Exception {
+    try (MessageStore store = open()) {
+      JobTable table = new JobTable(new FailingAccess(store, null), "jobs");
+      Map<String, Integer> kibibytes = Map.of("a", 400, "b", 400, "c", 400, "d", 1000, "e", 100);
+      for (String id : new TreeSet<>(kibibytes.keySet())) {
+        Bytes payload = Bytes.wrap(new byte[kibibytes.get(id) << 10]);
+        StoredJob job = new StoredJob(id, "", 0, 1, 0, 0, 0, payload);
+        table.add(job, 1, Optional.empty(), CommitDurability.BUFFERED);
+      }
+
+      drain(table, due -> store(store, due));
+
+      assertThat(commits).containsExactly("ab", "c", "d", "e");
+    }
+  }
+
+  @Test
+  void aJobThatFailsTheSharedCommitDelaysNoOther() throws Exception {
+    try (MessageStore store = open()) {
+      refusedCommits.addAll(List.of("abcd", "b"));
+
+      drain(backlog(new FailingAccess(store, null)), due -> store(store, due));
+
+      assertThat(commits).containsExactly("a", "c", "d", "b");
+    }
+  }
+
+  @Test
+  void theJobsOfAFullDestinationShareACommitOnceItHasRoom() throws Exception {
+    try (MessageStore store = open()) {
       drain(
-          table,
+          backlog(new FailingAccess(store, null)),
           due -> {
-            before.add(countJobs(store));
-            store(store, due);
-            after.add(countJobs(store));
+            JobDelivery delivery = FiredJob.current().orElseThrow().delivery();
+            if (due.job().id().equals("c")) {
+              store(store, due);
+            } else if (delivery.tryBegin("orders")) {
+              if (commits.isEmpty()) {
+                delivery.waitBriefly();
+              } else {
+                store(store, due);
+              }
+            }
           });
 
-      assertThat(before).containsExactly(4, 4, 3, 2);
-      assertThat(after).containsExactly(4, 3, 2, 1);
-      assertThat(store.collections().browse("jobs", JobKey.ALL_STORED).items()).isEmpty();
+      assertThat(commits).containsExactly("c", "abd");
     }
   }
 
@@ -107,23 +152,27 @@ final class JobDispatcherTest {
   }
 
   @Test
-  void thePreviousJobIsRemovedIfTheNextWaitsForItsDestination() throws Exception {
+  void theEarlierJobsAreRemovedIfTheNextWaitsForItsDestination() throws Exception {
     try (MessageStore store = open()) {
       List<Integer> before = new CopyOnWriteArrayList<>();
 
       drain(
           backlog(new FailingAccess(store, null)),
           due -> {
-            before.add(countJobs(store));
-            if (due.job().id().equals("b")) {
-              send(due);
-            } else {
+            if (!due.job().id().equals("b")) {
               store(store, due);
+            } else if (commits.contains("cd")) {
+              before.add(countJobs(store));
+              sent.add("b");
+            } else {
+              JobDelivery delivery = FiredJob.current().orElseThrow().delivery();
+              delivery.tryBegin("orders");
+              delivery.waitBriefly();
             }
           });
 
-      assertThat(before).startsWith(4, 4, 3);
-      assertThat(sent).containsExactly("a", "c", "d", "b0");
+      assertThat(before).containsExactly(1);
+      assertThat(sent).containsExactly("a", "c", "d", "b");
     }
   }
 
@@ -160,7 +209,7 @@ final class JobDispatcherTest {
           backlog(access),
           due -> {
             if (due.job().id().equals("b")) {
-              sent.add("b");
+              join(store, due);
             } else if (due.job().id().equals("d") && !refused.getAndSet(true)) {
               throw new IllegalStateException("refused");
             } else {
@@ -174,7 +223,7 @@ final class JobDispatcherTest {
   }
 
   static IntStream callsOfABacklog() {
-    return IntStream.rangeClosed(3, 18);
+    return IntStream.rangeClosed(1, 12);
   }
 
   private static JobTable backlog(StoreAccess access) throws IOException {
@@ -189,16 +238,48 @@ final class JobDispatcherTest {
     return store.collections().browse("jobs", JobKey.dueBetween(0, 1, 10)).items().size();
   }
 
-  /** Commits for two queues, as for a virtual topic, but does not suppress a second firing. */
+  /** Sends to two queues, as for a virtual topic, but does not suppress a second firing. */
   private void store(MessageStore store, DueJob due) {
     FiredJob job = FiredJob.current().orElseThrow();
-    StoreTransaction transaction = store.begin();
+    Shared shared = join(store, due);
     for (int queue = 1; queue <= 2; queue++) {
-      job.noteStoredIn(queue, transaction);
+      job.noteStoredIn(queue, shared.transaction);
       job.storedIn(queue);
     }
-    transaction.commit(CommitDurability.BUFFERED);
-    sent.add(due.job().id());
+  }
+
+  /** Sends a message that no destination stores. */
+  private Shared join(MessageStore store, DueJob due) {
+    DeliveryBatch batch = FiredJob.current().orElseThrow().batch();
+    Shared shared = batch.take().map(Shared.class::cast).orElseGet(() -> new Shared(store));
+    shared.ids.add(due.job().id());
+    batch.put(shared);
+    return shared;
+  }
+
+  private final class Shared extends LocalTransaction {
+    private final StoreTransaction transaction;
+    private final List<String> ids = new ArrayList<>();
+
+    Shared(MessageStore store) {
+      super(null, null, null);
+      transaction = store.begin();
+    }
+
+    @Override
+    public void commit(boolean onePhase) throws IOException {
+      if (refusedCommits.remove(String.join("", ids))) {
+        throw new IOException("refused");
+      }
+      transaction.commit(CommitDurability.BUFFERED);
+      commits.add(String.join("", ids));
+      sent.addAll(ids);
+    }
+
+    @Override
+    public void rollback() {
+      ids.clear();
+    }
   }
 
   private MessageStore open() {

@@ -3,6 +3,7 @@ package io.levee.activemq.scheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.PowerCutCase;
+import io.levee.activemq.quota.Quotas;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -235,6 +236,81 @@ final class ScheduledDeliveryTest extends PowerCutCase {
 
     assertThat(syncs() - before).isOne();
     assertThat(jobs()).isEqualTo(4);
+  }
+
+  /** Schedules messages of this size, and lets them all fall due together. */
+  private List<String> scheduleBacklog(ActiveMQDestination to, int count, int bytes)
+      throws Exception {
+    JobScheduler scheduler = broker.getJobSchedulerStore().getJobScheduler("JMS");
+    scheduler.stopDispatching();
+    Session session = session();
+    MessageProducer producer = session.createProducer(to);
+    List<String> texts = IntStream.range(0, count).mapToObj(i -> i + " ".repeat(bytes)).toList();
+    for (String text : texts) {
+      schedule(producer, session.createTextMessage(text), 1);
+    }
+    until(() -> scheduler.getAllJobs(0, System.currentTimeMillis()).size() == count);
+    recordWrites();
+    scheduler.startDispatching();
+    return texts;
+  }
+
+  @Test
+  void dueJobsShareCommits() throws Exception {
+    startWithQueues();
+
+    List<String> texts = scheduleBacklog(VIRTUAL, 250, 0);
+
+    until(() -> jobs() == 0);
+    assertThat(writes()).isLessThan(25);
+    assertThat(receive(A, texts.size())).isEqualTo(texts);
+    assertThat(receive(B, texts.size())).isEqualTo(texts);
+    assertThat(enqueued(A) + enqueued(B)).isEqualTo(2 * texts.size());
+  }
+
+  /** One by one, these messages never fill the queue, because its cache stops at 70 %. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aBatchThatFillsAQueuesMemoryDropsNoCopy(boolean failsAtOnce) throws Exception {
+    policy(B).setMemoryLimit(100 << 10);
+    virtual.setDropOnResourceLimit(true);
+    startWithQueues();
+    broker.getSystemUsage().setSendFailIfNoSpace(failsAtOnce);
+    broker.getSystemUsage().setSendFailIfNoSpaceAfterTimeout(failsAtOnce ? 0 : 1);
+
+    List<String> texts = scheduleBacklog(VIRTUAL, 120, 4_000);
+
+    until(() -> jobs() == 0);
+    assertThat(List.of(enqueued(A), enqueued(B))).containsOnly(120L);
+    assertThat(receive(B, texts.size())).isEqualTo(texts);
+  }
+
+  @Test
+  void aBatchStopsAtAStoreQuota() throws Exception {
+    adapter.setStoreQuotas(List.of(Quotas.shared("Consumer.>", "50kb")));
+    startWithQueues();
+
+    List<String> texts = scheduleBacklog(VIRTUAL, 12, 10_000);
+
+    assertThat(schedule(OTHER, DeliveryMode.PERSISTENT, 1)).isEqualTo(receive(OTHER, 1));
+    assertThat(List.of(enqueued(A), enqueued(B))).containsOnly(3L);
+    session().createConsumer(A).setMessageListener(_ -> {});
+    assertThat(receive(B, texts.size())).isEqualTo(texts);
+    assertThat(enqueued(A)).isEqualTo(texts.size());
+  }
+
+  @Test
+  void aRepeatWithoutAPeriodPausesForATenthOfASecond() throws Exception {
+    startWithQueues();
+    Session session = session();
+    Message message = session.createTextMessage("again");
+    message.setIntProperty(ScheduledMessage.AMQ_SCHEDULED_REPEAT, 10);
+    long begin = System.currentTimeMillis();
+
+    schedule(session.createProducer(OTHER), message, 500);
+
+    assertThat(receive(OTHER, 11)).containsOnly("again");
+    assertThat(System.currentTimeMillis() - begin).isGreaterThanOrEqualTo(500 + 10 * 100);
   }
 
   @Test
