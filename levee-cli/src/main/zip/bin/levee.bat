@@ -33,7 +33,7 @@ if errorlevel 1 set "LEVEE_ANSWERS=false"
 
 rem LEVEE_LIB must come first: on ActiveMQ 5.19, it has the command's own adapter.
 rem With the default DNS cache, a node would find a peer at a new address only after 30 s.
-"%LEVEE_JAVA%" -Dsun.net.inetaddr.ttl=5 --enable-native-access=ALL-UNNAMED %LEVEE_JAVA_OPTS% -Dlevee.answers=%LEVEE_ANSWERS% -cp "%LEVEE_LIB%\*%LEVEE_EXTRA%" io.levee.cli.Main %*
+"%LEVEE_JAVA%" -Dsun.net.inetaddr.ttl=5 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow %LEVEE_JAVA_OPTS% -Dlevee.answers=%LEVEE_ANSWERS% -cp "%LEVEE_LIB%\*%LEVEE_EXTRA%" io.levee.cli.Main %*
 exit /b %ERRORLEVEL%
 
 :otherVersions

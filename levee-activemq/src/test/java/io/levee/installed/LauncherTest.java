@@ -68,7 +68,8 @@ final class LauncherTest {
 
     assertThat(terminal.output(links + "JAVA_HOME=jdk ./l 'x  y' '' '*'"))
         .contains("\n" + home + "/levee/lib/*:" + home + "/lib/extra/levee-")
-        .contains("-Dsun.net.inetaddr.ttl=5\n--enable-native-access=ALL-UNNAMED\n-Xmx256m\n")
+        .contains("-Dsun.net.inetaddr.ttl=5\n--enable-native-access=ALL-UNNAMED\n")
+        .contains("\n--sun-misc-unsafe-memory-access=allow\n-Xmx256m\n")
         .endsWith("\nio.levee.cli.Main\nx  y\n\n*\n");
   }
 

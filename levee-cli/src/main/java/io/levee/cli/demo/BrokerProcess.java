@@ -88,6 +88,7 @@ final class BrokerProcess {
     // A killed JVM does not delete its temporary files.
     command.addAll(List.of("-XX:-UsePerfData", "-Djava.io.tmpdir=" + workspace.directory()));
     command.add("--enable-native-access=ALL-UNNAMED");
+    command.add("--sun-misc-unsafe-memory-access=allow");
     // They say which native library to load, and from where.
     System.getProperties().stringPropertyNames().stream()
         .filter(key -> key.matches("levee\\.(index|native\\..*)|library\\.leveldbjni\\..*"))
