@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -65,8 +64,7 @@ final class Pod {
             }
           }
         };
-    Future<?> unused =
-        probes.scheduleAtFixedRate(check, 0, probe.number("periodSeconds"), TimeUnit.SECONDS);
+    var _ = probes.scheduleAtFixedRate(check, 0, probe.number("periodSeconds"), TimeUnit.SECONDS);
   }
 
   private boolean answers(Manifest probe, String path) {

@@ -21,7 +21,6 @@ import java.util.stream.Stream;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.core.ParameterizedPreparedStatementSetter;
 import org.springframework.jdbc.core.RowMapper;
 
 /** The statements on {@code levee_jobs}. Each joins the thread's transaction. */
@@ -130,13 +129,16 @@ final class JobTable {
     batch(insert, rows, (statement, row) -> bind(statement, row, owner, null));
   }
 
-  private <T> void batch(
-      String sql, Collection<T> rows, ParameterizedPreparedStatementSetter<T> setter) {
+  private interface Binder<T> {
+    void bind(PreparedStatement statement, T row) throws SQLException;
+  }
+
+  private <T> void batch(String sql, Collection<T> rows, Binder<T> binder) {
     jdbc.execute(
         sql,
         (PreparedStatement statement) -> {
           for (T row : rows) {
-            setter.setValues(statement, row);
+            binder.bind(statement, row);
             statement.addBatch();
           }
           return statement.executeBatch();
