@@ -14,7 +14,7 @@ final class StompClient implements Client {
 
   private final StompConnection connection =
       new StompConnection() {
-        /** For the replies that must come. The default is 10 s. */
+        // For the replies that must come. The default is 10 s.
         @Override
         public StompFrame receive() throws Exception {
           return receive(60_000);

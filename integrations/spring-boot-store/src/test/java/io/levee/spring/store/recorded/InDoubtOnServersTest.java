@@ -80,7 +80,7 @@ final class InDoubtOnServersTest extends InDoubtCase {
   }
 
   private static String address(SqlServer server) {
-    return server.url("").replace("?user=", "");
+    return server.url("").replaceFirst("\\?.*", "");
   }
 
   private static DataSource database(String url) {
