@@ -172,6 +172,17 @@ public interface MessageStore extends AutoCloseable {
     return contents;
   }
 
+  /**
+   * Returns a finished payload that no message uses yet. The payload stays in the store.
+   *
+   * @throws StoreException {@code CONTENT_NOT_READY} if it was discarded
+   * @throws ArithmeticException if it exceeds the size of an array
+   * @throws UnsupportedOperationException if this implementation does not support it
+   */
+  default Bytes readContent(Content content) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no readContent()");
+  }
+
   /** {@linkplain #discard Discards} any number of payloads, not atomically. */
   default void discardAll(List<Content> contents) {
     contents.forEach(this::discard);

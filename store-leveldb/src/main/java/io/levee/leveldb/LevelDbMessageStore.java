@@ -192,6 +192,11 @@ public final class LevelDbMessageStore implements MessageStore {
   }
 
   @Override
+  public Bytes readContent(Content content) {
+    return gateway.reading(() -> parts.bodies.read(content));
+  }
+
+  @Override
   public void discardAll(List<Content> contents) {
     parts.contentBatches.discard(contents);
   }

@@ -8,10 +8,13 @@ import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.Seal;
 import io.levee.store.Bytes;
+import io.levee.store.Content;
 import io.levee.store.Position;
 import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -74,6 +77,24 @@ public final class BodyReader {
     byte[] rest = new byte[bytes.size() - offset];
     bytes.copyTo(offset, rest, 0, rest.length);
     return Bytes.wrap(rest);
+  }
+
+  /** Reads a payload that belongs to no message. */
+  public Bytes read(Content content) {
+    ByteBuffer whole = ByteBuffer.allocate(Math.toIntExact(content.size()));
+    for (int ordinal = 0; whole.hasRemaining(); ordinal++) {
+      byte[] key = Keys.chunk(content.contentId(), ordinal);
+      byte[] stored = engine.get(key).orElseThrow(() -> discarded(content));
+      whole.put(ChunkRecord.fromBytes(key, stored).bytes().asBuffer());
+    }
+    return Bytes.wrap(whole.array());
+  }
+
+  private static StoreException discarded(Content content) {
+    return new StoreException(
+        Code.CONTENT_NOT_READY,
+        "Cannot read the streamed body %d: it was discarded. Stream the body again."
+            .formatted(content.contentId()));
   }
 
   /** The whole body as a stream. */

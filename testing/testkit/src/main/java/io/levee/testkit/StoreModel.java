@@ -107,6 +107,11 @@ public final class StoreModel implements MessageStore {
   }
 
   @Override
+  public Bytes readContent(Content content) {
+    return store.readContent(content);
+  }
+
+  @Override
   public Page<StoredMessage> browse(Destination destination, PageRequest request) {
     return store.browse(destination, request);
   }

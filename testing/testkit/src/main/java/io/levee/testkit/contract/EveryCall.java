@@ -62,6 +62,7 @@ public final class EveryCall {
     calls.put("newContent", store::newContent);
     calls.put("discard", () -> store.discard(new Content(1, 1, 1024)));
     calls.put("writeContents", () -> store.writeContents(List.of(Bytes.EMPTY)));
+    calls.put("readContent", () -> store.readContent(new Content(1, 1, 1024)));
     calls.put("discardAll", () -> store.discardAll(List.of(new Content(1, 1, 1024))));
     calls.put("flush", store::flush);
     calls.put("diskUse", () -> store.diskUse(1));

@@ -1,5 +1,6 @@
 package io.levee.testkit.model;
 
+import static io.levee.store.StoreException.Code.CONTENT_NOT_READY;
 import static io.levee.store.StoreException.Code.INTERRUPTED;
 import static io.levee.store.StoreException.Code.NAME_TOO_LONG;
 import static io.levee.store.StoreException.Code.OPTIONS_DIFFER;
@@ -180,6 +181,15 @@ public final class ModelStore implements MessageStore {
   @Override
   public void discard(Content content) {
     change(next -> next.contents.remove(content.contentId()));
+  }
+
+  @Override
+  public Bytes readContent(Content content) {
+    Bytes bytes = state().contents.get(content.contentId());
+    if (bytes == null) {
+      throw new StoreException(CONTENT_NOT_READY, content + " was discarded");
+    }
+    return bytes;
   }
 
   @Override

@@ -356,6 +356,17 @@ public abstract class LargeBodyContract extends StoreContractCase {
   }
 
   @Test
+  void aBodyCanBeReadBackUntilItIsDiscarded() {
+    List<Bytes> bodies = List.of(Bytes.EMPTY, bytes(1), body);
+    List<Content> contents = store.writeContents(bodies);
+    assertThat(contents).map(store::readContent).isEqualTo(bodies);
+
+    store.discardAll(contents);
+
+    assertThat(refusal(() -> store.readContent(contents.getLast()))).isEqualTo(CONTENT_NOT_READY);
+  }
+
+  @Test
   void aTakenBodyIsNotDiscarded() {
     Bytes body = bytes(3000);
     Content content = stream(body, 100);
