@@ -1,5 +1,7 @@
 package io.levee.activemq.limit;
 
+import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.PlainLogger;
 import io.levee.store.StoreException;
 import jakarta.jms.ResourceAllocationException;
 import java.io.IOException;
@@ -19,6 +21,7 @@ import org.apache.activemq.command.ProducerAck;
 import org.apache.activemq.command.ProducerId;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.state.ProducerState;
+import org.slf4j.Logger;
 
 /**
  * Reports refused sends and acknowledgements to the client as JMS exceptions.
@@ -28,6 +31,7 @@ import org.apache.activemq.state.ProducerState;
  */
 public final class RefusalFilter extends BrokerFilter {
 
+  private static final Logger LOG = PlainLogger.of(AdapterLog.NAME);
   private static final ThreadLocal<Boolean> SENDING = ThreadLocal.withInitial(() -> false);
 
   private final BooleanSupplier hasQuotas;
@@ -57,6 +61,15 @@ public final class RefusalFilter extends BrokerFilter {
         reportLimit(producer.getConnectionContext(), e);
       }
       throw failed(producer.getConnectionContext(), message, message.getTransactionId(), e);
+    } catch (OutOfMemoryError e) {
+      if (!nested) { // the broker only passes it on to a client that waits for the reply
+        LOG.error(
+            "The broker ran out of heap during the send of {} to {}. Raise its -Xmx, or lower memoryUsage.",
+            message.getMessageId(),
+            message.getDestination(),
+            e);
+      }
+      throw e;
     } finally {
       SENDING.set(nested);
     }

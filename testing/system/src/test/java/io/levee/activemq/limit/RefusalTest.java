@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.BrokerSetups;
 import io.levee.activemq.FaultCase;
+import io.levee.activemq.Logged;
 import io.levee.activemq.TransactedClient;
 import io.levee.activemq.TransactedClient.Kind;
 import io.levee.store.Destination;
@@ -35,6 +37,7 @@ import org.apache.activemq.broker.BrokerPluginSupport;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.command.Message;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.transaction.Synchronization;
 import org.apache.activemq.usage.MemoryUsage;
@@ -81,6 +84,29 @@ final class RefusalTest extends FaultCase {
       assertThat(broker.getTotalConnections()).isEqualTo(connections + 1 + Kind.values().length);
     }
     assertThat(adapter.createQueueMessageStore(QUEUE).getMessageCount()).isZero();
+  }
+
+  @Test
+  void aSendThatRunsOutOfHeapIsLogged() throws Exception {
+    BrokerSetups.addPlugin(
+        broker,
+        new BrokerPluginSupport() {
+          @Override
+          public void send(ProducerBrokerExchange producer, Message message) {
+            throw new OutOfMemoryError("Java heap space");
+          }
+        });
+    start();
+    Logged log = Logged.fromNowOn();
+
+    assertThatThrownBy(() -> inSession(sendTo("orders", 1, 0)::on))
+        .hasMessageContaining("Java heap space");
+
+    assertThat(log.lines())
+        .filteredOn(line -> line.contains("ran out of heap"))
+        .singleElement()
+        .asString()
+        .contains("queue://orders", "-Xmx");
   }
 
   private static void assertRefusedOutsideTransactions(String url, Map<Code, Send> sends)
