@@ -76,6 +76,7 @@ abstract class AdapterSettings extends ArchiveSettings {
     return new TransactionLimits(
         options.maxBodyBytes(),
         options.maxTransactionBytes(),
+        replication().isSet(),
         () -> broker == null ? 0 : broker.getSystemUsage().getMemoryUsage().getUsage());
   }
 

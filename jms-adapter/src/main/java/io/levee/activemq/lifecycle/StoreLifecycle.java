@@ -277,7 +277,8 @@ public final class StoreLifecycle {
     return open.gate()
         .status()
         .map(status -> {
-          long jobBytes = ReportedSize.jobBytes(open.gate());
+          long jobBytes =
+              ReportedSize.jobBytes(open.gate()) + open.transactions().writtenJobBytes();
           LongSupplier liveBytes = () -> reportedSize.liveBytes(open.gate());
           long size =
               reportedSize.of(status, open.transactions().unwrittenBytes(), jobBytes, liveBytes);

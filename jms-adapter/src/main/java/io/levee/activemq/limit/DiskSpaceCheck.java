@@ -35,7 +35,7 @@ public final class DiskSpaceCheck {
   }
 
   /** A failed store also reports no free space, but a send must then fail instead of waiting. */
-  static boolean isAtReserve(StoreStatus store) {
+  public static boolean isAtReserve(StoreStatus store) {
     return store.reserveBytes() > 0
         && store.failure().isEmpty()
         && store.usableDiskBytes() < requiredFreeBytes(store);

@@ -12,10 +12,11 @@ import org.apache.activemq.util.ByteSequence;
  *
  * @param maxBodyBytes the {@code maxMessageSize} property
  * @param maxBatchBytes the {@code maxTransactionSize} property
+ * @param replicated whether the store is replicated
  * @param brokerMemoryBytes the memory that the broker accounts to messages at the moment
  */
 public record TransactionLimits(
-    long maxBodyBytes, long maxBatchBytes, LongSupplier brokerMemoryBytes) {
+    long maxBodyBytes, long maxBatchBytes, boolean replicated, LongSupplier brokerMemoryBytes) {
 
   /** The store's overhead per enqueue, besides header and body. Other operations count half. */
   private static final long ENQUEUE_BYTES = 256;
@@ -26,16 +27,22 @@ public record TransactionLimits(
   /** The same for a two-phase commit, whose second phase also reads the prepared records back. */
   private static final double HEAP_PER_BRANCH_BYTE = 4.4;
 
+  /** A node also holds a batch as Raft entries, joins those again, and caches the latest. */
+  private static final long HEAP_PER_REPLICATED_BYTE = 3;
+
   /** The broker's own heap, apart from messages. */
   private static final long BASE_HEAP_BYTES = 32 << 20;
 
-  /** A batch up to the size of an ordinary group commit is never refused for lack of heap. */
-  private static final long ORDINARY_BATCH_BYTES = 4 << 20;
+  /** A batch up to the size of an ordinary group commit is never divided or refused. */
+  public static final long ORDINARY_BATCH_BYTES = 4 << 20;
 
   /** The same limits, for a heap that also holds {@code bytes} which the broker does not count. */
   public TransactionLimits withUncounted(LongSupplier bytes) {
     return new TransactionLimits(
-        maxBodyBytes, maxBatchBytes, () -> brokerMemoryBytes.getAsLong() + bytes.getAsLong());
+        maxBodyBytes,
+        maxBatchBytes,
+        replicated,
+        () -> brokerMemoryBytes.getAsLong() + bytes.getAsLong());
   }
 
   /** Checks the body size during the send, so that the send fails and not only the commit. */
@@ -93,9 +100,14 @@ public record TransactionLimits(
         sends + otherOperations, ORDINARY_BATCH_BYTES + (long) (heldBytes * HEAP_PER_BATCH_BYTE));
   }
 
-  private static long heapForBatch(long bytes, boolean twoPhase) {
+  /** The heap that replication adds to a commit of {@code bytes}. */
+  public long heapForReplication(long bytes) {
+    return replicated ? bytes * HEAP_PER_REPLICATED_BYTE : 0;
+  }
+
+  private long heapForBatch(long bytes, boolean twoPhase) {
     double factor = twoPhase ? HEAP_PER_BRANCH_BYTE : HEAP_PER_BATCH_BYTE;
-    return bytes > ORDINARY_BATCH_BYTES ? (long) (bytes * factor) : 0;
+    return bytes > ORDINARY_BATCH_BYTES ? (long) (bytes * factor) + heapForReplication(bytes) : 0;
   }
 
   public void requireHeap(int operations, long needed) {

@@ -13,10 +13,10 @@ import org.apache.activemq.command.Message;
 public final class AppendLimits {
 
   /** Measured peak heap per message byte, with a margin. */
-  static final long HEAP_PER_APPENDED_BYTE = 5;
+  private static final long HEAP_PER_APPENDED_BYTE = 5;
 
   /** A staged message is also read back. */
-  static final long HEAP_PER_STAGED_BYTE = 7;
+  private static final long HEAP_PER_STAGED_BYTE = 7;
 
   /** An ordinary group commit needs this much, so it is never refused. */
   private static final long ORDINARY_HEAP_BYTES = 14 << 20;
@@ -36,10 +36,14 @@ public final class AppendLimits {
   void require(Message message) throws IOException {
     message.beforeMarshall(null);
     if (message.getContent() != null) {
-      handle
-          .gate()
-          .run(store -> requireHeap(message.getContent().getLength() * HEAP_PER_APPENDED_BYTE));
+      handle.gate().run(store -> requireHeap(heapFor(message.getContent().getLength(), false)));
     }
+  }
+
+  /** The peak heap of the commits that append a message of {@code bytes}. */
+  long heapFor(long bytes, boolean staged) {
+    return bytes * (staged ? HEAP_PER_STAGED_BYTE : HEAP_PER_APPENDED_BYTE)
+        + handle.limits().heapForReplication(bytes);
   }
 
   /** A staged message is moved after its transaction has committed: too late to refuse it. */
@@ -63,6 +67,9 @@ public final class AppendLimits {
   /** Without a batch limit: the store checks that against the actual size. */
   private TransactionLimits limits() {
     return new TransactionLimits(
-        handle.options().maxBodyBytes(), Long.MAX_VALUE, brokerMemoryBytes);
+        handle.options().maxBodyBytes(),
+        Long.MAX_VALUE,
+        handle.limits().replicated(),
+        brokerMemoryBytes);
   }
 }

@@ -78,9 +78,7 @@ final class StagedAppends {
             boolean startsInline = appends.bytes < INLINE_BYTES && branch.isEmpty();
             appends.bytes += message.size();
             boolean inline = startsInline || appends.bytes <= INLINE_BYTES;
-            long factor =
-                inline ? AppendLimits.HEAP_PER_APPENDED_BYTE : AppendLimits.HEAP_PER_STAGED_BYTE;
-            appends.peakHeap = Math.max(appends.peakHeap, message.size() * factor);
+            appends.peakHeap = Math.max(appends.peakHeap, limits.heapFor(message.size(), !inline));
             if (inline) {
               tx.join(operations -> operations.append(topic, message));
               return;

@@ -35,6 +35,16 @@ public final class NewJob {
     return bytes;
   }
 
+  /** The payload that the job holds now. */
+  public Bytes payload() {
+    return job.payload();
+  }
+
+  /** Lets a caller keep the payload outside the heap, and put it back before the write. */
+  public void setPayload(Bytes payload) {
+    job = job.withPayload(payload);
+  }
+
   /** The identity by which the broker recognizes a resend of the job's message. */
   public Optional<MessageIdentity> sent() {
     return sent;

@@ -29,10 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The parts of a transaction whose single batch would not fit the heap. Each part is prepared as a
- * branch of the store. The transaction itself then only writes a marker, in one phase or in two.
- * The parts follow that marker, after a crash too: they commit if it is there, and roll back if it
- * is neither there nor in doubt.
+ * The parts of a transaction whose single batch would not fit the heap, or would hold up a cluster.
+ * Each part is prepared as a branch of the store. The transaction itself then only writes a marker,
+ * in one phase or in two. The parts follow that marker, after a crash too: they commit if it is
+ * there, and roll back if it is neither there nor in doubt.
  */
 public final class BranchParts {
 

@@ -56,6 +56,10 @@ public record StoredJob(
     return new StoredJob(id, cron, millis, delayMillis, periodMillis, repeat, fired, payload);
   }
 
+  public StoredJob withPayload(Bytes bytes) {
+    return new StoredJob(id, cron, startMillis, delayMillis, periodMillis, repeat, fired, bytes);
+  }
+
   /** The same when it waits for its next time. */
   public StoredJob firedOnce() {
     int left = !isCron() && repeat > 0 ? repeat - 1 : repeat;

@@ -1,6 +1,7 @@
 package io.levee.activemq.transaction;
 
 import io.levee.activemq.access.RemovalLocks;
+import io.levee.activemq.limit.DiskSpaceCheck;
 import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.scheduler.NewJob;
 import io.levee.activemq.schema.BranchParts;
@@ -49,8 +50,11 @@ public final class BrokerTransaction implements BranchWork {
   /** A part of this many operations is smaller than an ordinary group commit. */
   private static final int PART_OPERATIONS = 2_000;
 
-  /** The same for jobs, whose payloads cannot be written ahead. */
-  private static final long PART_JOB_BYTES = 2 << 20;
+  /** The same for the headers and bodies that were not written ahead. */
+  private static final long PART_BYTES = 2 << 20;
+
+  /** Jobs beyond this commit in parts on any store, because one batch reads all of them back. */
+  private static final long BATCH_JOB_BYTES = 8 << 20;
 
   private final TransactionId id; // null for a single send or acknowledgement
   private final MessageStore store;
@@ -64,13 +68,12 @@ public final class BrokerTransaction implements BranchWork {
   private final Queue<Consumer<StoreTransaction>> steps = new ArrayDeque<>(2);
   private final List<Consumer<StoreTransaction>> joined = new ArrayList<>(0);
 
-  private final List<NewJob> jobs = new ArrayList<>(0);
+  private final WriteAheadJobs jobs;
   private final Map<Bytes, MessageIdentity> lastScheduled = new HashMap<>(); // by producer
   // Where the additions of each part end. Empty unless the transaction is written in parts.
   private final List<Integer> partEnds = new ArrayList<>(0);
-  private volatile long jobBytes;
   private int appliedMessages;
-  private int batchOperations;
+  private int batchOperations; // of the largest batch, like the next field
   private long batchBytes;
   private boolean preparing;
 
@@ -79,12 +82,14 @@ public final class BrokerTransaction implements BranchWork {
       MessageStore store,
       RemovalLocks locks,
       TransactionLimits limits,
-      LongAdder unwrittenBytes) {
+      LongAdder unwrittenBytes,
+      LongAdder writtenJobBytes) {
     this.id = id;
     this.store = store;
     this.locks = locks;
     this.limits = limits;
     this.messages = new WriteAheadBodies(store, limits.maxBodyBytes(), unwrittenBytes);
+    this.jobs = new WriteAheadJobs(store, limits, writtenJobBytes);
   }
 
   /**
@@ -120,10 +125,10 @@ public final class BrokerTransaction implements BranchWork {
     joined.add(more);
   }
 
-  synchronized void schedule(NewJob job) {
-    jobs.add(job);
-    jobBytes += job.bytes();
-    job.sent().ifPresent(sent -> lastScheduled.put(sent.producer(), sent));
+  /** Adds the jobs of one send: all of them, or none if it throws. */
+  synchronized void schedule(List<NewJob> more) {
+    jobs.add(more);
+    more.forEach(job -> job.sent().ifPresent(sent -> lastScheduled.put(sent.producer(), sent)));
   }
 
   public synchronized void remove(SendTarget queue, Position position) {
@@ -145,8 +150,8 @@ public final class BrokerTransaction implements BranchWork {
   }
 
   /** Does not wait for a running commit. */
-  long jobBytes() {
-    return jobBytes;
+  long jobHeapBytes() {
+    return jobs.heapBytes();
   }
 
   synchronized int countSends() {
@@ -190,51 +195,60 @@ public final class BrokerTransaction implements BranchWork {
   }
 
   private boolean isEmpty() {
-    return steps.isEmpty() && joined.isEmpty() && jobs.isEmpty();
-  }
-
-  private boolean isDivisible() {
-    return steps.size() > PART_OPERATIONS
-        || (steps.size() + jobs.size() > 1 && jobBytes > PART_JOB_BYTES);
+    return steps.isEmpty() && joined.isEmpty() && jobs.size() == 0;
   }
 
   private <T> T end(
       boolean twoPhase, Supplier<BranchParts> parts, Function<StoreTransaction, T> write) {
     preparing = twoPhase;
-    boolean mayPrepare = twoPhase || isDivisible();
-    return locks.using(names, mayPrepare, () -> endLocked(twoPhase, parts, write));
-  }
-
-  private <T> T endLocked(
-      boolean twoPhase, Supplier<BranchParts> parts, Function<StoreTransaction, T> write) {
     try {
       int sends = messages.size();
-      int operations = steps.size() + joined.size();
-      long bytes = limits.requireBatchSize(sends, operations - sends, messages.heapBytes(0, sends));
-      operations += jobs.size();
-      bytes += jobBytes;
-      if (!isDivisible()) {
+      int others = steps.size() + joined.size() - sends;
+      int operations = sends + others + jobs.size();
+      long bytes =
+          limits.requireBatchSize(sends, others, messages.heapBytes(0, sends)) + jobs.bytes();
+      if (bytes <= TransactionLimits.ORDINARY_BATCH_BYTES || steps.size() + jobs.size() <= 1) {
         limits.requireHeapForBatch(operations, bytes, twoPhase);
-      } else if (bytes > limits.maxBatchBytes() || !limits.hasHeapForBatch(bytes, twoPhase)) {
+      } else if (needsParts(bytes)) {
         if (BranchParts.areUnderstood(store)) {
-          limits.requireHeapForParts(sends, operations - sends);
-          return endInParts(twoPhase, parts.get(), write);
+          limits.requireHeapForParts(sends, others + jobs.operations());
+          return locks.using(names, true, () -> endInParts(twoPhase, parts.get(), write));
         }
         requireHeapWithoutParts(operations, bytes, twoPhase);
       }
       batchOperations = operations;
       batchBytes = bytes;
-      StoreTransaction whole = takeSteps(steps.size());
-      writeJobs(whole, jobs, System.currentTimeMillis());
-      applyJoined(whole);
-      beforeStoring();
-      return write.apply(whole);
+      return locks.using(names, twoPhase, () -> endInOneBatch(write));
     } catch (StoreException e) {
       messages.discard();
       throw e;
     } finally {
       messages.clear();
+      jobs.discard();
     }
+  }
+
+  /** No other commit passes a batch, and a cluster takes far longer for one than a disk does. */
+  private boolean needsParts(long bytes) {
+    return (limits.replicated() && !drainsFullDisk())
+        || jobs.bytes() > BATCH_JOB_BYTES
+        || bytes > limits.maxBatchBytes()
+        || !limits.hasHeapForBatch(bytes, preparing);
+  }
+
+  /** Acknowledgements may use the disk reserve, but the marker of their parts may not. */
+  private boolean drainsFullDisk() {
+    return messages.size() + jobs.size() == 0 && DiskSpaceCheck.isAtReserve(store.status());
+  }
+
+  private <T> T endInOneBatch(Function<StoreTransaction, T> write) {
+    StoreTransaction whole = store.begin();
+    takeSteps(whole, steps.size());
+    long nowMillis = System.currentTimeMillis();
+    jobs.groups().forEach(group -> group.write(whole, nowMillis));
+    applyJoined(whole);
+    beforeStoring();
+    return write.apply(whole);
   }
 
   private void requireHeapWithoutParts(int operations, long bytes, boolean twoPhase) {
@@ -250,12 +264,10 @@ public final class BrokerTransaction implements BranchWork {
     }
   }
 
-  private StoreTransaction takeSteps(int count) {
-    StoreTransaction operations = store.begin();
+  private void takeSteps(StoreTransaction operations, int count) {
     for (int i = 0; i < count; i++) {
       steps.remove().accept(operations);
     }
-    return operations;
   }
 
   private void applyJoined(StoreTransaction operations) {
@@ -264,10 +276,6 @@ public final class BrokerTransaction implements BranchWork {
     if (!preparing) { // a branch cannot do this, and its replay is stopped by the replay fence
       lastScheduled.values().forEach(operations::remember);
     }
-  }
-
-  private static void writeJobs(StoreTransaction operations, List<NewJob> jobs, long nowMillis) {
-    jobs.forEach(job -> job.write(operations, nowMillis));
   }
 
   /**
@@ -280,10 +288,7 @@ public final class BrokerTransaction implements BranchWork {
     partEnds.add(0); // the decision is part 0, and adds no message
     T result;
     try {
-      while (!steps.isEmpty()) {
-        preparePart(parts);
-      }
-      prepareJobParts(parts);
+      prepareParts(parts);
       applyJoined(decision);
       beforeStoring();
       result = write.apply(decision);
@@ -300,12 +305,39 @@ public final class BrokerTransaction implements BranchWork {
     return result;
   }
 
+  private void prepareParts(BranchParts parts) {
+    try {
+      while (!steps.isEmpty()) {
+        preparePart(parts);
+      }
+      long nowMillis = System.currentTimeMillis();
+      for (WriteAheadJobs.Group group : jobs.groups()) {
+        requireHeapForPart(group.size(), group.bytes());
+        StoreTransaction part = store.begin();
+        group.write(part, nowMillis);
+        parts.add(part);
+        partEnds.add(additions.size());
+      }
+    } catch (OutOfMemoryError e) { // nothing is decided yet, so the parts can roll back
+      throw new StoreException(
+          Code.TRANSACTION_TOO_LARGE,
+          "The broker ran out of heap while it wrote transaction %s. Commit more often, or raise its -Xmx."
+              .formatted(id),
+          e);
+    }
+  }
+
   private void preparePart(BranchParts parts) {
     int firstMessage = appliedMessages;
     int firstAddition = additions.size();
-    StoreTransaction part = takeSteps(Math.min(PART_OPERATIONS, steps.size()));
-    limits.requireHeapForBatch(
-        part.size(), messages.heapBytes(firstMessage, appliedMessages), true);
+    StoreTransaction part = store.begin();
+    long bytes = 0;
+    while (!steps.isEmpty() && part.size() < PART_OPERATIONS && bytes < PART_BYTES) {
+      int from = appliedMessages;
+      takeSteps(part, 1);
+      bytes += messages.heapBytes(from, appliedMessages);
+    }
+    requireHeapForPart(part.size(), bytes);
     if (parts.add(part)) {
       partEnds.add(additions.size());
     } else {
@@ -314,19 +346,11 @@ public final class BrokerTransaction implements BranchWork {
     messages.release(firstMessage, appliedMessages);
   }
 
-  private void prepareJobParts(BranchParts parts) {
-    long nowMillis = System.currentTimeMillis();
-    int to = 0;
-    for (int from = 0; from < jobs.size(); from = to) {
-      long bytes = jobs.get(to++).bytes();
-      while (to < jobs.size() && bytes + jobs.get(to).bytes() <= PART_JOB_BYTES) {
-        bytes += jobs.get(to++).bytes();
-      }
-      limits.requireHeapForBatch(to - from, bytes, true);
-      StoreTransaction part = store.begin();
-      writeJobs(part, jobs.subList(from, to), nowMillis);
-      parts.add(part);
-      partEnds.add(additions.size());
+  private void requireHeapForPart(int operations, long bytes) {
+    limits.requireHeapForBatch(operations, bytes, true);
+    if (bytes > batchBytes) {
+      batchOperations = operations;
+      batchBytes = bytes;
     }
   }
 
@@ -353,6 +377,7 @@ public final class BrokerTransaction implements BranchWork {
   /** Deletes the bodies that were written ahead for a commit that will not come. */
   synchronized void discardBodies() {
     messages.discard();
+    jobs.discard();
   }
 
   /** The second phase writes a batch like the first, and the heap may have filled since. */

@@ -10,6 +10,7 @@ import io.levee.activemq.scheduler.NewJob;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.CommitDurability;
+import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.io.IOException;
 import java.util.List;
@@ -97,7 +98,17 @@ public final class ScheduledSends extends BrokerFilter {
         jobs.forEach(NewJob::announce);
       }
     } else {
+      requireHeap(message);
       next.send(producer, message);
+    }
+  }
+
+  /** A job is one record, so its commit cannot be divided. */
+  private void requireHeap(Message message) throws IOException {
+    try {
+      store.limits().requireHeapForBatch(1, message.getSize(), false);
+    } catch (StoreException e) {
+      throw new IOException(e.getMessage(), e);
     }
   }
 
@@ -125,7 +136,7 @@ public final class ScheduledSends extends BrokerFilter {
 
   private void add(TransactionId id, List<NewJob> jobs) throws IOException {
     if (!jobs.isEmpty()) { // a request to the scheduler's management topic has none
-      store.transactions().perform(id, CommitDurability.SYNC, tx -> jobs.forEach(tx::schedule));
+      store.transactions().perform(id, CommitDurability.SYNC, tx -> tx.schedule(jobs));
     }
   }
 

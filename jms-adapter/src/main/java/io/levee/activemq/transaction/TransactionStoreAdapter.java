@@ -37,6 +37,7 @@ public final class TransactionStoreAdapter implements TransactionStore {
   private final Map<TransactionId, BrokerTransaction> open = new ConcurrentHashMap<>();
   private final Set<BrokerTransaction> ending = ConcurrentHashMap.newKeySet();
   private final LongAdder unwrittenBytes = new LongAdder();
+  private final LongAdder writtenJobBytes = new LongAdder();
 
   public TransactionStoreAdapter(
       StoreGate gate, PreparedBranches prepared, InDoubt inDoubt, TransactionLimits limits) {
@@ -51,10 +52,15 @@ public final class TransactionStoreAdapter implements TransactionStore {
     return Math.max(0, unwrittenBytes.sum());
   }
 
+  /** The payloads of scheduled jobs that open transactions have written ahead. */
+  public long writtenJobBytes() {
+    return writtenJobBytes.sum();
+  }
+
   /** The scheduled jobs that transactions hold on the heap. */
   private long jobBytes() {
     return Stream.concat(open.values().stream(), ending.stream())
-        .mapToLong(BrokerTransaction::jobBytes)
+        .mapToLong(BrokerTransaction::jobHeapBytes)
         .sum();
   }
 
@@ -110,8 +116,9 @@ public final class TransactionStoreAdapter implements TransactionStore {
   }
 
   private BrokerTransaction fresh(TransactionId id) throws IOException {
-    return gate.call(
-        store -> new BrokerTransaction(id, store, gate.removalLocks(), limits, unwrittenBytes));
+    return gate.call(store ->
+        new BrokerTransaction(
+            id, store, gate.removalLocks(), limits, unwrittenBytes, writtenJobBytes));
   }
 
   /** Durably prepares the transaction's work. Writes nothing if there is nothing to store. */

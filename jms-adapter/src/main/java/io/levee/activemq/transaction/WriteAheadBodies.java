@@ -29,7 +29,7 @@ final class WriteAheadBodies {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
-  private static final long BATCH_BYTES = 2 << 20;
+  static final int BATCH_BYTES = 2 << 20;
 
   /** A header of at least this fraction of its body is written ahead with it. */
   private static final long BODY_PER_HEADER_BYTE = 64;
@@ -163,6 +163,11 @@ final class WriteAheadBodies {
             .filter(Content.class::isInstance)
             .map(Content.class::cast)
             .toList();
+    discard(store, bodies);
+  }
+
+  /** Logs a failure and does not throw it. */
+  static void discard(MessageStore store, List<Content> bodies) {
     try {
       store.discardAll(bodies);
     } catch (StoreException e) {

@@ -1,9 +1,13 @@
 package io.levee.activemq.transaction;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.access.RemovalLocks;
 import io.levee.activemq.limit.TransactionLimits;
+import io.levee.activemq.schema.BranchParts;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
@@ -11,21 +15,28 @@ import io.levee.store.Content;
 import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.MessageStore;
+import io.levee.store.Receipt;
 import io.levee.store.StoreException;
+import io.levee.store.StoreTransaction;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.activemq.command.MessageId;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A transaction that outgrows the heap commits in parts only if every member knows parts. */
+/** When a cluster commits a transaction in parts. */
 final class PartsInAClusterTest {
 
   private static final int SENDS = 10_000;
   private static final String PARTS_BEGUN = "the parts were begun";
+  private static final BranchId BRANCH =
+      new BranchId(1, Bytes.utf8("global"), Bytes.utf8("branch"));
 
   private record Orders(Destination storeDestination) implements SendTarget {
     @Override
@@ -53,20 +64,63 @@ final class PartsInAClusterTest {
     assertThatThrownBy(() -> endHugeTransaction(2, twoPhase)).hasMessage(PARTS_BEGUN);
   }
 
+  @ParameterizedTest
+  @CsvSource({"false,false", "false,true", "true,true"})
+  void manyAcknowledgementsCommitInPartsUnlessTheDiskIsFull(
+      boolean full, boolean twoPhase, @TempDir Path directory) {
+    Destination queue = Destination.queue("orders");
+    Receipt sent;
+    try (MessageStore store = LevelDbMessageStore.open(directory, withReserve(0))) {
+      store.declare(queue);
+      StoreTransaction sends = store.begin();
+      for (int i = 0; i < 33_000; i++) {
+        sends.enqueue(queue, Message.of(Bytes.EMPTY, Bytes.EMPTY));
+      }
+      sent = sends.commit();
+    }
+    long tooMuch = directory.toFile().getUsableSpace() * 4 / 3; // the floor is half of it
+    try (MessageStore store =
+        LevelDbMessageStore.open(directory, withReserve(full ? tooMuch : 0))) {
+      BrokerTransaction transaction = transactionOn(store);
+      SendTarget orders = new Orders(queue);
+      sent.outcomes().forEach(each -> transaction.remove(orders, each.position().orElseThrow()));
+
+      end(transaction, twoPhase);
+
+      assertThat(transaction.hasParts()).isEqualTo(!full);
+      if (twoPhase) {
+        store.dtx().commit(BRANCH, _ -> {});
+        BranchParts.recover(store);
+      }
+      assertThat(store.find(queue).orElseThrow().messageCount()).isZero();
+    }
+  }
+
+  private static StoreOptions withReserve(long bytes) {
+    return StoreOptions.DEFAULT.withDiskReserveBytes(bytes);
+  }
+
+  private static BrokerTransaction transactionOn(MessageStore store) {
+    TransactionLimits limits = new TransactionLimits(Long.MAX_VALUE, Long.MAX_VALUE, true, () -> 0);
+    return new BrokerTransaction(
+        null, store, new RemovalLocks(), limits, new LongAdder(), new LongAdder());
+  }
+
   /** The sends share one header, so they count as the whole heap without filling it. */
   private static void endHugeTransaction(int format, boolean twoPhase) {
     Bytes header = Bytes.wrap(new byte[(int) (Runtime.getRuntime().maxMemory() / SENDS)]);
     Message message = new Message(header, new Content(1, 0, 1), Optional.empty(), 0, 0);
-    TransactionLimits limits = new TransactionLimits(Long.MAX_VALUE, Long.MAX_VALUE, () -> 0);
-    BrokerTransaction transaction =
-        new BrokerTransaction(null, storeOf(format), new RemovalLocks(), limits, new LongAdder());
+    BrokerTransaction transaction = transactionOn(storeOf(format));
     SendTarget orders = new Orders(Destination.queue("orders"));
     for (int i = 0; i < SENDS; i++) {
       transaction.add(orders, new MessageId("producer:1:1", i), message, outcome -> {});
     }
+    end(transaction, twoPhase);
+  }
+
+  private static void end(BrokerTransaction transaction, boolean twoPhase) {
     if (twoPhase) {
-      transaction.prepare(
-          new BranchId(1, Bytes.utf8("global"), Bytes.utf8("branch")), Optional.empty());
+      transaction.prepare(BRANCH, Optional.empty());
     } else {
       transaction.commit(CommitDurability.SYNC);
     }

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.levee.BrokerSetups;
 import io.levee.activemq.TransactedClient.Kind;
 import io.levee.activemq.schema.BrokerCollections;
+import io.levee.activemq.schema.JobEntry;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.Destination;
@@ -88,6 +89,20 @@ final class SmallHeapTest {
       manager.resource().commit(XaBrokerCase.xid(1), false);
       Session session = reader.connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
       TransactedClient.expect(session.createConsumer(QUEUE), 2400, BODY, 0);
+    }
+  }
+
+  @Test
+  void delayedMessagesOf80MbCommitIn64Mib() throws Exception {
+    try (TestBroker broker = startWithHeap("64m");
+        TransactedClient client = new TransactedClient(broker.url(), Kind.LOCAL)) {
+      client.send(QUEUE, 1600, BODY, 0, 3_600_000);
+      client.commit();
+    }
+    try (LevelDbMessageStore store =
+        LevelDbMessageStore.openExisting(directory.resolve("levee/store"), StoreOptions.DEFAULT)) {
+      assertThat(store.collections().find(BrokerCollections.jobsOf("JMS")).map(JobEntry::count))
+          .hasValue(1600L);
     }
   }
 

@@ -15,6 +15,7 @@ import javax.transaction.xa.Xid;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
+import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.command.ActiveMQDestination;
 
 /** A client with one local or XA transaction at a time. */
@@ -93,11 +94,21 @@ public final class TransactedClient implements AutoCloseable {
   /** Sends numbered messages, and returns when the broker has processed them. */
   public void send(ActiveMQDestination to, int count, int bodyBytes, int propertyBytes)
       throws JMSException {
+    send(to, count, bodyBytes, propertyBytes, 0);
+  }
+
+  /** The same with a delay, unless that is 0. */
+  public void send(
+      ActiveMQDestination to, int count, int bodyBytes, int propertyBytes, long delayMillis)
+      throws JMSException {
     MessageProducer producer = session.createProducer(to);
     for (int n = 0; n < count; n++) {
       BytesMessage message = session.createBytesMessage();
       message.writeBytes(body(n, bodyBytes));
       message.setStringProperty("text", n + "x".repeat(propertyBytes));
+      if (delayMillis > 0) {
+        message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, delayMillis);
+      }
       producer.send(message);
     }
     session.createProducer(to).close(); // a round trip

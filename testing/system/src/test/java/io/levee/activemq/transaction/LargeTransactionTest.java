@@ -104,6 +104,29 @@ final class LargeTransactionTest extends FaultCase {
     inSession(session -> TransactedClient.expect(session.createConsumer(QUEUE), 3, 100, 0));
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"LOCAL", "XA_TWO_PHASE"})
+  void delayedBodiesAreWrittenAheadOutsideTheStoreLimitAndReclaimed(Kind kind) throws Exception {
+    broker.setSchedulerSupport(true);
+    adapter.setMaxMessageSize("100kb"); // less than what is written ahead at once
+    start();
+    try (TransactedClient client = new TransactedClient(address(), kind)) {
+      client.begin();
+      client.send(QUEUE, 50, 90_000, 0, 1);
+      assertThat(bodiesWrittenAhead()).isPositive();
+      assertThat(adapter.size()).isLessThan(1_000_000);
+      client.rollback();
+      assertThat(bodiesWrittenAhead()).isZero();
+
+      client.begin();
+      client.send(QUEUE, 50, 90_000, 10, 1);
+      client.commit();
+    }
+    assertThat(bodiesWrittenAhead()).isZero();
+    assertThat(handle(adapter).transactions().writtenJobBytes()).isZero();
+    inSession(session -> TransactedClient.expect(session.createConsumer(QUEUE), 50, 90_000, 10));
+  }
+
   @Test
   void aSendCountsOnceAgainstTheStoreLimitBeforeAndAfterItsCommit() throws Exception {
     start();
