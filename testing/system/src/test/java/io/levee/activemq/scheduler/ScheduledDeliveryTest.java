@@ -265,7 +265,7 @@ final class ScheduledDeliveryTest extends PowerCutCase {
     assertThat(writes()).isLessThan(25);
     assertThat(receive(A, texts.size())).isEqualTo(texts);
     assertThat(receive(B, texts.size())).isEqualTo(texts);
-    assertThat(enqueued(A) + enqueued(B)).isEqualTo(2 * texts.size());
+    assertThat(enqueued(A) + enqueued(B)).isEqualTo(2L * texts.size());
   }
 
   /** One by one, these messages never fill the queue, because its cache stops at 70 %. */
