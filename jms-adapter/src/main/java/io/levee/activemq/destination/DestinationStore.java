@@ -7,6 +7,8 @@ import io.levee.activemq.access.RemovalLocks;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.cursor.CursorFeed;
 import io.levee.activemq.cursor.LaneScan;
+import io.levee.activemq.memory.MemoryCeiling;
+import io.levee.activemq.memory.Pager;
 import io.levee.activemq.schema.PriorityBand;
 import io.levee.activemq.schema.codec.HeaderIds;
 import io.levee.activemq.schema.codec.JmsMessages;
@@ -30,6 +32,7 @@ import java.util.function.Predicate;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.BaseDestination;
 import org.apache.activemq.broker.region.MessageReference;
+import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
@@ -40,6 +43,7 @@ import org.apache.activemq.store.MessageRecoveryListener;
 import org.apache.activemq.store.MessageStore;
 import org.apache.activemq.store.MessageStoreStatistics;
 import org.apache.activemq.store.ProxyTopicMessageStore;
+import org.apache.activemq.usage.MemoryUsage;
 import org.slf4j.Logger;
 
 /**
@@ -63,6 +67,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
 
   private final DestinationInfo declared;
   private final StoreSession session;
+  private volatile MemoryUsage memoryUsage;
   private final CommitsInFlight inFlight;
   private final DelayedWrites delayedWrites;
   private final SendPath sends;
@@ -288,10 +293,16 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
 
   @Override
   public final void recover(MessageRecoveryListener listener) throws Exception {
+    // A topic collects what it browses in a list, which the broker does not count.
+    long free =
+        listener.getClass().getNestHost() == Topic.class
+            ? session.memory().ceiling().freeBytes(memoryUsage)
+            : Long.MAX_VALUE;
     try {
       for (int lane = 0; lane < declared.options().lanes(); lane++) {
         LaneScan scan = new LaneScan(this::page, lane, 0);
-        while (listener.hasSpace() && scan.advance(Integer.MAX_VALUE)) {
+        while (free >= 0 && listener.hasSpace() && scan.advance(Integer.MAX_VALUE)) {
+          free -= scan.current().countedBytes();
           handOut(scan.current(), listener);
         }
       }
@@ -340,17 +351,52 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   protected final boolean handOut(
       StoredMessage stored, MessageRecoveryListener listener, Predicate<Message> wanted)
       throws Exception {
-    Optional<Message> message = toJms(stored);
-    if (message.isEmpty()) {
-      return false;
+    Pager pager = MemoryCeiling.covers(listener, memoryUsage) ? pager(listener) : null;
+    try (var memory = session.memory().ceiling().reservation(pager, stored)) {
+      if (!isInMemory(stored.position())) {
+        memory.acquire();
+      }
+      Message message = toJms(stored).orElse(null);
+      if (message == null) {
+        return false;
+      }
+      PriorityBand band =
+          isPrioritizedMessages() ? PriorityBand.of(message.getPriority()) : PriorityBand.DEFAULT;
+      renumbering.apply(listener, message.getMessageId(), band, stored.position().sequence());
+      markHandedOut(message);
+      if (!wanted.test(message)) {
+        return false;
+      }
+      Message copy = share(message, listener);
+      if (copy.getReferenceCount() == 0) {
+        memory.acquire();
+      }
+      memory.usedBy(copy);
+      return offer(copy, listener);
     }
-    PriorityBand band =
-        isPrioritizedMessages()
-            ? PriorityBand.of(message.get().getPriority())
-            : PriorityBand.DEFAULT;
-    renumbering.apply(listener, message.get().getMessageId(), band, stored.position().sequence());
-    markHandedOut(message.get());
-    return wanted.test(message.get()) && offer(message.get(), listener);
+  }
+
+  /** Returns the owner of the broker's cursor {@code listener}, or null if it is unknown. */
+  protected abstract Pager pager(MessageRecoveryListener listener);
+
+  /** Whether {@link #share} has a copy of the message that the broker already counts. */
+  protected boolean isInMemory(Position position) {
+    return false;
+  }
+
+  /** Returns {@code read}, or an equal copy that other cursors have. */
+  protected Message share(Message read, MessageRecoveryListener listener) {
+    return read;
+  }
+
+  @Override
+  public void setMemoryUsage(MemoryUsage usage) {
+    memoryUsage = usage;
+  }
+
+  /** The destination's usage, or null without a broker. */
+  protected final MemoryUsage memoryUsage() {
+    return memoryUsage;
   }
 
   /** Returns empty if the message was removed meanwhile, or is unreadable and may be skipped. */

@@ -1,5 +1,6 @@
 package io.levee.activemq.memory;
 
+import io.levee.activemq.reflect.PrivateMembers;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
@@ -10,9 +11,6 @@ import org.apache.activemq.usage.MemoryUsage;
 
 /** A queue's default cursor, which above the mark caches only for a consumer that keeps up. */
 public final class BudgetedCursor extends StoreQueueCursor {
-
-  /** The percentage by which copies may exceed the limit, as ActiveMQ allows for a JMX browse. */
-  private static final int OVERDRAFT = 10;
 
   private final Queue queue;
   final MemoryBudget budget;
@@ -66,7 +64,7 @@ public final class BudgetedCursor extends StoreQueueCursor {
    * is not counted, which leaves that much room for transactions and pages.
    */
   private boolean keepForItsPriority(Message message) {
-    if (!hasReached(100 - OVERDRAFT)) {
+    if (!hasReached(100 - MemoryBudget.OVERDRAFT)) {
       return true;
     }
     if (hasReached(100 - budget.uncountedPercent(queue.getMemoryUsage()))) {
@@ -76,7 +74,10 @@ public final class BudgetedCursor extends StoreQueueCursor {
     return true;
   }
 
-  /** A full broker still dispatches from a cache, so the lack of one must not stop a queue. */
+  /**
+   * A full broker still dispatches from a cache, so the lack of one must not stop a queue. The
+   * {@link MemoryCeiling} decides whether it gets the message.
+   */
   @Override
   public synchronized boolean hasNext() {
     if (super.hasNext()) {
@@ -84,17 +85,14 @@ public final class BudgetedCursor extends StoreQueueCursor {
     }
     PendingMessageCursor stored = getPersistent();
     MemoryUsage own = queue.getMemoryUsage();
-    int used = own.getParent().getPercentUsage();
     if (stored.isEmpty()
         || stored.hasMessagesBufferedToDeliver() // a lookup, which a page would restart
-        || used < 100
+        || own.getParent().getPercentUsage() < 100
         || getMemoryUsageHighWaterMark() > MemoryBudget.MARK) {
       return false;
     }
     if (own.getUsage() == 0
-        || (withheld
-            && used + budget.uncountedPercent(own) < 100 + OVERDRAFT
-            && own.getPercentUsage() < getMemoryUsageHighWaterMark())) {
+        || (withheld && own.getPercentUsage() < getMemoryUsageHighWaterMark())) {
       try {
         queue.getMessageStore().recoverNextMessages(1, (MessageRecoveryListener) stored);
       } catch (Exception e) {
@@ -103,5 +101,12 @@ public final class BudgetedCursor extends StoreQueueCursor {
     }
     budget.wakeWhenNotFull(queue);
     return super.hasNext();
+  }
+
+  @Override
+  public void release() {
+    super.release();
+    PrivateMembers.forgetLast(getPersistent(), _ -> true);
+    PrivateMembers.forgetLast(getNonPersistent(), _ -> true);
   }
 }

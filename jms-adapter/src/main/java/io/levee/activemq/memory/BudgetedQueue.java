@@ -90,6 +90,32 @@ public abstract class BudgetedQueue extends Queue {
         : statistics.getConsumers().getCount() > 0 || !statistics.isEnabled();
   }
 
+  /** Takes no lock either. It can miss a consumer while another thread dispatches. */
+  final boolean hasWaitingConsumer() {
+    for (Object each : consumers.toArray()) {
+      if (each instanceof Subscription consumer && !consumer.isBrowser() && !consumer.isFull()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * A purge, which pages without {@link #paging}, frees what it reads. A browse keeps it, but could
+   * never show a message that is over the limit.
+   */
+  final boolean isNeededByCaller(boolean overLimit) {
+    return !Thread.holdsLock(paging) || (overLimit && !Thread.currentThread().equals(scanner));
+  }
+
+  /** A lookup keeps its page, and must not pass for a purge. */
+  @Override
+  public QueueMessageReference getMessage(String id) {
+    synchronized (paging) {
+      return super.getMessage(id);
+    }
+  }
+
   /** No message is paged in while a thread holds this monitor. It precedes the queue's locks. */
   public final Object paging() {
     return paging;

@@ -20,6 +20,9 @@ public final class MemoryBudget {
   /** The default {@code cursorMemoryHighWaterMark}. */
   static final int MARK = 70;
 
+  /** The percentage by which copies may exceed the limit, as ActiveMQ allows for a JMX browse. */
+  static final int OVERDRAFT = 10;
+
   /** The heap that a subscription's cursor needs per message, which the broker does not count. */
   private static final int REFERENCE_BYTES = 128;
 
@@ -37,7 +40,12 @@ public final class MemoryBudget {
   private final Set<Queue> blocked = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean awaitsRoom = new AtomicBoolean();
   private final MemoryUsage uncounted = new MemoryUsage("uncounted");
+  private final MemoryCeiling ceiling = new MemoryCeiling(uncounted);
   private volatile long countedAt = System.nanoTime();
+
+  public MemoryCeiling ceiling() {
+    return ceiling;
+  }
 
   /** Never true for a raised {@code ownMark}, with which an operator asks for more in memory. */
   boolean hasReached(int percent, MemoryUsage destination, int ownMark) {
@@ -82,8 +90,7 @@ public final class MemoryBudget {
     awaitsRoom.set(false);
     for (Queue queue : List.copyOf(blocked)) {
       blocked.remove(queue);
-      // Unlike wakeup(), this never dispatches on the calling thread.
-      queue.onUsageChanged(queue.getMemoryUsage(), 100, 99);
+      new Pager.OfQueue(queue).wake();
     }
   }
 }

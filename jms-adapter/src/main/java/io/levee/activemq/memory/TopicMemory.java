@@ -1,13 +1,18 @@
 package io.levee.activemq.memory;
 
 import io.levee.activemq.reflect.PrivateMembers;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.broker.region.DurableTopicSubscription;
 import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageId;
+import org.apache.activemq.util.SubscriptionKey;
 
 /**
  * Counts the references that one topic's durable subscriptions hold. Above the mark, only those
@@ -19,6 +24,8 @@ public final class TopicMemory {
 
   private final MemoryBudget budget;
   private final AtomicLong bytesUntilUpdate = new AtomicLong();
+  private final Map<SubscriptionKey, WeakReference<AbstractStoreCursor>> bySubscription =
+      new ConcurrentHashMap<>();
   private List<AbstractStoreCursor> cursors = List.of();
   private long counted;
 
@@ -37,6 +44,7 @@ public final class TopicMemory {
         if (PrivateMembers.persistent(subscription, topic).orElse(null)
             instanceof AbstractStoreCursor cursor) {
           all.add(cursor);
+          register(subscription.getSubscriptionKey(), cursor);
           int mark = subscription.getCursorMemoryHighWaterMark();
           if (budget.hasReached(MemoryBudget.MARK, topic.getMemoryUsage(), mark)
               && (!subscription.isActive() || cursor.size() >= topic.getMaxPageSize())) {
@@ -46,6 +54,23 @@ public final class TopicMemory {
       }
       watch(all);
       budget.topics.add(this);
+    }
+  }
+
+  /** Call before {@code cursor} pages. An acknowledgement holds a lock that forbids a lookup. */
+  public void register(SubscriptionKey subscription, AbstractStoreCursor cursor) {
+    bySubscription.put(subscription, new WeakReference<>(cursor));
+  }
+
+  public void unregister(SubscriptionKey subscription) {
+    bySubscription.remove(subscription);
+  }
+
+  /** Lets the garbage collector have a message that a subscription is done with. */
+  public void acknowledged(SubscriptionKey subscription, MessageId id) {
+    WeakReference<AbstractStoreCursor> cursor = bySubscription.get(subscription);
+    if (cursor != null) {
+      PrivateMembers.forgetLast(cursor.get(), last -> id.equals(last.getMessageId()));
     }
   }
 

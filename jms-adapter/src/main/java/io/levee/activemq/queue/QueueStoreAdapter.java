@@ -12,6 +12,7 @@ import io.levee.activemq.destination.SendPath;
 import io.levee.activemq.destination.StoreSession;
 import io.levee.activemq.memory.BudgetedCursor;
 import io.levee.activemq.memory.BudgetedQueue;
+import io.levee.activemq.memory.Pager;
 import io.levee.activemq.schema.PriorityBand;
 import io.levee.store.DestinationInfo;
 import io.levee.store.PageRequest;
@@ -62,6 +63,7 @@ public final class QueueStoreAdapter extends DestinationStore {
   /** The queue calls this after it has chosen its cursor, and before it configures it. */
   @Override
   public void setMemoryUsage(MemoryUsage usage) {
+    super.setMemoryUsage(usage);
     if (indexListener instanceof Queue queue) {
       if (queue.getMessages() != null && queue.getMessages().isRecoveryRequired() && hasDamage()) {
         // A VM or file cursor is loaded only once, so new messages would overtake the rest.
@@ -160,7 +162,7 @@ public final class QueueStoreAdapter extends DestinationStore {
   public void recoverNextMessages(int maxReturned, MessageRecoveryListener listener)
       throws Exception {
     try {
-      nextPage(maxReturned, listener);
+      session().memory().ceiling().page(() -> nextPage(maxReturned, listener));
     } catch (DamagedMessageException e) {
       if (!(listener instanceof AbstractStoreCursor)) {
         throw e;
@@ -175,6 +177,11 @@ public final class QueueStoreAdapter extends DestinationStore {
       // An exception would make the queue drop what it has already taken from its cursor.
       LOG.debug("Cannot page in {} until the store is reopened", storeDestination(), e);
     }
+  }
+
+  @Override
+  protected Pager pager(MessageRecoveryListener listener) {
+    return indexListener instanceof Queue queue ? new Pager.OfQueue(queue) : null;
   }
 
   private Object place(int lane) {

@@ -10,6 +10,7 @@ import java.util.Timer;
 import java.util.TimerTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.activemq.broker.TransportConnector;
 import org.apache.activemq.broker.region.DestinationFactory;
 import org.apache.activemq.broker.region.MessageReference;
@@ -18,6 +19,7 @@ import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.broker.region.TopicRegion;
+import org.apache.activemq.broker.region.cursors.AbstractPendingMessageCursor;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.broker.region.cursors.PendingList;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
@@ -52,6 +54,8 @@ public final class PrivateMembers {
       LOOKUP.field(QueueDispatchPendingList.class, "redeliveredWaitingDispatch", PendingList.class);
   private static final VarHandle BUFFERED =
       LOOKUP.field(AbstractStoreCursor.class, "batchList", PendingList.class);
+  private static final VarHandle LAST =
+      LOOKUP.field(AbstractPendingMessageCursor.class, "last", MessageReference.class);
   private static final VarHandle TOPICS =
       LOOKUP.field(StoreDurableSubscriberCursor.class, "topics", Map.class);
   private static final VarHandle DESTINATION_FACTORY =
@@ -97,6 +101,18 @@ public final class PrivateMembers {
   /** The messages that a cursor has in memory. Without its monitor, only the size may be read. */
   public static PendingList buffered(AbstractStoreCursor cursor) {
     return (PendingList) BUFFERED.get(cursor);
+  }
+
+  /**
+   * Clears a cursor's reference to the last message that it has returned, if that is {@code done}.
+   * It would keep that message on the heap, uncounted, until it returns another. Takes no lock.
+   */
+  public static void forgetLast(PendingMessageCursor cursor, Predicate<MessageReference> done) {
+    if (cursor instanceof AbstractPendingMessageCursor owner
+        && LAST.getVolatile(owner) instanceof MessageReference last
+        && done.test(last)) {
+      LAST.compareAndSet(owner, last, (MessageReference) null);
+    }
   }
 
   /** Returns the message of {@code step} if that is a transacted send to a queue. */

@@ -25,6 +25,7 @@ final class ExpiredPending {
   private final Set<SubscriptionKey> subscriptions;
   private final Map<SubscriptionKey, List<Message>> bySubscription = new HashMap<>();
   private final long nowMillis = System.currentTimeMillis();
+  private long bytes;
 
   ExpiredPending(Destination topic, DestinationStore source, Set<SubscriptionKey> subscriptions) {
     this.topic = topic;
@@ -51,9 +52,15 @@ final class ExpiredPending {
       recipient.ifPresent(only -> waiting.removeIf(key -> !name(key).equals(only)));
       waiting.forEach(key -> expiredOf(key).add(message.get()));
       if (!waiting.isEmpty()) {
+        bytes += stored.countedBytes();
         listener.recoverMessage(message.get());
       }
     }
+  }
+
+  /** The size of the collected messages, which the broker does not count. */
+  long bytes() {
+    return bytes;
   }
 
   Map<SubscriptionKey, List<Message>> bySubscription() {

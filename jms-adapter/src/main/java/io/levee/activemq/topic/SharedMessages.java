@@ -15,11 +15,21 @@ final class SharedMessages {
   // A message's id holds its position, so an entry lasts as long as its message.
   private final Map<Position, WeakReference<Message>> copies = new WeakHashMap<>();
 
+  /** Whether the broker already counts a copy of the message. */
+  synchronized boolean isHeld(Position position) {
+    Message copy = copy(position);
+    return copy != null && copy.getReferenceCount() > 0;
+  }
+
+  private Message copy(Position position) {
+    WeakReference<Message> known = copies.get(position);
+    return known == null ? null : known.get();
+  }
+
   /** Returns an equal copy that another subscription has paged in, or else {@code read}. */
   synchronized Message share(Message read) {
     Position position = (Position) read.getMessageId().getEntryLocator();
-    WeakReference<Message> known = copies.get(position);
-    Message copy = known == null ? null : known.get();
+    Message copy = copy(position);
     if (copy != null
         && copy.getRedeliveryCounter() == read.getRedeliveryCounter()
         && copy.getMessageId().getBrokerSequenceId() == read.getMessageId().getBrokerSequenceId()) {

@@ -8,6 +8,8 @@ import io.levee.activemq.destination.PendingSend;
 import io.levee.activemq.destination.SendPath;
 import io.levee.activemq.destination.StoreSession;
 import io.levee.activemq.limit.DeadLetterSends;
+import io.levee.activemq.memory.MemoryCeiling;
+import io.levee.activemq.memory.Pager;
 import io.levee.activemq.memory.TopicMemory;
 import io.levee.activemq.reflect.CursorMembers;
 import io.levee.activemq.reflect.PrivateMembers;
@@ -149,6 +151,24 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   }
 
   @Override
+  protected Pager pager(MessageRecoveryListener listener) {
+    return listener instanceof AbstractStoreCursor cursor
+            && cursor.getSubscription() instanceof DurableTopicSubscription subscription
+        ? new Pager.OfSubscription(subscription, memoryUsage())
+        : null;
+  }
+
+  @Override
+  protected boolean isInMemory(Position position) {
+    return shared.isHeld(position);
+  }
+
+  @Override
+  protected Message share(Message read, MessageRecoveryListener listener) {
+    return listener instanceof AbstractStoreCursor ? shared.share(read) : read;
+  }
+
+  @Override
   protected boolean offer(Message message, MessageRecoveryListener listener) throws Exception {
     if (listener instanceof AbstractStoreCursor cursor
         && cursor.getSubscription() instanceof DurableTopicSubscription subscription
@@ -156,9 +176,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
       drop(message, subscription, cursor);
       return false;
     }
-    boolean taken =
-        super.offer(
-            listener instanceof AbstractStoreCursor ? shared.share(message) : message, listener);
+    boolean taken = super.offer(message, listener);
     if (taken) {
       undispatched.pagedIn(message.getMessageId(), listener);
     } else if (listener instanceof AbstractStoreCursor cursor) {
@@ -235,6 +253,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     writeUnlessRemoved(
         () -> gate().call(store -> store.subscriptions().unsubscribe(storeDestination(), name)));
     subscribed = Optional.empty();
+    memory.unregister(new SubscriptionKey(clientId, subscriptionName));
     cursors.remove(name);
     session().marks().remove(id(), name);
     // The broker deletes a subscription from all of its topics, or from none.
@@ -281,9 +300,9 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
         || dropsOnlyACopy(ack, name, id, position.get().sequence())) {
       return;
     }
-    acks()
-        .settle(
-            new SubscriptionKey(clientId, subscriptionName), name, position.get().sequence(), ack);
+    SubscriptionKey key = new SubscriptionKey(clientId, subscriptionName);
+    memory.acknowledged(key, id);
+    acks().settle(key, name, position.get().sequence(), ack);
   }
 
   /**
@@ -340,6 +359,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     Set<MessageId> dispatched = new HashSet<>();
     if (listener instanceof AbstractStoreCursor broker
         && broker.getSubscription() instanceof DurableTopicSubscription subscription) {
+      memory.register(subscription.getSubscriptionKey(), broker);
       // Pages start at the first unacknowledged message, also after the cache has delivered it. The
       // cursor's audit remembers only a few producers. What leaves this list is acknowledged.
       PrivateMembers.dispatched(subscription).stream()
@@ -349,12 +369,11 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
           .forEach(each -> dispatched.add(each.getMessageId()));
     }
     // After a reset on an empty store, the broker's page size stays 0. KahaDB returns one message.
-    cursor.pageIn(
-        after -> pending(name, after),
-        Math.max(1, maxReturned),
-        listener,
-        (stored, to) ->
-            handOut(stored, to, message -> !dispatched.contains(message.getMessageId())));
+    int wanted = Math.max(1, maxReturned);
+    SubscriptionCursor.Delivery delivery =
+        (stored, to) -> handOut(stored, to, each -> !dispatched.contains(each.getMessageId()));
+    MemoryCeiling ceiling = session().memory().ceiling();
+    ceiling.page(() -> cursor.pageIn(after -> pending(name, after), wanted, listener, delivery));
   }
 
   /** What a subscription waits for behind the message of the sequence {@code after}. */
@@ -388,9 +407,10 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
       Set<SubscriptionKey> keys, int maxBrowse, MessageRecoveryListener listener) throws Exception {
     ExpiredPending expired = new ExpiredPending(storeDestination(), this, keys);
     LaneScan scan = new LaneScan(this::page, LANE, 0);
+    long free = session().memory().ceiling().freeBytes(memoryUsage());
     try {
       for (int browsed = 0; browsed < maxBrowse && listener.hasSpace(); browsed++) {
-        if (!scan.advance(maxBrowse - browsed)) {
+        if (expired.bytes() > free || !scan.advance(maxBrowse - browsed)) {
           break;
         }
         expired.consider(scan.current(), listener);
