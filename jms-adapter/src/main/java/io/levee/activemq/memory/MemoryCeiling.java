@@ -39,6 +39,9 @@ public final class MemoryCeiling {
   /** How long memory stays reserved for a pager that has been woken. */
   private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** The log reports consumers that wait while no page has got a message for this long. */
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
   /** Passes stored messages to a cursor. */
   public interface PageRead {
     void run() throws Exception;
@@ -48,6 +51,8 @@ public final class MemoryCeiling {
   private final Semaphore pages = new Semaphore(CONCURRENT_PAGES);
   private final Map<Pager, Reservation> line = new LinkedHashMap<>();
   private long reservedBytes;
+  private long grantedAtNanos = System.nanoTime();
+  private boolean warned;
 
   /** The one message that need not fit, or null. */
   private Reservation extra;
@@ -129,6 +134,9 @@ public final class MemoryCeiling {
   }
 
   private boolean grantReserve(Reservation wanted, boolean calls) {
+    if (calls && wanted.pager.isPurgedByCaller() && wanted.pager.holdsNothing()) {
+      return grant(wanted); // a purge is a way out of a full broker
+    }
     MemoryUsage usage = wanted.pager.usage();
     long used = used(usage);
     long extraBytes = extra != null && extra.isInMemory() ? extra.bytes : 0;
@@ -158,8 +166,22 @@ public final class MemoryCeiling {
       }
     }
     serveLine(null);
+    warnIfStuck();
     poller = line.isEmpty() ? null : poller;
     return poller != null;
+  }
+
+  private void warnIfStuck() {
+    long waited = System.nanoTime() - grantedAtNanos;
+    if (!line.isEmpty() && !warned && waited > PATIENCE_NANOS) {
+      warned = true;
+      LOG.warn(
+          "{} queues or subscriptions wait for memory, first {}, because unacknowledged messages"
+              + " fill memoryUsage. Acknowledge in smaller batches, lower the prefetch, or raise"
+              + " memoryUsage.",
+          line.size(),
+          line.keySet().iterator().next().usage().getName());
+    }
   }
 
   /** A subscription dispatches on the calling thread, and its client may not be reading. */
@@ -175,6 +197,8 @@ public final class MemoryCeiling {
 
   private boolean grant(Reservation wanted) {
     wanted.granted = true;
+    grantedAtNanos = System.nanoTime();
+    warned = false;
     reservedBytes += wanted.bytes;
     return true;
   }

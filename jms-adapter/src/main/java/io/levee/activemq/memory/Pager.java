@@ -22,6 +22,11 @@ public sealed interface Pager {
   /** Whether the calling thread needs the next message although no consumer waits for it. */
   boolean isNeededByCaller(boolean overLimit);
 
+  /** Whether the calling thread removes each message that it gets. */
+  default boolean isPurgedByCaller() {
+    return false;
+  }
+
   /** Makes it page again. */
   void wake() throws IOException;
 
@@ -47,6 +52,11 @@ public sealed interface Pager {
     @Override
     public boolean isNeededByCaller(boolean overLimit) {
       return !(queue instanceof BudgetedQueue own) || own.isNeededByCaller(overLimit);
+    }
+
+    @Override
+    public boolean isPurgedByCaller() {
+      return queue instanceof BudgetedQueue own && own.isPurgedByCaller();
     }
 
     /** Unlike {@link Queue#wakeup}, this never dispatches on the calling thread. */

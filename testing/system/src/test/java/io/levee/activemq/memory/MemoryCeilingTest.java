@@ -119,6 +119,21 @@ final class MemoryCeilingTest extends MemoryCase {
     assertThat(broker.getDestination(purged).getMessageStore().getMessageCount()).isZero();
   }
 
+  @Test
+  void aPurgeEmptiesAQueueWhileStalledConsumersFillTheCeiling() throws Exception {
+    startUncached();
+    ActiveMQDestination purged = backlog(false, "purged", 9, 9, 9);
+    for (ActiveMQDestination queue : backlogs(20, 9)) {
+      work(queue);
+      broker.getDestination(queue).iterate();
+    }
+    await(() -> memoryPercent() >= 110);
+
+    region((ActiveMQQueue) purged).purge();
+
+    assertThat(broker.getDestination(purged).getMessageStore().getMessageCount()).isZero();
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void messagesOverTheLimitAreDeliveredOneAtATime(boolean durable) throws Exception {
