@@ -121,6 +121,9 @@
              The producer gets its reply once the message is stored or consumed. With an archive, no write is skipped. -->
         <!-- <property name="concurrentStoreAndDispatchQueues" value="true"/> -->
 
+        <!-- Search a queue's backlog for consumers whose selectors or message groups get nothing from its page. -->
+        <!-- <property name="queueLookahead" value="true"/> -->
+
         <!-- Report the backlog of each durable subscription to code in the broker. -->
         <!-- <property name="enableSubscriptionStatistics" value="true"/> -->
 

@@ -47,6 +47,7 @@ abstract class AdapterSettings extends ArchiveSettings {
   private boolean subscriptionStatistics = true;
   private long maxMessageBytes = Long.MAX_VALUE;
   private boolean storeAndDispatch = true;
+  private boolean lookahead = true;
   private volatile boolean strictXaSends;
   private volatile boolean allowJmxAdmin;
   private Optional<MonitorAddress> monitorAddress = Optional.empty();
@@ -369,6 +370,18 @@ abstract class AdapterSettings extends ArchiveSettings {
    */
   public void setConcurrentStoreAndDispatchQueues(boolean concurrent) {
     storeAndDispatch = concurrent;
+  }
+
+  /**
+   * Sets whether a queue searches its backlog for consumers whose selectors or message groups get
+   * nothing from its page. The default is true. Otherwise they wait for the page, as with KahaDB.
+   */
+  public void setQueueLookahead(boolean enable) {
+    lookahead = enable;
+  }
+
+  final boolean looksAhead() {
+    return lookahead;
   }
 
   /**

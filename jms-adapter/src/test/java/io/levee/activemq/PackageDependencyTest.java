@@ -73,6 +73,17 @@ final class PackageDependencyTest {
   }
 
   @Test
+  void onlyTheQueuesUseTheLookahead() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages(ROOT + ".lookahead", ROOT + ".edit")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(ROOT + ".lookahead")
+        .check(MAIN);
+  }
+
+  @Test
   void onlyOnePackageUsesReflection() {
     noClasses()
         .that()

@@ -3,6 +3,7 @@ package io.levee.activemq.cursor;
 import io.levee.store.Position;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.command.Message;
@@ -21,6 +22,7 @@ public final class CursorFeed {
   private final Supplier<IndexListener> queue;
   private final DeliveredWatermark delivered = new DeliveredWatermark();
   private final NavigableSet<Long> notInCursor = new TreeSet<>();
+  private final AtomicLong unstoredSends = new AtomicLong();
 
   /** {@code queue} returns null while there is no listener, as for every topic. */
   public CursorFeed(Supplier<IndexListener> queue) {
@@ -51,6 +53,11 @@ public final class CursorFeed {
 
   public Unstored newUnstored() {
     return new Unstored();
+  }
+
+  /** How many messages have reached the cursor that were announced before they were stored. */
+  public long unstoredSends() {
+    return unstoredSends.get();
   }
 
   /** Whether a page may contain the message with {@code sequence}. */
@@ -106,6 +113,7 @@ public final class CursorFeed {
 
     private synchronized void addedToCursor() {
       inCursor = true;
+      unstoredSends.incrementAndGet();
       if (sequence != 0) {
         remove(sequence);
       }

@@ -4,9 +4,11 @@ import io.levee.activemq.schema.PriorityBand;
 import io.levee.store.Position;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -22,12 +24,21 @@ import java.util.concurrent.ConcurrentSkipListMap;
  */
 public final class QueueCursor {
 
+  private static final int TAKEN_AHEAD_SLACK = 256;
+
   private final LaneCursor pagedIn = new LaneCursor(PriorityBand.SERVED.length);
   private final Set<Position> expected = new HashSet<>();
   private final NavigableSet<Position> returned = new TreeSet<>();
   private final NavigableMap<Long, Position> unannounced = new ConcurrentSkipListMap<>();
   private final NavigableMap<Long, Position> foundAhead = new TreeMap<>();
   private final Set<Position> claimed = new HashSet<>();
+
+  /** Kept while they are stored, wherever the cursor moves. */
+  private final Set<Position> takenAhead = new HashSet<>();
+
+  private int checkTakenAt = TAKEN_AHEAD_SLACK;
+  private long forgottenUpTo;
+  private long epoch;
   private int pauses;
   private Runnable deferredPage;
 
@@ -98,7 +109,63 @@ public final class QueueCursor {
   }
 
   public boolean wasFound(Position position) {
-    return foundAhead.containsKey(position.sequence());
+    return foundAhead.containsKey(position.sequence())
+        || (!takenAhead.isEmpty() && takenAhead.contains(position));
+  }
+
+  /**
+   * Whether the queue has yet to be given a stored message.
+   *
+   * @param cached whether the queue's cache is on, so that it has every announced message
+   */
+  public synchronized boolean owes(Position position, boolean cached) {
+    return (!cached && position.sequence() > after(position.lane()) && !wasFound(position))
+        || returned.contains(position)
+        || unannounced.containsKey(position.sequence());
+  }
+
+  /** Records that a consumer has got a message before its turn, so that pages skip it. */
+  public synchronized void takeAhead(Position position) {
+    returned.remove(position);
+    unannounced.remove(position.sequence());
+    takenAhead.add(position);
+  }
+
+  /** Returns the messages of {@link #takeAhead} if their number has doubled, and otherwise none. */
+  public synchronized List<Position> takenToCheck() {
+    return takenAhead.size() < checkTakenAt ? List.of() : List.copyOf(takenAhead);
+  }
+
+  /** Forgets those of {@link #takenToCheck} that the store no longer has. */
+  public synchronized void forgetTaken(List<Position> removed) {
+    for (Position position : removed) {
+      takenAhead.remove(position);
+      forgottenUpTo = Math.max(forgottenUpTo, position.sequence());
+    }
+    checkTakenAt = 2 * takenAhead.size() + TAKEN_AHEAD_SLACK;
+  }
+
+  /** Whether {@link #owes} can be true for a message that was consumed since it was read. */
+  public synchronized boolean mayHaveForgotten(Position position) {
+    return position.sequence() <= forgottenUpTo;
+  }
+
+  /** Records that the queue has dropped its copy of a waiting message, and needs it again. */
+  public synchronized void evicted(Position position) {
+    foundAhead.remove(position.sequence());
+    returned.add(position);
+  }
+
+  /**
+   * Returns a number that changes when messages may have returned to the middle of the queue. It is
+   * empty while that is undecided.
+   */
+  public synchronized OptionalLong epoch() {
+    return pauses > 0 || !claimed.isEmpty() ? OptionalLong.empty() : OptionalLong.of(epoch);
+  }
+
+  public synchronized void nextEpoch() {
+    epoch++;
   }
 
   /**
@@ -108,9 +175,9 @@ public final class QueueCursor {
    * @return false if the queue has been given the message already
    */
   public synchronized boolean claim(Position position, boolean cached) {
-    boolean owed = !cached && position.sequence() > after(position.lane()) && !wasFound(position);
-    owed |= returned.remove(position);
-    owed |= unannounced.remove(position.sequence()) != null;
+    boolean owed = owes(position, cached);
+    returned.remove(position);
+    unannounced.remove(position.sequence());
     return owed && claimed.add(position);
   }
 
@@ -134,6 +201,7 @@ public final class QueueCursor {
   /** Waits for a running page, and defers further ones until {@link #resume}. */
   synchronized void pause() {
     pauses++;
+    epoch++;
   }
 
   /** Returns the deferred page, if any. Run it without this monitor: it takes the queue's lock. */

@@ -1,6 +1,7 @@
 package io.levee.activemq.edit;
 
 import io.levee.activemq.edit.EditTransaction.Route;
+import io.levee.activemq.lookahead.Lookahead;
 import io.levee.activemq.memory.BudgetedQueue;
 import io.levee.activemq.queue.QueueStoreAdapter;
 import io.levee.activemq.reflect.CursorMembers;
@@ -40,15 +41,32 @@ import org.apache.activemq.util.BrokerSupport;
 final class EditableQueue extends BudgetedQueue {
 
   final QueueStoreAdapter stored;
+  private final Lookahead lookahead;
+  private final boolean looksAhead;
 
   EditableQueue(
       BrokerService broker,
       ActiveMQDestination name,
       QueueStoreAdapter stored,
-      DestinationStatistics all)
+      DestinationStatistics all,
+      boolean looksAhead)
       throws Exception {
     super(broker, name, stored, all);
     this.stored = stored;
+    this.looksAhead = looksAhead;
+    this.lookahead = new Lookahead(this, stored, this::assignMessageGroup);
+    this.dispatchPendingList = lookahead.page();
+  }
+
+  @Override
+  protected void pageInMessages(boolean force, int pageSize) throws Exception {
+    synchronized (paging()) {
+      if (looksAhead) {
+        lookahead.after(() -> super.pageInMessages(force, pageSize));
+      } else {
+        super.pageInMessages(force, pageSize);
+      }
+    }
   }
 
   /**

@@ -213,6 +213,7 @@ final class QueueClaims {
   void end(List<Message> messages) {
     List<QueueMessageReference> references = new ArrayList<>();
     int unpaged = 0;
+    boolean returns = messages.stream().anyMatch(this::has);
     for (Message message : messages) {
       if (has(message)) {
         QueueMessageReference reference = claims.remove(message.getMessageId());
@@ -226,6 +227,9 @@ final class QueueClaims {
     }
     if (!references.isEmpty()) {
       locked(() -> locked(CursorMembers.pagedInLock(queue), () -> references.forEach(this::put)));
+    }
+    if (returns) {
+      store.cursor().nextEpoch();
     }
     if (unpaged > 0) {
       queue.clearPendingMessages(unpaged); // as after the rollback of a recovered branch

@@ -27,14 +27,16 @@ public final class QueueFactory extends DestinationFactoryImpl {
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
   private final BrokerService service;
+  private final boolean looksAhead;
 
-  private QueueFactory(BrokerService service, PersistenceAdapter adapter) {
+  private QueueFactory(BrokerService service, PersistenceAdapter adapter, boolean looksAhead) {
     super(service, service.getTaskRunnerFactory(), adapter);
     this.service = service;
+    this.looksAhead = looksAhead;
   }
 
   /** Call before the first queue is created. Leaves a custom destination factory in place. */
-  public static void install(BrokerService broker) {
+  public static void install(BrokerService broker, boolean looksAhead) {
     try {
       PrivateMembers.requireAll();
       CursorMembers.requireAll();
@@ -43,7 +45,8 @@ public final class QueueFactory extends DestinationFactoryImpl {
         DestinationFactory stock = PrivateMembers.destinationFactory(regions);
         if (stock.getClass() == DestinationFactoryImpl.class) {
           QueueFactory own =
-              new QueueFactory(broker, ((DestinationFactoryImpl) stock).getPersistenceAdapter());
+              new QueueFactory(
+                  broker, ((DestinationFactoryImpl) stock).getPersistenceAdapter(), looksAhead);
           own.setRegionBroker(regions);
           CursorMembers.replaceFactory(queues, stock, own);
         }
@@ -66,7 +69,7 @@ public final class QueueFactory extends DestinationFactoryImpl {
     MessageStore store = persistenceAdapter.createQueueMessageStore(persistent);
     Queue queue =
         store instanceof QueueStoreAdapter own
-            ? new EditableQueue(service, name, own, all)
+            ? new EditableQueue(service, name, own, all, looksAhead)
             : new Queue(service, name, store, all, taskRunnerFactory);
     configureQueue(queue, name);
     queue.initialize();

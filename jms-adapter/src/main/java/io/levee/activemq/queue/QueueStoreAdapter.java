@@ -20,6 +20,7 @@ import io.levee.store.Position;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -345,7 +346,54 @@ public final class QueueStoreAdapter extends DestinationStore {
 
   /** As {@link QueueCursor#claim}. The caller holds the lock of the queue's cursor. */
   public boolean claimUnpaged(Position position, boolean cached) {
-    return feed().mayPageIn(position.sequence()) && cursor.claim(position, cached);
+    try {
+      return isInCursor(position)
+          && (!cursor.mayHaveForgotten(position) || isStored(position))
+          && cursor.claim(position, cached);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  public QueueCursor cursor() {
+    return cursor;
+  }
+
+  /** Whether the queue has counted the message at {@code position}, and all before it. */
+  public boolean isInCursor(Position position) {
+    return feed().mayPageIn(position.sequence());
+  }
+
+  /** Changes with each send that {@link #lastKnownSequence} may not cover yet. */
+  public long unstoredSends() {
+    return feed().unstoredSends();
+  }
+
+  /** Whether messages can be in another lane than that of the default priority. */
+  public boolean usesOtherBands() {
+    return otherBandsUsed;
+  }
+
+  /** Bounds the cursor's record of the messages that were dispatched before their turn. */
+  public void forgetConsumed() throws IOException {
+    List<Position> taken = cursor.takenToCheck();
+    List<Position> removed = new ArrayList<>();
+    for (Position position : taken) {
+      if (!isStored(position)) {
+        removed.add(position);
+      }
+    }
+    if (!taken.isEmpty()) {
+      cursor.forgetTaken(removed);
+    }
+  }
+
+  private boolean isStored(Position position) throws IOException {
+    try {
+      return read(store -> store.read(position)).isPresent();
+    } catch (DamagedMessageException e) {
+      return true;
+    }
   }
 
   /** As {@link QueueCursor#endClaim}. */

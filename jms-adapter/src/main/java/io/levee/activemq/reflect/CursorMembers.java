@@ -12,13 +12,16 @@ import org.apache.activemq.broker.region.DestinationFactory;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.PrefetchSubscription;
 import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.QueueDispatchSelector;
+import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.broker.region.cursors.PendingList;
+import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
 import org.apache.activemq.command.MessageId;
 
 /**
- * The private members of queues and cursors that edits and a reopened store use. ActiveMQ's own
- * operations reach only the messages that fit into memory.
+ * The private members of queues and cursors that edits, the lookahead and a reopened store use.
+ * ActiveMQ's own operations reach only the messages that fit into memory.
  */
 public final class CursorMembers {
 
@@ -32,6 +35,11 @@ public final class CursorMembers {
       LOOKUP.field(Queue.class, "pagedInMessagesLock", ReentrantReadWriteLock.class);
   private static final VarHandle PAGED_IN = LOOKUP.field(Queue.class, "pagedInMessages");
   private static final VarHandle UNDISPATCHED = LOOKUP.field(Queue.class, "dispatchPendingList");
+  private static final VarHandle SEND_LOCK = LOOKUP.field(Queue.class, "sendLock", Lock.class);
+  private static final VarHandle SELECTOR =
+      LOOKUP.field(Queue.class, "dispatchSelector", QueueDispatchSelector.class);
+  private static final VarHandle PENDING_COUNT =
+      LOOKUP.field(StoreQueueCursor.class, "pendingCount", int.class);
   private static final VarHandle RESET_NEEDED =
       LOOKUP.field(Queue.class, "resetNeeded", boolean.class);
   private static final VarHandle LAST_CACHED =
@@ -71,6 +79,23 @@ public final class CursorMembers {
   /** Guards {@link #pagedIn}. The queue takes it last. */
   public static Lock pagedInLock(Queue queue) {
     return ((ReentrantReadWriteLock) PAGED_IN_LOCK.get(queue)).writeLock();
+  }
+
+  /** Held during a purge, and while a send enters the cursor. It precedes the other locks. */
+  public static Lock sendLock(Queue queue) {
+    return (Lock) SEND_LOCK.get(queue);
+  }
+
+  /** Returns null if the queue has none. The result is current under {@link #dispatchLock}. */
+  public static Subscription exclusiveConsumer(Queue queue) {
+    return ((QueueDispatchSelector) SELECTOR.get(queue)).getExclusiveConsumer();
+  }
+
+  /** Sets a cursor's size to that of its two parts. Its own {@code reset()} would page in. */
+  public static void recount(StoreQueueCursor cursor) {
+    synchronized (cursor) {
+      PENDING_COUNT.set(cursor, cursor.getPersistent().size() + cursor.getNonPersistent().size());
+    }
   }
 
   /** The messages that have left the cursor and are not acknowledged yet. */

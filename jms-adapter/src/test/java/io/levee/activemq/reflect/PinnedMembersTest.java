@@ -34,6 +34,7 @@ final class PinnedMembersTest {
       PrefetchSubscription.pendingLock
       Queue.checkUsage
       Queue.dispatchPendingList
+      Queue.dispatchSelector
       Queue.doPendingCursorAdditions
       Queue.iterate
       Queue.messagesLock
@@ -43,12 +44,14 @@ final class PinnedMembersTest {
       Queue.pagedInPendingDispatchLock
       Queue.pendingSends
       Queue.resetNeeded
+      Queue.sendLock
       QueueDispatchPendingList.redeliveredWaitingDispatch
       RegionBroker.destinationFactory
       RegionBroker.sequenceGenerator
       SchedulerBroker.scheduledJob
       SecurityContext.getAuthenticatedUserName
       StoreDurableSubscriberCursor.topics
+      StoreQueueCursor.pendingCount
       Topic.iterate
       Topic.sendLock
       TopicRegion.cleanupTask

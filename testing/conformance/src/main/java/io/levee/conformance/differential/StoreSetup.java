@@ -49,6 +49,9 @@ interface StoreSetup {
     store.setDirectory(new File(broker.getDataDirectoryFile(), "levee"));
     store.setWriteBufferSize("1mb");
     store.setDiskReserve("16mb");
+    // With these, a selector or group would get messages that KahaDB leaves after its page.
+    store.setQueueLookahead(
+        !settings.contains(Setting.SMALL_PAGES) && !settings.contains(Setting.LOW_MEMORY));
     store.setConcurrentStoreAndDispatchQueues(isConcurrent(settings));
     broker.setPersistenceAdapter(store);
     if (settings.contains(Setting.TOPIC_LOG)) {

@@ -81,6 +81,7 @@ final class JmxOperationsTest extends FaultCase {
 
   private final List<String> ids = new ArrayList<>();
   private Backlog backlog;
+  private boolean lookahead = true;
   private volatile int refused = -1;
   private volatile int discarded = -1;
 
@@ -160,6 +161,7 @@ final class JmxOperationsTest extends FaultCase {
   @ParameterizedTest
   @EnumSource(names = {"CACHED", "STORED", "MIXED"})
   void aMoveNeitherDispatchesNorFillsTheMemory(Backlog kind) throws Exception {
+    lookahead = false; // so that only the move could bring the consumer its messages
     QueueViewMBean queue = fill(kind);
     inSession(session -> {
       session.createConsumer(QUEUE, "n >= 800"); // it waits for the messages before those
@@ -411,6 +413,7 @@ final class JmxOperationsTest extends FaultCase {
   }
 
   private void startBroker() throws Exception {
+    adapter.setQueueLookahead(lookahead);
     PolicyEntry policy = new PolicyEntry();
     policy.setExpireMessagesPeriod(0);
     policy.setMaxPageSize(20);

@@ -1,0 +1,228 @@
+package io.levee.activemq.lookahead;
+
+import io.levee.activemq.access.DamagedMessageException;
+import io.levee.activemq.access.PlainLogger;
+import io.levee.activemq.access.ReadPause;
+import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.activemq.reflect.CursorMembers;
+import io.levee.store.DestinationInfo;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.apache.activemq.broker.SuppressReplyException;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.QueueMessageReference;
+import org.apache.activemq.broker.region.Subscription;
+import org.apache.activemq.broker.region.cursors.QueueDispatchPendingList;
+import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
+import org.slf4j.Logger;
+
+/**
+ * Finds messages in a queue's backlog for the consumers that get nothing from its page. ActiveMQ
+ * dispatches only from the page, and reads no further while that is full.
+ *
+ * <p>After each dispatch that has left a consumer with room and without a message, a {@link Pass}
+ * reads the store in order. It continues where the consumer's {@link Selection} has stopped, and
+ * takes the matches out of the {@link Backlog}. Guarded by the monitor that the queue pages under.
+ */
+public final class Lookahead {
+
+  /** The queue's own paging and dispatch. */
+  public interface Dispatch {
+    void run() throws Exception;
+  }
+
+  /** The queue's own assignment of message groups. */
+  public interface Groups {
+    void assign(Subscription consumer, QueueMessageReference message) throws Exception;
+  }
+
+  private static final Logger LOG = PlainLogger.of(Lookahead.class);
+
+  /** Limits the selections without a consumer to 1,024, or fewer if they have deferred groups. */
+  private static final int MAX_IDLE_WEIGHT = 16_384;
+
+  private static final long RETRY_MILLIS = 100;
+
+  private final Queue queue;
+  private final QueueStoreAdapter store;
+  private final Groups groups;
+  private final QueueDispatchPendingList page = new SortedRedeliveries(() -> this.started);
+  private final ReadPause pause = new ReadPause();
+  private final AtomicBoolean retryIsPending = new AtomicBoolean();
+
+  /** The least recently used one is first. */
+  private final Map<Selection.Key, Selection> selections = new LinkedHashMap<>(16, 0.75f, true);
+
+  private volatile boolean started;
+  private boolean running;
+  private long epoch;
+  private long lastVisible;
+  private long unstoredAtLastVisible;
+
+  public Lookahead(Queue queue, QueueStoreAdapter store, Groups groups) {
+    this.queue = queue;
+    this.store = store;
+    this.groups = groups;
+  }
+
+  /** The list in which the queue must keep the messages that wait for a consumer. */
+  public QueueDispatchPendingList page() {
+    return page;
+  }
+
+  /** Runs {@code dispatch}, and then looks ahead for the consumers that it has left out. */
+  public void after(Dispatch dispatch) throws Exception {
+    if (running) { // a consumer in this JVM has answered on the thread of a pass
+      wake();
+      return;
+    }
+    int waiting = page.size();
+    Map<Subscription, Long> before = waiting == 0 ? Map.of() : dispatchCounts();
+    dispatch.run();
+    if (page.isEmpty() || !(queue.getMessages() instanceof StoreQueueCursor cursor)) {
+      return;
+    }
+    List<Subscription> withRoom = withRoom(queue);
+    if (withRoom.isEmpty()) {
+      return;
+    }
+    if (cursor.getPersistent().isEmpty()) {
+      selections.clear();
+      return;
+    }
+    boolean blocked = page.size() >= queue.getMaxPageSize() || !cursor.getPersistent().hasSpace();
+    List<Subscription> starved =
+        withRoom.stream()
+            .filter(each -> before.getOrDefault(each, -1L) == each.getEnqueueCounter())
+            .toList();
+    if (blocked ? starved.size() < withRoom.size() : page.size() != waiting) {
+      wake(); // ActiveMQ would wait for an acknowledgement
+    }
+    if (blocked && !starved.isEmpty() && !pause.isActive()) {
+      serve(starved, cursor);
+    }
+  }
+
+  private Map<Subscription, Long> dispatchCounts() {
+    return withRoom(queue).stream()
+        .collect(Collectors.toMap(each -> each, Subscription::getEnqueueCounter, Math::max));
+  }
+
+  /** Leaves out network bridges, whose filter can accept a message that it has rejected before. */
+  static List<Subscription> withRoom(Queue queue) {
+    if (queue.isDispatchPaused()) {
+      return List.of();
+    }
+    Subscription exclusive = CursorMembers.exclusiveConsumer(queue);
+    return queue.getConsumers().stream()
+        .filter(each -> !each.isFull() && !each.isBrowser())
+        .filter(each -> exclusive == null || exclusive.equals(each))
+        .filter(each -> each.getConsumerInfo().getAdditionalPredicate() == null)
+        .toList();
+  }
+
+  private void serve(List<Subscription> starved, StoreQueueCursor cursor) throws Exception {
+    OptionalLong now = store.cursor().epoch();
+    if (now.isEmpty()) {
+      retryLater();
+      return;
+    }
+    if (now.getAsLong() != epoch) { // a message has returned to the part that was read
+      epoch = now.getAsLong();
+      selections.clear();
+    }
+    started = true;
+    running = true;
+    try {
+      store.forgetConsumed();
+      Backlog backlog = new Backlog(queue, store, cursor);
+      Pass pass = new Pass(queue, store, backlog, groups, epoch, lastVisible());
+      pass.run(demands(starved));
+      if (pass.unfinished) {
+        wake();
+      } else if (pass.postponed) {
+        retryLater();
+      }
+    } catch (DamagedMessageException e) {
+      pause.begin(this, e, this::wake);
+    } catch (IOException | SuppressReplyException e) {
+      if (!store.gate().endsWithReopening(e)) {
+        throw e;
+      }
+      LOG.debug("Cannot look ahead in {} until the store is reopened", store, e);
+    } finally {
+      running = false;
+    }
+  }
+
+  /** Asks the store only after a send, because a read waits for the queue's pending writes. */
+  private long lastVisible() throws IOException {
+    long unstored = store.unstoredSends();
+    long announced = store.lastKnownSequence();
+    if (announced > lastVisible || unstored != unstoredAtLastVisible) {
+      lastVisible =
+          store
+              .read(open -> open.find(store.storeDestination()))
+              .map(DestinationInfo::lastSequence)
+              .orElse(announced);
+      unstoredAtLastVisible = unstored;
+      if (announced > lastVisible) { // the announcement precedes the end of the commit
+        retryLater();
+      }
+    }
+    return lastVisible;
+  }
+
+  private List<Demand> demands(List<Subscription> starved) {
+    int known = selections.size();
+    List<Demand> demands = new ArrayList<>();
+    starved.stream()
+        .collect(Collectors.groupingBy(Selection.Key::of, LinkedHashMap::new, Collectors.toList()))
+        .forEach((key, consumers) ->
+            demands.add(
+                new Demand(
+                    queue, selections.computeIfAbsent(key, _ -> new Selection()), consumers)));
+    if (selections.size() > known) {
+      forgetIdle();
+    }
+    return demands;
+  }
+
+  private void forgetIdle() {
+    Set<Selection.Key> used =
+        queue.getConsumers().stream().map(Selection.Key::of).collect(Collectors.toSet());
+    int weight = 0;
+    for (var each : List.copyOf(selections.entrySet()).reversed()) {
+      if (!used.contains(each.getKey())) {
+        weight += each.getValue().weight();
+        if (weight > MAX_IDLE_WEIGHT) {
+          selections.remove(each.getKey());
+        }
+      }
+    }
+  }
+
+  private void retryLater() {
+    if (retryIsPending.compareAndSet(false, true)) {
+      CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS)
+          .execute(() -> {
+            retryIsPending.set(false);
+            wake();
+          });
+    }
+  }
+
+  /** Unlike {@code wakeup()}, this never dispatches on the calling thread. */
+  private void wake() {
+    queue.onUsageChanged(queue.getMemoryUsage(), 100, 99);
+  }
+}

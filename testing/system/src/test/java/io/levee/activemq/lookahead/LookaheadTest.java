@@ -1,0 +1,502 @@
+package io.levee.activemq.lookahead;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.system.Setups;
+import io.levee.system.TestBroker;
+import jakarta.jms.BytesMessage;
+import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
+import jakarta.jms.XAConnection;
+import jakarta.jms.XASession;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
+import javax.transaction.xa.XAResource;
+import org.apache.activemq.ActiveMQMessageConsumer;
+import org.apache.activemq.ActiveMQXAConnectionFactory;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.policy.PolicyEntry;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.XATransactionId;
+import org.apache.activemq.filter.FunctionCallExpression;
+import org.apache.activemq.filter.MessageEvaluationContext;
+import org.apache.activemq.filter.function.FilterFunction;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Consumers whose messages come after a backlog that they cannot take. */
+@Tag("slow")
+final class LookaheadTest {
+
+  private static final ActiveMQQueue QUEUE = new ActiveMQQueue("work");
+  private static final String WANTED = "JMSType = 'wanted'";
+  private static final int PAGE = 10;
+  private static final int BACKLOG = 100;
+
+  /** Changes a message or its producer before the send. */
+  private interface Detail {
+    void apply(int number, Message message, MessageProducer producer) throws JMSException;
+  }
+
+  @TempDir Path directory;
+  private TestBroker broker;
+  private int bodyBytes = 100;
+
+  private void start(Consumer<PolicyEntry> more) throws Exception {
+    broker =
+        TestBroker.levee(directory)
+            .with(service -> {
+              service.getSystemUsage().getMemoryUsage().setLimit(2 << 20);
+              PolicyEntry policy = Setups.defaultPolicy(service);
+              policy.setMaxPageSize(PAGE);
+              policy.setExpireMessagesPeriod(0); // the scan would hide a missing wake-up
+              more.accept(policy);
+            });
+    broker.start();
+  }
+
+  private void start() throws Exception {
+    start(_ -> {});
+  }
+
+  @AfterEach
+  void stop() {
+    broker.close();
+  }
+
+  /** The backlog is in the cache, in the store, in a full cache, or in a page that fills memory. */
+  @ParameterizedTest
+  @CsvSource({
+    "100, 10, true, 10",
+    "100, 10, false, 10",
+    "30000, 10, true, 75",
+    "30000, 200, false, 95"
+  })
+  void aSelectorGetsItsMessagesAndTheBacklogKeepsItsOrder(
+      int bytes, int page, boolean cache, int percent) throws Exception {
+    bodyBytes = bytes;
+    start(policy -> {
+      policy.setMaxPageSize(page);
+      policy.setUseCache(cache);
+    });
+    send("other", 0, BACKLOG);
+    send("wanted", 1000, 1020);
+
+    Session session = session(1000, Session.SESSION_TRANSACTED);
+    MessageConsumer consumer = session.createConsumer(QUEUE, WANTED);
+    expect(consumer, 1000, 1020);
+    assertThat(queue().getMemoryUsage().getPercentUsage()).isLessThan(percent);
+    session.commit();
+    send("wanted", 1020, 1021);
+    expect(consumer, 1020, 1021);
+    session.commit();
+
+    assertOnlyLeft(0, BACKLOG);
+  }
+
+  /** A synchronous send outside a transaction reaches the cache before the store. */
+  @Test
+  void aMessageThatIsNotStoredYetIsFound() throws Exception {
+    start();
+    send("other", 0, BACKLOG);
+    MessageConsumer consumer = consumer(1000, WANTED);
+    Session session = session(1, Session.AUTO_ACKNOWLEDGE);
+    MessageProducer producer = session.createProducer(QUEUE);
+
+    for (int number = 1000; number < 1020; number++) {
+      producer.send(message(session, "wanted", number));
+      expect(consumer, number, number + 1);
+    }
+
+    assertOnlyLeft(0, BACKLOG);
+  }
+
+  @Test
+  void anXpathSelectorSeesALargeBody() throws Exception {
+    start(policy -> policy.setUseCache(false));
+    send("other", 0, BACKLOG);
+    Session session = session(1, Session.AUTO_ACKNOWLEDGE);
+    Message message = session.createTextMessage("<order>" + "x".repeat(30_000) + "</order>");
+    message.setIntProperty("number", 1000);
+    session.createProducer(QUEUE).send(message);
+
+    expect(consumer(1, "JMSType IS NULL AND XPATH '/order'"), 1000, 1001);
+
+    assertOnlyLeft(0, BACKLOG);
+  }
+
+  @Test
+  void aConsumerWithoutPrefetchPullsItsMessages() throws Exception {
+    start();
+    send("other", 0, BACKLOG);
+    send("wanted", 1000, 1020);
+
+    expect(consumer(0, WANTED), 1000, 1020);
+
+    assertOnlyLeft(0, BACKLOG);
+  }
+
+  @Test
+  void aStalledGroupStopsNoOtherAndKeepsItsOrderWithTheNextOwner() throws Exception {
+    start();
+    MessageConsumer stalled = consumer(2, null);
+    send("any", 0, BACKLOG, (_, message, _) -> message.setStringProperty("JMSXGroupID", "big"));
+    await(() -> ((ActiveMQMessageConsumer) stalled).getMessageSize() == 2);
+    MessageConsumer idle = consumer(2, null);
+    send(
+        "any",
+        1000,
+        1030,
+        (number, message, _) -> message.setStringProperty("JMSXGroupID", "small" + number % 3));
+
+    expect(idle, 1000, 1030);
+    stalled.close();
+    expect(idle, 0, BACKLOG);
+
+    assertOnlyLeft(0, 0);
+  }
+
+  /** The group is passed while its first owner is full, and none of it is in the page. */
+  @Test
+  void aPassedGroupContinuesWhereItsOwnerStopped() throws Exception {
+    start();
+    send("other", 0, BACKLOG);
+    send("wanted", 1000, 1020, (_, message, _) -> message.setStringProperty("JMSXGroupID", "g"));
+    MessageConsumer first = consumer(2, WANTED);
+    await(() -> ((ActiveMQMessageConsumer) first).getMessageSize() == 2);
+    MessageConsumer second = consumer(2, WANTED);
+    send("wanted", 2000, 2001);
+    expect(second, 2000, 2001);
+
+    first.close();
+
+    expect(second, 1000, 1020);
+    assertOnlyLeft(0, BACKLOG);
+  }
+
+  @Test
+  void aConsumerThatClosesWithSomeOfTheRedeliveriesKeepsTheirOrder() throws Exception {
+    start();
+    send("other", 0, BACKLOG);
+    send("wanted", 1000, 1020);
+    for (int prefetch : new int[] {10, 3}) {
+      try (MessageConsumer consumer = consumer(prefetch, WANTED)) {
+        await(() -> ((ActiveMQMessageConsumer) consumer).getMessageSize() == prefetch);
+      }
+    }
+
+    expect(consumer(5, WANTED), 1000, 1020);
+
+    assertOnlyLeft(0, BACKLOG);
+  }
+
+  @Test
+  void aRejectedMessageIsNotExaminedAgainAfterSendsAndReconnects() throws Exception {
+    Map<Object, Integer> examined = new ConcurrentHashMap<>();
+    FunctionCallExpression.registerFunction("EXAMINE", new Counter(examined));
+    try {
+      start();
+      send("other", 0, BACKLOG);
+      for (int number = 1000; number < 1005; number++) {
+        send("wanted", number, number + 1);
+        try (MessageConsumer consumer = consumer(10, "EXAMINE(number) AND " + WANTED)) {
+          expect(consumer, number, number + 1);
+        }
+      }
+
+      for (int number = 2 * PAGE; number < BACKLOG; number++) {
+        assertThat(examined).containsEntry(number, 1);
+      }
+    } finally {
+      FunctionCallExpression.deregisterFunction("EXAMINE");
+    }
+  }
+
+  /** A selector function that counts its calls for each argument. */
+  private record Counter(Map<Object, Integer> calls) implements FilterFunction {
+    @Override
+    public boolean isValid(FunctionCallExpression call) {
+      return true;
+    }
+
+    @Override
+    public boolean returnsBoolean(FunctionCallExpression call) {
+      return true;
+    }
+
+    @Override
+    public Object evaluate(FunctionCallExpression call, MessageEvaluationContext message)
+        throws JMSException {
+      calls.merge(call.getArgument(0).evaluate(message), 1, Integer::sum);
+      return true;
+    }
+  }
+
+  @Test
+  void consumedMessagesAreForgotten() throws Exception {
+    start(policy -> policy.setUseCache(false));
+    send("other", 0, BACKLOG);
+    send("wanted", 1000, 3000);
+
+    expect(consumer(10, WANTED), 1000, 3000);
+
+    assertThat(((QueueStoreAdapter) queue().getMessageStore()).cursor().takenToCheck())
+        .hasSizeLessThan(1000);
+    assertOnlyLeft(0, BACKLOG);
+  }
+
+  @Test
+  void higherPrioritiesComeFirst() throws Exception {
+    start(policy -> {
+      policy.setPrioritizedMessages(true);
+      policy.setUseCache(false);
+    });
+    send("other", 0, BACKLOG, (_, _, producer) -> producer.setPriority(9));
+    for (int priority = 0; priority < 10; priority++) {
+      int same = priority;
+      int first = 1027 - 3 * priority;
+      send("wanted", first, first + 3, (_, _, producer) -> producer.setPriority(same));
+    }
+
+    expect(consumer(2, WANTED), 1000, 1030);
+
+    assertOnlyLeft(0, BACKLOG);
+  }
+
+  @Test
+  void anExpiredMatchBecomesADeadLetter() throws Exception {
+    start();
+    send("other", 0, BACKLOG);
+    send("wanted", 1000, 1005, (_, _, producer) -> producer.setTimeToLive(500));
+    long expiry = System.currentTimeMillis() + 500;
+    send("wanted", 1005, 1010);
+    await(() -> System.currentTimeMillis() > expiry);
+
+    expect(consumer(2, WANTED), 1005, 1010);
+
+    Session session = session(10, Session.AUTO_ACKNOWLEDGE);
+    MessageConsumer letters = session.createConsumer(new ActiveMQQueue("ActiveMQ.DLQ"));
+    for (int count = 0; count < 5; count++) {
+      assertThat(receive(letters)).isBetween(1000, 1004);
+    }
+    assertOnlyLeft(0, BACKLOG);
+  }
+
+  @Test
+  void onlyTheExclusiveConsumerGetsMessages() throws Exception {
+    start();
+    Session session = session(2, Session.AUTO_ACKNOWLEDGE);
+    MessageConsumer exclusive =
+        session.createConsumer(new ActiveMQQueue("work?consumer.exclusive=true"), WANTED);
+    MessageConsumer other = consumer(100, WANTED);
+    send("other", 0, BACKLOG);
+    send("wanted", 1000, 1020);
+
+    expect(exclusive, 1000, 1010);
+    assertThat(other.receiveNoWait()).isNull();
+    exclusive.close();
+
+    expect(other, 1010, 1020);
+    assertOnlyLeft(0, BACKLOG);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"paused", "off"})
+  void nothingIsDispatchedWhilePausedOrOff(String why) throws Exception {
+    start();
+    broker.stop();
+    broker.withLevee(adapter -> adapter.setQueueLookahead(!why.equals("off"))).start();
+    send("other", 0, BACKLOG);
+    send("wanted", 1000, 1001);
+    if (why.equals("paused")) {
+      queue().pauseDispatch();
+    }
+    MessageConsumer consumer = consumer(10, WANTED);
+
+    for (int count = 0; count < 5; count++) {
+      queue().iterate();
+    }
+
+    assertThat(queue().getConsumers().getFirst().getEnqueueCounter()).isZero();
+    queue().resumeDispatch();
+    expect(consumer(10, "JMSType = 'other'"), 0, BACKLOG);
+    expect(consumer, 1000, 1001);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {100, 30_000})
+  void aPurgeAndABrowserSeeEachMessageOnce(int bytes) throws Exception {
+    bodyBytes = bytes;
+    start();
+    send("other", 0, BACKLOG);
+    send("wanted", 1000, 1020);
+    try (MessageConsumer consumer = consumer(5, WANTED)) {
+      expect(consumer, 1000, 1010);
+    }
+
+    Session session = session(1000, Session.AUTO_ACKNOWLEDGE);
+    Enumeration<?> browsed = session.createBrowser(QUEUE).getEnumeration();
+    assertThat(Collections.list(browsed)).isNotEmpty().doesNotHaveDuplicates();
+    session.close();
+    assertThat(queue().getPendingMessageCount()).isEqualTo(BACKLOG + 10);
+    queue().purge();
+
+    send("other", 0, 3);
+    assertOnlyLeft(0, 3);
+  }
+
+  @Test
+  void aMessageIsEitherMovedOrConsumed() throws Exception {
+    start(policy -> policy.setUseCache(false));
+    send("other", 0, BACKLOG);
+    send("wanted", 1000, 2500);
+    ActiveMQQueue target = new ActiveMQQueue("target");
+    MessageConsumer consumer = consumer(10, WANTED);
+    expect(consumer, 1000, 1300);
+    Queue queue = queue();
+    FutureTask<Integer> move =
+        new FutureTask<>(() ->
+            queue.moveMatchingMessagesTo(
+                broker.service().getAdminConnectionContext(),
+                "number % 2 = 1 AND number BETWEEN 1000 AND 2498",
+                target));
+    new Thread(move).start();
+
+    int consumed = 300;
+    for (int last = 1299; last < 2499; consumed++) {
+      int number = receive(consumer);
+      assertThat(number).isIn(last + 1, last % 2 == 0 ? last + 2 : -1);
+      last = number;
+    }
+
+    assertThat(move.get() + consumed).isEqualTo(1500);
+    consumer.close();
+    broker.service().removeDestination(target);
+    assertOnlyLeft(0, BACKLOG);
+  }
+
+  @Test
+  void theRollbackOfARecoveredBranchReturnsMessagesThatWerePassed() throws Exception {
+    start();
+    send("other", 0, BACKLOG);
+    send("wanted", 1000, 1010);
+    XATransactionId xid = new XATransactionId();
+    xid.setGlobalTransactionId(new byte[] {1});
+    xid.setBranchQualifier(new byte[] {1});
+    try (XAConnection connection = connectXa()) {
+      XASession session = connection.createXASession();
+      session.getXAResource().start(xid, XAResource.TMNOFLAGS);
+      expect(session.createConsumer(QUEUE, WANTED), 1000, 1005);
+      session.getXAResource().end(xid, XAResource.TMSUCCESS);
+      session.getXAResource().prepare(xid);
+    }
+    broker.stop();
+    broker.start();
+    MessageConsumer consumer = consumer(10, WANTED);
+    expect(consumer, 1005, 1010);
+
+    try (XAConnection connection = connectXa()) {
+      connection.createXASession().getXAResource().rollback(xid);
+    }
+
+    expect(consumer, 1000, 1005);
+    assertOnlyLeft(0, BACKLOG);
+  }
+
+  private XAConnection connectXa() throws JMSException {
+    XAConnection connection = new ActiveMQXAConnectionFactory(broker.url()).createXAConnection();
+    connection.start();
+    return connection;
+  }
+
+  private Queue queue() throws Exception {
+    return (Queue) broker.service().getDestination(QUEUE);
+  }
+
+  private Session session(int prefetch, int mode) throws JMSException {
+    return broker.connect("jms.prefetchPolicy.all=" + prefetch).createSession(mode);
+  }
+
+  private MessageConsumer consumer(int prefetch, String selector) throws JMSException {
+    return session(prefetch, Session.AUTO_ACKNOWLEDGE).createConsumer(QUEUE, selector);
+  }
+
+  private void send(String type, int from, int to) throws JMSException {
+    send(type, from, to, (_, _, _) -> {});
+  }
+
+  private void send(String type, int from, int to, Detail detail) throws JMSException {
+    try (Connection connection = broker.connect("")) {
+      Session session = connection.createSession(Session.SESSION_TRANSACTED);
+      MessageProducer producer = session.createProducer(QUEUE);
+      producer.setDeliveryMode(DeliveryMode.PERSISTENT);
+      int batch = 200_000 / (bodyBytes + 1024);
+      for (int number = from; number < to; number++) {
+        Message message = message(session, type, number);
+        detail.apply(number, message, producer);
+        producer.send(message);
+        if (number % batch == 0 || number == to - 1) {
+          session.commit();
+        }
+      }
+    }
+  }
+
+  private Message message(Session session, String type, int number) throws JMSException {
+    BytesMessage message = session.createBytesMessage();
+    message.writeBytes(new byte[bodyBytes]);
+    message.setJMSType(type);
+    message.setIntProperty("number", number);
+    return message;
+  }
+
+  private int receive(MessageConsumer consumer) throws JMSException {
+    Message message = consumer.receive(TestBroker.LIMIT.toMillis());
+    assertThat(message).isNotNull();
+    if (message instanceof BytesMessage bytes) {
+      assertThat(bytes.getBodyLength()).isEqualTo(bodyBytes);
+    }
+    return message.getIntProperty("number");
+  }
+
+  private void expect(MessageConsumer consumer, int from, int to) throws JMSException {
+    for (int number = from; number < to; number++) {
+      assertThat(receive(consumer)).isEqualTo(number);
+    }
+  }
+
+  /** Drains the queue, after which each of its counts must be zero. */
+  private void assertOnlyLeft(int from, int to) throws Exception {
+    Queue queue = queue();
+    await(() -> queue.getPendingMessageCount() == to - from);
+    expect(consumer(10, null), from, to);
+    await(() -> queue.getPendingMessageCount() == 0);
+    await(() -> queue.getMemoryUsage().getUsage() == 0);
+    assertThat(queue.getMessageStore().getMessageCount()).isZero();
+    assertThat(queue.getMessages().size()).isZero();
+    assertThat(queue.getDestinationStatistics().getDuplicateFromStore().getCount()).isZero();
+  }
+
+  private static void await(Callable<Boolean> condition) {
+    Awaitility.await().atMost(TestBroker.LIMIT).pollInterval(Duration.ofMillis(5)).until(condition);
+  }
+}
