@@ -41,18 +41,21 @@ record Comparison(Map<Integer, List<Outcome>> reference, Map<Integer, List<Outco
     return switch (fault) {
       // Timing decides in which of two adjacent steps a full heap ends the broker.
       case DIED -> actual.brokerDied && !referenceDied(step) && !referenceDied(step + 1);
-      case INCOMPLETE -> expected.completed && !actual.completed && !actual.brokerDied;
+      case INCOMPLETE ->
+          (expected.completed || actual.promised) && !actual.completed && !actual.brokerDied;
       case LOST -> actual.lost > 0 && expected.lost == 0;
       case DUPLICATED -> actual.duplicated > 0 && expected.duplicated == 0;
       case COUNT -> actual.miscounted && !expected.miscounted;
       case ORDER ->
-          bothCompleted
-              && (worse(expected.producerInversions, actual.producerInversions, 0)
-                  || worse(expected.groupInversions, actual.groupInversions, 0)
-                  || worse(
-                      expected.priorityInversions,
-                      actual.priorityInversions,
-                      actual.priorityTolerance));
+          actual.promised
+              ? actual.producerInversions > 0 || actual.groupInversions > 0
+              : bothCompleted
+                  && (worse(expected.producerInversions, actual.producerInversions, 0)
+                      || worse(expected.groupInversions, actual.groupInversions, 0)
+                      || worse(
+                          expected.priorityInversions,
+                          actual.priorityInversions,
+                          actual.priorityTolerance));
     };
   }
 

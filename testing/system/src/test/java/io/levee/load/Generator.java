@@ -90,6 +90,9 @@ final class Generator {
   }
 
   private Scenario generate(long seed) {
+    if (seed % 5 == 0 || seed % 5 == 2) {
+      blockedQueue(seed % 5 == 0);
+    }
     int percent =
         pick(
             logUniform(1, 25),
@@ -139,6 +142,40 @@ final class Generator {
     }
     drain();
     return new Scenario(seed, percent, scanMillis, List.copyOf(messages), List.copyOf(steps));
+  }
+
+  /**
+   * Consumes the messages after a head that a selector rejects, or that belongs to the group of a
+   * stalled consumer. Then drains the queue, so that both brokers go on from the same state.
+   */
+  private void blockedQueue(boolean bySelector) {
+    Destination name = new Destination((chance(40) ? "prioritized." : "") + "blocked.queue");
+    Source queue = Source.queue(name);
+    int head = between(700, 3_000);
+    int rest = between(50, 300);
+    int size = pick(logUniform(100, 40_000), 40_000);
+    int groups = logUniform(2, 200);
+    int first = messages.size();
+    for (int i = 0; i < head + rest; i++) {
+      boolean inHead = i < head || chance(30);
+      int priority = !name.isPrioritized() ? 4 : inHead ? 9 : random.nextInt(10);
+      int group = inHead ? 1 : between(2, groups);
+      messages.add(new Message(first + i, first, size, true, priority, group, inHead ? 0 : 1));
+    }
+    String content = "%d B, %d of kind 0 and group 1 first".formatted(size, head);
+    add(List.of(new Fill(name, first, head + rest, 50, content)));
+    if (chance(30)) {
+      add(List.of(new Restart(chance(50))));
+    }
+    Consume owner =
+        new Consume(queue, Selector.NONE, Ack.CLIENT, 20, between(1, 100), ALL, false, false);
+    add(bySelector ? List.of() : List.of(new Stall(owner)));
+    Selector selector = bySelector ? new Selector(1, 1) : Selector.NONE;
+    int others = (int) messages.stream().filter(message -> message.kind() == 1).count();
+    Ack ack = pick(Ack.values());
+    int batch = ack == Ack.AUTO ? 1 : between(1, 20);
+    add(List.of(new Consume(queue, selector, ack, batch, between(1, 50), others, false, false)));
+    add(List.of(bySelector ? owner : owner.resumed(ALL)));
   }
 
   private Backlog backlog(double share, double totalBytes) {

@@ -28,7 +28,7 @@ final class Order {
     // Which messages a retry moves depends on what the expiry scan had paged in.
     boolean reordered = ledger.retried && destination.isPrioritized();
     byProducer = undisturbed && !reordered;
-    byGroup = untouched && !reordered;
+    byGroup = (untouched && !reordered) || destination.isBlocked();
     byPriority = undisturbed && untouched && destination.isPrioritized();
     tolerance = ledger.scannedEarly && !destination.isTopic() ? PAGED_IN_EARLY : 0;
   }

@@ -12,6 +12,9 @@ final class Outcome {
   boolean completed;
   boolean brokerDied;
 
+  /** Whether the item must complete in order, whatever the reference did. */
+  boolean promised;
+
   /** The messages sent, received or affected. */
   int count;
 

@@ -67,7 +67,7 @@ final class Run {
     }
     Audit audit = (Audit) scenario.steps().get(last).get(0);
     if (!intact || clients.owes(audit.sources())) {
-      Task restart = new Task(new Restart(true), List.of(), null);
+      Task restart = new Task(new Restart(true), List.of(), null, false);
       if (!runToEnd(List.of(restart))) {
         outcomes.put(last, List.of(restart.outcome));
         return outcomes;
@@ -86,7 +86,11 @@ final class Run {
     List<Task> tasks = new ArrayList<>();
     for (Work work : scenario.steps().get(step)) {
       Outcome expected = reference.isEmpty() ? null : reference.get(step).get(tasks.size());
-      tasks.add(new Task(work, tasks, expected));
+      boolean promised =
+          broker.store == TestBroker.Store.LEVEE
+              && work instanceof Consume consume
+              && consume.source().destination().isBlocked();
+      tasks.add(new Task(work, tasks, expected, promised));
     }
     outcomes.put(step, tasks.stream().map(task -> task.outcome).toList());
     return runToEnd(tasks)

@@ -49,6 +49,11 @@ record Scenario(
       return name.startsWith("prioritized.");
     }
 
+    /** Whether its first consumer cannot take the head, and gets nothing from KahaDB. */
+    boolean isBlocked() {
+      return name.contains("blocked");
+    }
+
     ActiveMQDestination jms() {
       return isTopic() ? new ActiveMQTopic(name) : new ActiveMQQueue(name);
     }

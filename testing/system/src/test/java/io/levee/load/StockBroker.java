@@ -48,6 +48,7 @@ final class StockBroker implements AutoCloseable {
 
   private final TestBroker broker;
   private final Path data;
+  final Store store;
   private final Queue<ActiveMQConnection> connections = new ConcurrentLinkedQueue<>();
   private volatile BrokerJvm process;
   private volatile long launched;
@@ -56,6 +57,7 @@ final class StockBroker implements AutoCloseable {
   /** The logs are written beside {@code data}. */
   StockBroker(Build build, Scenario scenario, Path data) {
     this.data = data;
+    store = build.store();
     broker =
         new TestBroker(build.store(), data)
             .with(

@@ -11,7 +11,7 @@ final class Task {
   /** All items of the step, including this one. */
   final List<Task> step;
 
-  /** Whether the item has the long timeout: the reference completed it, or it is the audit. */
+  /** Whether the item has the long timeout: the reference completed it, or it must complete. */
   final boolean required;
 
   /** The count at which the reference stalled, or {@link Scenario#ALL}. */
@@ -34,10 +34,12 @@ final class Task {
   volatile boolean failed;
 
   /** {@code reference} is null in the run of the reference itself. */
-  Task(Work work, List<Task> step, Outcome reference) {
+  Task(Work work, List<Task> step, Outcome reference, boolean promised) {
     this.work = work;
     this.step = step;
-    required = work instanceof Scenario.Audit || (reference != null && reference.completed);
+    outcome.promised = promised;
+    required =
+        promised || work instanceof Scenario.Audit || (reference != null && reference.completed);
     cutoff = reference == null || required ? Scenario.ALL : reference.count;
   }
 
