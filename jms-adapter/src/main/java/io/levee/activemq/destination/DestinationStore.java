@@ -351,8 +351,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   protected final boolean handOut(
       StoredMessage stored, MessageRecoveryListener listener, Predicate<Message> wanted)
       throws Exception {
-    Pager pager = MemoryCeiling.covers(listener, memoryUsage) ? pager(listener) : null;
-    try (var memory = session.memory().ceiling().reservation(pager, stored)) {
+    try (var memory = reservation(stored, listener)) {
       if (!isInMemory(stored.position())) {
         memory.acquire();
       }
@@ -374,6 +373,13 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
       memory.usedBy(copy);
       return offer(copy, listener);
     }
+  }
+
+  /** Returns the memory that the cursor {@code listener} has to acquire for {@code stored}. */
+  public final MemoryCeiling.Reservation reservation(
+      StoredMessage stored, MessageRecoveryListener listener) {
+    Pager pager = MemoryCeiling.covers(listener, memoryUsage) ? pager(listener) : null;
+    return session.memory().ceiling().reservation(pager, stored);
   }
 
   /** Returns the owner of the broker's cursor {@code listener}, or null if it is unknown. */

@@ -92,14 +92,21 @@ final class Backlog {
     if (!cursor.owes(at, cached) || store.acks().awaitsLetter(at)) {
       return Missed.GONE;
     }
-    // With the cache on, new messages would overtake the evicted ones.
-    if (!stored.hasSpace() && (cached || !evict(bytes))) {
-      return Missed.NOT_YET;
+    try (var memory = store.reservation(entry, stored)) {
+      // With the cache on, new messages would overtake the evicted ones.
+      if (!(stored.hasSpace() && memory.tryAcquire()) && (cached || !evict(bytes))) {
+        return Missed.NOT_YET;
+      }
+      Message message = store.toJms(entry).orElse(null);
+      if (message == null) {
+        return Missed.GONE;
+      }
+      memory.usedBy(message);
+      return takeRead(message, at);
     }
-    Message message = store.toJms(entry).orElse(null);
-    if (message == null) {
-      return Missed.GONE;
-    }
+  }
+
+  private Result takeRead(Message message, Position at) {
     message.setRegionDestination(queue);
     store.markHandedOut(message);
     boolean unique = stored.recordUniqueId(message.getMessageId());

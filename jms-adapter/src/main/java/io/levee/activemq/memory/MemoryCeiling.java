@@ -98,7 +98,7 @@ public final class MemoryCeiling {
     return new Reservation(pager, stored);
   }
 
-  private synchronized void acquire(Reservation wanted) throws NoRoom {
+  private synchronized boolean acquire(Reservation wanted) {
     Reservation earlier = line.get(wanted.pager);
     if (earlier != null) {
       release(earlier);
@@ -112,9 +112,7 @@ public final class MemoryCeiling {
     } else if (poller == null || !poller.isAlive()) {
       poller = Thread.ofVirtual().name("levee-memory-ceiling").start(this::pollWhileAnyWaits);
     }
-    if (!wanted.granted) {
-      throw new NoRoom(wanted.pager);
-    }
+    return wanted.granted;
   }
 
   /** In the order of arrival, or the queues that free the memory would always get it back. */
@@ -239,9 +237,14 @@ public final class MemoryCeiling {
      *     when there is
      */
     public void acquire() throws IOException {
-      if (pager != null && !granted) {
-        MemoryCeiling.this.acquire(this);
+      if (!tryAcquire()) {
+        throw new NoRoom(pager);
       }
+    }
+
+    /** As {@link #acquire}, but returns false if there is no room. */
+    public boolean tryAcquire() {
+      return pager == null || granted || MemoryCeiling.this.acquire(this);
     }
 
     /** Names the copy that the cursor gets. */
