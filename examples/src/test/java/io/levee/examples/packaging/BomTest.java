@@ -53,8 +53,9 @@ final class BomTest {
   }
 
   private static List<String> elements(String module, String name) throws IOException {
+    String pom = Files.readString(Path.of("..", module, "pom.xml"));
     return Pattern.compile("<" + name + ">([^<]+)</")
-        .matcher(Files.readString(Path.of("..", module, "pom.xml")))
+        .matcher(pom.replaceAll("(?s)<pluginManagement>.*</pluginManagement>", ""))
         .results()
         .map(element -> element.group(1))
         .toList();

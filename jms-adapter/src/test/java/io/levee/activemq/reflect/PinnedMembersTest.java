@@ -22,6 +22,7 @@ final class PinnedMembersTest {
       """
       AbstractJDBCLocker.dataSource
       AbstractJDBCLocker.statements
+      AbstractPendingMessageCursor.last
       AbstractRegion.destinationFactory
       AbstractStoreCursor.batchList
       AbstractStoreCursor.lastCachedIds

@@ -14,7 +14,6 @@ import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -81,13 +80,15 @@ public final class BodyReader {
 
   /** Reads a payload that belongs to no message. */
   public Bytes read(Content content) {
-    ByteBuffer whole = ByteBuffer.allocate(Math.toIntExact(content.size()));
-    for (int ordinal = 0; whole.hasRemaining(); ordinal++) {
+    byte[] whole = new byte[Math.toIntExact(content.size())];
+    for (int ordinal = 0, at = 0; at < whole.length; ordinal++) {
       byte[] key = Keys.chunk(content.contentId(), ordinal);
       byte[] stored = engine.get(key).orElseThrow(() -> discarded(content));
-      whole.put(ChunkRecord.fromBytes(key, stored).bytes().asBuffer());
+      Bytes chunk = ChunkRecord.fromBytes(key, stored).bytes();
+      chunk.copyTo(0, whole, at, chunk.size());
+      at += chunk.size();
     }
-    return Bytes.wrap(whole.array());
+    return Bytes.wrap(whole);
   }
 
   private static StoreException discarded(Content content) {
