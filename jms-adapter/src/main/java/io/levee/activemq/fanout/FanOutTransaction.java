@@ -97,6 +97,7 @@ public final class FanOutTransaction extends Transaction {
     }
     store.commitCollected(id, durability);
     committed = true;
+    setState(FINISHED_STATE); // or a step of the dispatch would wait for this commit
     boolean interrupted = Thread.interrupted(); // a queue locks interruptibly
     takeCopies().forEach(this::dispatch);
     if (interrupted) {

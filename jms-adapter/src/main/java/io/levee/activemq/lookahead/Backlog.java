@@ -25,7 +25,7 @@ import org.apache.activemq.command.MessageId;
 /**
  * Pages in single messages from the middle of a queue, which are in the cursor's memory or only in
  * the store. If the cursor has no space, at least as many bytes of waiting messages go back to the
- * store, so the memory usage does not rise.
+ * store, so the memory usage rises by at most one message.
  */
 final class Backlog {
 
@@ -94,7 +94,11 @@ final class Backlog {
     }
     try (var memory = store.reservation(entry, stored)) {
       // With the cache on, new messages would overtake the evicted ones.
-      if (!(stored.hasSpace() && memory.tryAcquire()) && (cached || !evict(bytes))) {
+      boolean hasRoom =
+          (stored.hasSpace() && memory.tryAcquire())
+              || (!cached && evict(bytes))
+              || (hasNothingInFlight() && memory.tryAcquire());
+      if (!hasRoom) {
         return Missed.NOT_YET;
       }
       Message message = store.toJms(entry).orElse(null);
@@ -104,6 +108,11 @@ final class Backlog {
       memory.usedBy(message);
       return takeRead(message, at);
     }
+  }
+
+  /** Then no acknowledgement will make room for a match that is larger than the page. */
+  private boolean hasNothingInFlight() {
+    return queue.getDestinationStatistics().getInflight().getCount() == 0;
   }
 
   private Result takeRead(Message message, Position at) {

@@ -3,6 +3,7 @@ package io.levee.activemq.memory;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.DestinationStatistics;
@@ -92,9 +93,13 @@ public abstract class BudgetedQueue extends Queue {
   }
 
   /** Takes no lock either. It can miss a consumer while another thread dispatches. */
-  final boolean hasWaitingConsumer() {
+  final boolean hasWaitingConsumer(Predicate<Subscription> counts) {
     for (Object each : consumers.toArray()) {
-      if (each instanceof Subscription consumer && !consumer.isBrowser() && !consumer.isFull()) {
+      if (each instanceof Subscription consumer
+          && !consumer.isBrowser()
+          && !consumer.isFull()
+          && !isDispatchPaused()
+          && counts.test(consumer)) {
         return true;
       }
     }

@@ -39,8 +39,8 @@ public final class MemoryCeiling {
   /** How long memory stays reserved for a pager that has been woken. */
   private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The log reports consumers that wait while no page has got a message for this long. */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long WARN_AFTER_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long WARN_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   /** Passes stored messages to a cursor. */
   public interface PageRead {
@@ -51,8 +51,7 @@ public final class MemoryCeiling {
   private final Semaphore pages = new Semaphore(CONCURRENT_PAGES);
   private final Map<Pager, Reservation> line = new LinkedHashMap<>();
   private long reservedBytes;
-  private long grantedAtNanos = System.nanoTime();
-  private boolean warned;
+  private long nextWarningNanos = System.nanoTime();
 
   /** The one message that need not fit, or null. */
   private Reservation extra;
@@ -104,6 +103,7 @@ public final class MemoryCeiling {
       release(earlier);
     }
     if (!grantShared(wanted)) {
+      wanted.sinceNanos = earlier == null ? System.nanoTime() : earlier.sinceNanos;
       line.put(wanted.pager, wanted); // keeps the place of the earlier one
       serveLine(wanted);
     }
@@ -140,7 +140,10 @@ public final class MemoryCeiling {
     long extraBytes = extra != null && extra.isInMemory() ? extra.bytes : 0;
     // A message leaves as much room as it takes, so large ones cannot shut out small ones.
     boolean fits = used - extraBytes + 2 * wanted.bytes <= percent(usage, CEILING);
-    boolean mayBeExtra = extraBytes == 0 || used < percent(usage, SHARED);
+    // A message that no selector matches would keep the extra place for good.
+    boolean mayBeExtra =
+        (extraBytes == 0 || used < percent(usage, SHARED))
+            && (wanted.bytes > percent(usage, 100) || !wanted.pager.waitsOnlyForMatches());
     if (!(fits || mayBeExtra) || !wanted.isUrgent(calls)) {
       return false;
     }
@@ -156,9 +159,11 @@ public final class MemoryCeiling {
 
   private synchronized boolean poll() {
     for (Reservation each : List.copyOf(line.values())) {
-      if (!each.pager.usage().isStarted()
-          || (each.granted && System.nanoTime() - each.wokenAtNanos > TURN_NANOS)) {
+      if (!each.pager.usage().isStarted()) {
         release(line.remove(each.pager));
+      } else if (each.granted && System.nanoTime() - each.wokenAtNanos > TURN_NANOS) {
+        release(line.remove(each.pager));
+        wake(each.pager); // it asks again if it still needs the message
       } else if (!each.granted && !each.pager.hasWaitingConsumer()) {
         wake(line.remove(each.pager).pager); // only its own thread can be sure
       }
@@ -170,15 +175,16 @@ public final class MemoryCeiling {
   }
 
   private void warnIfStuck() {
-    long waited = System.nanoTime() - grantedAtNanos;
-    if (!line.isEmpty() && !warned && waited > PATIENCE_NANOS) {
-      warned = true;
+    long now = System.nanoTime();
+    Reservation first = line.isEmpty() ? null : line.values().iterator().next();
+    if (first != null && now - first.sinceNanos > WARN_AFTER_NANOS && now - nextWarningNanos >= 0) {
+      nextWarningNanos = now + WARN_AGAIN_NANOS;
       LOG.warn(
           "{} queues or subscriptions wait for memory, first {}, because unacknowledged messages"
               + " fill memoryUsage. Acknowledge in smaller batches, lower the prefetch, or raise"
               + " memoryUsage.",
           line.size(),
-          line.keySet().iterator().next().usage().getName());
+          first.pager.usage().getName());
     }
   }
 
@@ -195,8 +201,6 @@ public final class MemoryCeiling {
 
   private boolean grant(Reservation wanted) {
     wanted.granted = true;
-    grantedAtNanos = System.nanoTime();
-    warned = false;
     reservedBytes += wanted.bytes;
     return true;
   }
@@ -221,6 +225,7 @@ public final class MemoryCeiling {
     private final long bytes;
     private final long expiresAtMillis;
     private boolean granted;
+    private long sinceNanos;
     private long wokenAtNanos;
     private WeakReference<Message> message;
 

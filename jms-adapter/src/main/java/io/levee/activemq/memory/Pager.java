@@ -17,6 +17,11 @@ public sealed interface Pager {
   /** Whether a consumer has room for a message. A browser does not count. */
   boolean hasWaitingConsumer();
 
+  /** Whether each waiting consumer has a selector, so that the next message may stay in memory. */
+  default boolean waitsOnlyForMatches() {
+    return false;
+  }
+
   boolean holdsNothing();
 
   /** Whether the calling thread needs the next message although no consumer waits for it. */
@@ -40,8 +45,15 @@ public sealed interface Pager {
     @Override
     public boolean hasWaitingConsumer() {
       return queue instanceof BudgetedQueue own
-          ? own.hasWaitingConsumer()
+          ? own.hasWaitingConsumer(_ -> true)
           : BudgetedQueue.hasConsumers(queue);
+    }
+
+    @Override
+    public boolean waitsOnlyForMatches() {
+      return queue instanceof BudgetedQueue own
+          && own.hasWaitingConsumer(_ -> true)
+          && !own.hasWaitingConsumer(each -> each.getConsumerInfo().getSelector() == null);
     }
 
     @Override

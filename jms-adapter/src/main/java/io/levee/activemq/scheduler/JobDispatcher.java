@@ -256,7 +256,7 @@ final class JobDispatcher {
         return true;
       }
       if (shared && !storedBefore.isEmpty()) {
-        return false; // its dispatch has to know the job
+        return false; // a topic withholds a stored message only while its own job is current
       }
       JobDelivery delivery =
           new JobDelivery(

@@ -113,6 +113,17 @@ final class LookaheadTest {
     assertOnlyLeft(0, BACKLOG);
   }
 
+  @Test
+  void aMatchThatIsLargerThanThePageIsDeliveredByAFullBroker() throws Exception {
+    start(policy -> policy.setUseCache(false));
+    send("other", 0, BACKLOG);
+    bodyBytes = 30_000;
+    send("wanted", 1000, 1002);
+    queue().getMemoryUsage().getParent().increaseUsage(2 << 20);
+
+    expect(consumer(1000, WANTED), 1000, 1002);
+  }
+
   /** A synchronous send outside a transaction reaches the cache before the store. */
   @Test
   void aMessageThatIsNotStoredYetIsFound() throws Exception {

@@ -97,6 +97,22 @@ final class MemoryCeilingTest extends MemoryCase {
   }
 
   @Test
+  void selectorsThatMatchNothingStarveNoOtherConsumer() throws Exception {
+    startUncached();
+    ActiveMQDestination consumed = backlog(false, "consumed", 9, 9);
+    for (ActiveMQDestination queue : backlogs(20, 9)) {
+      workers.createSession().createConsumer(queue, "missing = 1");
+      broker.getDestination(queue).iterate();
+    }
+    await(() -> memoryPercent() >= 100);
+
+    work(consumed);
+    acknowledge(2);
+
+    assertThat(peak.get()).isLessThanOrEqualTo(129);
+  }
+
+  @Test
   void browsedQueuesLeaveRoomForAConsumerAndAPurge() throws Exception {
     startUncached();
     ActiveMQDestination consumed = backlog(false, "consumed", 30, 30);
