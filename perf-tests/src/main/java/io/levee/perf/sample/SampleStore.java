@@ -88,7 +88,8 @@ public final class SampleStore {
     StoreOptions options = StoreOptions.DEFAULT;
     MessageStore store = LevelDbMessageStore.open(place, options);
     TransactionLimits limits =
-        new TransactionLimits(options.maxBodyBytes(), options.maxTransactionBytes(), () -> 0);
+        new TransactionLimits(
+            options.maxBodyBytes(), options.maxTransactionBytes(), false, () -> 0);
     // A failure also reaches the caller as an exception, so the gate has no listener to tell.
     StoreGate gate = new StoreGate(store, failure -> {});
     try (BrokerStores stores = new BrokerStores(gate, InDoubt.KEEP, limits, -1)) {
