@@ -903,7 +903,7 @@
       </modules>
       <properties>
         <!-- .ci/full runs these. -->
-        <levee.test.excludedTags>engines,harnesses,versions</levee.test.excludedTags>
+        <levee.test.excludedTags>engines,harnesses,series,versions</levee.test.excludedTags>
         <levee.test.skipSlow>false</levee.test.skipSlow>
         <levee.fixtures.phase>package</levee.fixtures.phase>
         <maven.javadoc.skip>false</maven.javadoc.skip>

@@ -17,7 +17,7 @@
 
   <properties>
     <levee.test.jvms>4</levee.test.jvms>
-    <levee.test.excludedTags>engines,harnesses,versions</levee.test.excludedTags>
+    <levee.test.excludedTags>engines,harnesses,series,versions</levee.test.excludedTags>
     <surefire.timeout>3000</surefire.timeout>
   </properties>
 

@@ -26,7 +26,7 @@ class GuaranteesDocumentTest {
 
   /** From a tag of {@code .ci/full} to the end of the class or method that has it. */
   private static final Pattern FULL_TIER =
-      Pattern.compile("(?ms)^( *)@Tag\\(\"(?:engines|harnesses)\"\\).*?^\\1}");
+      Pattern.compile("(?ms)^( *)@Tag\\(\"(?:engines|harnesses|series)\"\\).*?^\\1}");
 
   @Test
   void everyTestThatIsNamedIsThere() {

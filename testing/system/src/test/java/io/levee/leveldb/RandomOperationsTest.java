@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The store against the model, with failing writes and power cuts. */
 @Tag("slow")
+@Tag("series")
 class RandomOperationsTest extends RandomOperationsContract {
 
   @Override

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("series")
 final class MariaDbRowsTest {
 
   private static Databases server;

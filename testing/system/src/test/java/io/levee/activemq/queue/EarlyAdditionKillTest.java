@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * was consumed.
  */
 @Tag("slow")
+@Tag("series")
 final class EarlyAdditionKillTest {
 
   private static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A process that compacts a topic is killed, again and again on one directory. */
 @Tag("slow")
+@Tag("series")
 class CompactionKillTest {
 
   private static final int KILLS = Integer.getInteger("levee.kills", 4);

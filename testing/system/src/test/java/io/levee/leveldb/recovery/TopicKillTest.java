@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A process that works on a topic is killed, again and again on one directory. */
 @Tag("slow")
+@Tag("series")
 class TopicKillTest {
 
   private static final int KILLS = Integer.getInteger("levee.kills", 4);

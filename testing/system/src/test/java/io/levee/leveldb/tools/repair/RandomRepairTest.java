@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
  * {@code -Dlevee.seed=N} chooses the seed of the first store.
  */
 @Tag("slow")
+@Tag("series")
 class RandomRepairTest {
 
   private static final long FIRST_SEED = Long.getLong(Seeds.SEED, 1);
