@@ -35,8 +35,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
@@ -50,6 +52,7 @@ import javax.transaction.xa.Xid;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
+import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.XATransactionId;
@@ -69,6 +72,7 @@ final class ClusterFailoverTest {
 
   private static final MBeanServer JMX = ManagementFactory.getPlatformMBeanServer();
   private static final Tripwire TRIPWIRE = new Tripwire();
+  private static final Map<String, BrokerService> NEWEST_BROKERS = new ConcurrentHashMap<>();
 
   @TempDir private static Path root;
   private static TestCluster cluster;
@@ -80,6 +84,7 @@ final class ClusterFailoverTest {
         BrokerSetups.cluster(root, "a", "b", "c")
             .each(node ->
                 node.with(broker -> BrokerSetups.addPlugin(broker, TRIPWIRE))
+                    .with(broker -> NEWEST_BROKERS.put(node.id(), broker))
                     .withLevee(levee -> levee.setAllowJmxAdmin(true)));
     url = cluster.url() + "?maxReconnectDelay=50";
     cluster.start().awaitLeader();
@@ -253,9 +258,18 @@ final class ClusterFailoverTest {
   void aNodeThatIsDeposedWhileItsBrokerStartsBecomesAStandby() throws Exception {
     TestBroker first = cluster.awaitLeader();
     TestBroker second = cluster.standbys().get(0);
-    CompletableFuture<Void> deposed = TRIPWIRE.arm(Point.BROKER_START, () -> transferTo(first));
+    CompletableFuture<BrokerService> starting = new CompletableFuture<>();
+    CompletableFuture<Void> deposed =
+        TRIPWIRE.arm(
+            Point.BROKER_START,
+            () -> {
+              starting.complete(NEWEST_BROKERS.get(second.id()));
+              transferTo(first);
+            });
     cluster.admin().transfer(second.id(), LIMIT);
     deposed.get();
+    // Its start may still complete, and it then counts as active until it has stopped.
+    await().atMost(LIMIT).until(() -> !NEWEST_BROKERS.get(second.id()).equals(starting.get()));
 
     transferTo(second);
 

@@ -136,7 +136,7 @@ final class PostgresqlTest extends DatabaseEventsContract<PostgresServer> {
                 .asString()
                 .contains(elsewhere.toString(), "prepared on jdbc:h2:mem:shop", "delete the file"));
     assertThat(decisions()).hasSize(1);
-    Files.delete(decisions().get(0)); // as the message says
+    deleteDecisions(); // as the message says
   }
 
   @Test
@@ -150,7 +150,7 @@ final class PostgresqlTest extends DatabaseEventsContract<PostgresServer> {
         .hasSize(2)
         .anyMatch(problem -> problem.contains("2a9fc248-af70-497e-8c09-df7ea80bffbc"))
         .noneMatch(problem -> problem.contains("delete the file"));
-    Files.delete(decisions().get(0));
+    deleteDecisions();
   }
 
   @Test
@@ -234,10 +234,17 @@ final class PostgresqlTest extends DatabaseEventsContract<PostgresServer> {
           .isInstanceOf(HeuristicMixedException.class);
     } finally {
       admin("drop function quit cascade");
-      for (Path heuristic : decisions()) {
-        Files.delete(heuristic);
-      }
+      deleteDecisions();
     }
+  }
+
+  /** Stops Narayana meanwhile, because a recovery pass writes back the entries that it has read. */
+  private void deleteDecisions() throws IOException, SQLException {
+    stopNarayana();
+    for (Path decision : decisions()) {
+      Files.delete(decision);
+    }
+    startNarayana();
   }
 
   @Test
