@@ -36,12 +36,19 @@ final class BatchWriter {
   private final PendingView pending;
   private final FlushPolicy flushing;
   private final BatchStamps stamps;
+  private final DueMessages due;
   private final Batch batch = new Batch();
   private boolean buffered = true; // the previous owner may have left unsynced writes
   private final AtomicLong writes = new AtomicLong();
 
   BatchWriter(
-      Engine engine, Image image, PendingView pending, FlushPolicy flushing, BatchStamps stamps) {
+      Engine engine,
+      Image image,
+      PendingView pending,
+      FlushPolicy flushing,
+      BatchStamps stamps,
+      DueMessages due) {
+    this.due = due;
     this.stamps = stamps;
     this.engine = engine;
     this.image = image;
@@ -108,6 +115,7 @@ final class BatchWriter {
     batch.clear(); // now, so that an idle store keeps no large buffer
     keys.forEach(image.outlines()::written);
     image.outlines().endBatch();
+    keys.forEach(due::written);
     flushing.wrote(planned.size(), sync, begin);
     writes.incrementAndGet();
     return written(

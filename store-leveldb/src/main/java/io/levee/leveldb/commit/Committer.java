@@ -90,7 +90,7 @@ public final class Committer implements Runnable {
     this.dueMessages = new DueMessages(planned, image);
     this.flushing = new FlushPolicy(settings.flushCommits(), settings.flushIntervalMillis());
     this.planner = new CommitPlanner(planned, image, pending, settings, readOnly);
-    this.writer = new BatchWriter(engine, image, pending, flushing, stamps);
+    this.writer = new BatchWriter(engine, image, pending, flushing, stamps, dueMessages);
     this.pipeline = new GroupPipeline(writes.isPresent(), syncPolicy(engine));
     this.failStop = new FailStop(queue, visible);
     this.publisher = new CommitPublisher(visible, image, observer, measures);

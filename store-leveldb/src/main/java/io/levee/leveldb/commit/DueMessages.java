@@ -45,6 +45,7 @@ final class DueMessages {
   private final Engine engine;
   private final Image image;
   private final DamageErrors errors;
+  private final RecentDelayedKeys recent = new RecentDelayedKeys();
   private volatile boolean queuesPaused;
   private volatile boolean topicsPaused;
 
@@ -52,6 +53,11 @@ final class DueMessages {
     this.engine = engine;
     this.image = image;
     this.errors = new DamageErrors(engine);
+  }
+
+  /** Notes a key of a written batch. */
+  void written(byte[] key, boolean deleted) {
+    recent.written(key, deleted);
   }
 
   /** From now on, nothing in a queue is due. Any thread may call this. */
@@ -145,7 +151,8 @@ final class DueMessages {
       while (more) {
         try {
           more = false;
-          if (engine.scan(keysFrom.apply(next), (k, v) -> take(k, v, nowMillis, maxBytes))) {
+          if (recent.scan(
+              engine, keysFrom.apply(next), count, (k, v) -> take(k, v, nowMillis, maxBytes))) {
             next = Due.NEVER;
           }
         } catch (RuntimeException e) {

@@ -445,6 +445,11 @@ public final class Keys {
     return KeyRange.closed(delayed(topicId, first), delayed(topicId, Due.NEVER));
   }
 
+  /** Returns what all {@code DELAYED} or {@code DELAYED_ENTRY} keys of a schedule start with. */
+  public static Bytes scheduleOf(byte[] key) {
+    return Bytes.copyOf(key, 0, key.length - 16);
+  }
+
   /** Returns the place in a {@code DELAYED} or {@code DELAYED_ENTRY} key. */
   public static Due dueOf(byte[] key) {
     ByteBuffer in = ByteBuffer.wrap(key).position(key.length - 16);
