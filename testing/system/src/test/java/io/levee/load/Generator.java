@@ -92,6 +92,8 @@ final class Generator {
   private Scenario generate(long seed) {
     if (seed % 5 == 0 || seed % 5 == 2) {
       blockedQueue(seed % 5 == 0);
+    } else if (seed % 10 == 6) {
+      largeMessagesInManyQueues();
     }
     int percent =
         pick(
@@ -176,6 +178,30 @@ final class Generator {
     int batch = ack == Ack.AUTO ? 1 : between(1, 20);
     add(List.of(new Consume(queue, selector, ack, batch, between(1, 50), others, false, false)));
     add(List.of(bySelector ? owner : owner.resumed(ALL)));
+  }
+
+  /**
+   * Gives each of many queues a large message, together more than the memory, and then consumes
+   * them all at once. The restarts empty KahaDB's caches, which would block the producers.
+   */
+  private void largeMessagesInManyQueues() {
+    List<Work> consumers = new ArrayList<>();
+    for (int round = 0; round < 2; round++) {
+      List<Work> fills = new ArrayList<>();
+      for (int queues = between(36, 42); queues > 0; queues--) {
+        Destination name = new Destination("large.queue" + consumers.size());
+        int id = messages.size();
+        int size = between(MAX_SIZE * 7 / 8, MAX_SIZE);
+        messages.add(new Message(id, id, size, true, 4, 0, 1));
+        fills.add(new Fill(name, id, 1, 1, size + " B"));
+        consumers.add(
+            new Consume(Source.queue(name), Selector.NONE, Ack.CLIENT, 1, 1, ALL, true, false));
+      }
+      // One at a time, because the messages in transit are outside every limit.
+      fills.forEach(fill -> add(List.of(fill)));
+      add(List.of(new Restart(chance(50))));
+    }
+    add(consumers);
   }
 
   private Backlog backlog(double share, double totalBytes) {
