@@ -15,6 +15,7 @@ import org.apache.activemq.broker.region.IndirectMessageReference;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.QueueMessageReference;
+import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.broker.region.cursors.PendingList;
 import org.apache.activemq.broker.region.cursors.QueueDispatchPendingList;
@@ -25,7 +26,7 @@ import org.apache.activemq.command.MessageId;
 /**
  * Pages in single messages from the middle of a queue, which are in the cursor's memory or only in
  * the store. If the cursor has no space, at least as many bytes of waiting messages go back to the
- * store, so the memory usage rises by at most one message.
+ * store, so the memory usage rises by at most one message for each idle consumer.
  */
 final class Backlog {
 
@@ -63,7 +64,8 @@ final class Backlog {
    * @param bytes the memory that the message needs
    * @param epoch the cursor's {@link QueueCursor#epoch} before {@code entry} was read
    */
-  Result take(StoredMessage entry, MessageId id, long bytes, long epoch) throws IOException {
+  Result take(StoredMessage entry, MessageId id, long bytes, long epoch, Subscription consumer)
+      throws IOException {
     Position at = entry.position();
     Lock lock = CursorMembers.cursorLock(queue);
     lock.lock();
@@ -76,7 +78,7 @@ final class Backlog {
       }
       Optional<MessageReference> buffered = CursorMembers.takeBuffered(stored, id);
       if (buffered.isEmpty()) {
-        return takeUnpaged(entry, bytes);
+        return takeUnpaged(entry, bytes, consumer);
       }
       cursor.takeAhead(at);
       CursorMembers.recount(both);
@@ -86,7 +88,8 @@ final class Backlog {
     }
   }
 
-  private Result takeUnpaged(StoredMessage entry, long bytes) throws IOException {
+  private Result takeUnpaged(StoredMessage entry, long bytes, Subscription consumer)
+      throws IOException {
     Position at = entry.position();
     boolean cached = stored.isCacheEnabled();
     if (!cursor.owes(at, cached) || store.acks().awaitsLetter(at)) {
@@ -97,7 +100,7 @@ final class Backlog {
       boolean hasRoom =
           (stored.hasSpace() && memory.tryAcquire())
               || (!cached && evict(bytes))
-              || (hasNothingInFlight() && memory.tryAcquire());
+              || (isIdle(consumer) && memory.tryAcquire());
       if (!hasRoom) {
         return Missed.NOT_YET;
       }
@@ -110,9 +113,9 @@ final class Backlog {
     }
   }
 
-  /** Then no acknowledgement will make room for a match that is larger than the page. */
-  private boolean hasNothingInFlight() {
-    return queue.getDestinationStatistics().getInflight().getCount() == 0;
+  /** Whether {@code consumer} has nothing to acknowledge, and so cannot make room itself. */
+  static boolean isIdle(Subscription consumer) {
+    return consumer.getDispatchedQueueSize() == 0;
   }
 
   private Result takeRead(Message message, Position at) {

@@ -85,10 +85,18 @@ public final class Lookahead {
       wake();
       return;
     }
+    if (!(queue.getMessages() instanceof StoreQueueCursor cursor)) {
+      dispatch.run();
+      return;
+    }
     int waiting = page.size();
+    int unpaged = cursor.getPersistent().size();
     Map<Subscription, Long> before = waiting == 0 ? Map.of() : dispatchCounts();
     dispatch.run();
-    if (page.isEmpty() || !(queue.getMessages() instanceof StoreQueueCursor cursor)) {
+    if (page.isEmpty()) {
+      if (unpaged > 0) {
+        afterWholePage(cursor, unpaged);
+      }
       return;
     }
     List<Subscription> withRoom = withRoom(queue);
@@ -109,6 +117,25 @@ public final class Lookahead {
     }
     if (blocked && !starved.isEmpty() && !pause.isActive()) {
       serve(starved, cursor);
+    }
+  }
+
+  /** The consumers have taken all that was paged in, out of {@code unpaged} stored messages. */
+  private void afterWholePage(StoreQueueCursor cursor, int unpaged) throws Exception {
+    int left = cursor.getPersistent().size();
+    List<Subscription> withRoom = left == 0 ? List.of() : withRoom(queue);
+    if (withRoom.isEmpty()) {
+      return;
+    }
+    if (left < unpaged) {
+      wake(); // ActiveMQ would wait for an acknowledgement, and a batch consumer for more messages
+      return;
+    }
+    List<Subscription> idle = withRoom.stream().filter(Backlog::isIdle).toList();
+    boolean filledByOthers =
+        queue.getMemoryUsage().getUsage() > 0 && !cursor.getPersistent().hasSpace();
+    if (filledByOthers && !idle.isEmpty() && !pause.isActive()) {
+      serve(idle, cursor);
     }
   }
 

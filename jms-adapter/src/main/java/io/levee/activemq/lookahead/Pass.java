@@ -187,7 +187,8 @@ final class Pass {
     if (consumer.isEmpty() || demand.waitsInPage(group)) {
       return demand.progress.defer(group, stored.position().sequence());
     }
-    Backlog.Result result = backlog.take(stored, message.getMessageId(), bytes, epoch);
+    Backlog.Result result =
+        backlog.take(stored, message.getMessageId(), bytes, epoch, consumer.get());
     if (result instanceof Backlog.Taken taken) {
       groups.assign(consumer.get(), taken.message());
       consumer.get().add(taken.message());

@@ -184,7 +184,7 @@ public final class MemoryCeiling {
               + " fill memoryUsage. Acknowledge in smaller batches, lower the prefetch, or raise"
               + " memoryUsage.",
           line.size(),
-          first.pager.usage().getName());
+          first.pager.usage().getName().replaceAll("^.*?:memory:|:memory$", ""));
     }
   }
 

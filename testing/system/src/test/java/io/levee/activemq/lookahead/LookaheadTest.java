@@ -124,6 +124,30 @@ final class LookaheadTest {
     expect(consumer(1000, WANTED), 1000, 1002);
   }
 
+  /** Its client acknowledges nothing before it has half of its prefetch. */
+  @Test
+  void aBatchConsumerGetsMoreThanOnePage() throws Exception {
+    start();
+    send("other", 0, BACKLOG);
+    Session session = session(1000, Session.SESSION_TRANSACTED);
+
+    expect(session.createConsumer(QUEUE), 0, BACKLOG);
+  }
+
+  @Test
+  void aStalledConsumerThatFillsTheQueuesMemoryStopsNoOther() throws Exception {
+    bodyBytes = 30_000;
+    start(policy -> policy.setUseCache(false));
+    send("other", 0, BACKLOG);
+    send("wanted", 1000, 1020);
+    session(1000, Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE, "JMSType = 'other'");
+    await(() -> queue().getMemoryUsage().getPercentUsage() >= 70);
+
+    expect(consumer(1000, WANTED), 1000, 1020);
+
+    assertThat(queue().getMemoryUsage().getPercentUsage()).isLessThan(80);
+  }
+
   /** A synchronous send outside a transaction reaches the cache before the store. */
   @Test
   void aMessageThatIsNotStoredYetIsFound() throws Exception {
