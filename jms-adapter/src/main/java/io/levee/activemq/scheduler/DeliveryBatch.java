@@ -19,6 +19,7 @@ public final class DeliveryBatch {
   private Transaction transaction;
   private long bytes;
   private volatile boolean atQuota;
+  private volatile boolean committing;
 
   DeliveryBatch() {}
 
@@ -54,9 +55,15 @@ public final class DeliveryBatch {
     return !atQuota && bytes + messageBytes <= MAX_BYTES;
   }
 
+  /** Whether all sends have ended, so that what is written now is part of their commit. */
+  boolean isCommitting() {
+    return committing;
+  }
+
   /** Stores and dispatches the messages. */
   void commit() throws IOException, XAException {
     if (isOpen()) {
+      committing = true;
       transaction.commit(true);
       transaction = null;
     }

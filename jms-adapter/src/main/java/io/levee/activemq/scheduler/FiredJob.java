@@ -50,6 +50,7 @@ public final class FiredJob {
   private volatile boolean belowStoreLimit = true;
   private volatile boolean aboveDiskReserve = true;
   private volatile Throwable refusal;
+  private volatile boolean removed;
   private volatile TransactionId sentIn;
 
   /** A job that was stored in some destinations before; {@code last} when it goes afterwards. */
@@ -174,13 +175,20 @@ public final class FiredJob {
   }
 
   /**
-   * Notes in the transaction that stores the message that the destination gets it. A message whose
-   * job goes then was in the store before, and may use the disk reserve: else jobs that have filled
-   * a disk could never leave it.
+   * Notes in the transaction that stores the message that the destination gets it, or removes the
+   * job there if that completes it. A message whose job goes then was in the store before, and may
+   * use the disk reserve: else jobs that have filled a disk could never leave it.
    */
   public void noteStoredIn(int destinationId, StoreTransaction transaction) {
     if (last) {
       transaction.useReserve();
+    }
+    if (last && batch.isCommitting() && refusal == null && !delivery.waits()) {
+      if (!removed) {
+        JobTable.delete(transaction, collection, key, id);
+        removed = true;
+      }
+      return;
     }
     List<Integer> all = allStored();
     all.add(destinationId);
@@ -188,6 +196,11 @@ public final class FiredJob {
     noted.putLong(key.dueAtMillis());
     all.forEach(noted::putInt);
     transaction.put(collection, key.stored(), Bytes.wrap(noted.array()));
+  }
+
+  /** Whether the commit of its batch removes the job. */
+  boolean isRemoved() {
+    return removed;
   }
 
   /** The transaction has the message. */

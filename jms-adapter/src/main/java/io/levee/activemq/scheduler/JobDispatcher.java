@@ -20,16 +20,16 @@ import org.slf4j.Logger;
 
 /**
  * The thread that fires the jobs of one scheduler when they are due, in their order. The messages
- * of up to a page of jobs are one commit ({@link DeliveryBatch}), and the removal of those jobs is
- * a second. A job whose send fails stays and is retried ({@link TriedJobs}), as are those that were
- * being fired when the broker died. A job for a full destination waits without blocking the thread
- * ({@link WaitingJobs}).
+ * of up to a page of jobs are one commit ({@link DeliveryBatch}), which also removes them. A job
+ * that repeats, or whose message is not stored, needs a second. A job whose send fails stays and is
+ * retried ({@link TriedJobs}), as are those that were being fired when the broker died. A job for a
+ * full destination waits without blocking the thread ({@link WaitingJobs}).
  */
 final class JobDispatcher {
 
   private static final Logger LOG = PlainLogger.of(JobDispatcher.class);
 
-  private static final int PAGE = 100;
+  private static final int PAGE = 500;
   private static final long PAUSE_MILLIS = 1_000;
   private static final long PATIENCE_MILLIS = 3_000;
 
@@ -217,10 +217,11 @@ final class JobDispatcher {
     }
     if (batch.commitFailed) {
       for (int i = 0; i < count; i++) {
-        fireBatch(keys.subList(i, i + 1), jobs, admitted && i == 0);
+        // The commit may have taken effect, and removed the job.
+        fireBatch(keys.subList(i, i + 1), this::reread, admitted && i == 0);
       }
     } else {
-      finish(batch.sent);
+      finish(batch);
     }
     return count;
   }
@@ -229,6 +230,7 @@ final class JobDispatcher {
   private final class Batch {
     private final DeliveryBatch deliveries = new DeliveryBatch();
     private final List<DueJob> sent = new ArrayList<>(PAGE);
+    private final Map<JobKey, FiredJob> firings = new HashMap<>();
     private DueJob lastJob;
     private FiredJob last;
     private boolean ended;
@@ -263,6 +265,7 @@ final class JobDispatcher {
               name -> waiting.before(name, key).filter(it -> !has(it)).isPresent(), admitted);
       FiredJob fired =
           new FiredJob(table.collection(), due, storedBefore, goes, delivery, deliveries);
+      firings.put(key, fired);
       fired.during(() -> listeners.accept(due));
       if (delivery.isQueued()) {
         defer(due, fired);
@@ -344,16 +347,22 @@ final class JobDispatcher {
   }
 
   /** Removes the jobs whose messages are sent, or schedules their repeats. */
-  private void finish(List<DueJob> sent) {
+  private void finish(Batch batch) {
+    List<DueJob> sent = batch.sent;
     // Once abandoned, the listener was interrupted, and its message may be nowhere.
     if (!sent.isEmpty() && !abandoned) {
       try {
         Map<DueJob, List<DueJob>> successors = new HashMap<>();
         for (DueJob due : sent) {
           waiting.remove(due.key());
-          successors.put(due, successors(due));
+          FiredJob fired = batch.firings.get(due.key());
+          if (fired == null || !fired.isRemoved()) {
+            successors.put(due, successors(due));
+          }
         }
-        table.finish(successors);
+        if (!successors.isEmpty()) {
+          table.finish(successors);
+        }
         sent.forEach(due -> tried.remove(due.key()));
       } catch (Exception e) {
         sent.forEach(due -> retryLater(due, true, e));

@@ -262,7 +262,7 @@ final class ScheduledDeliveryTest extends PowerCutCase {
     List<String> texts = scheduleBacklog(VIRTUAL, 250, 0);
 
     until(() -> jobs() == 0);
-    assertThat(writes()).isLessThan(25);
+    assertThat(writes()).isLessThan(10);
     assertThat(receive(A, texts.size())).isEqualTo(texts);
     assertThat(receive(B, texts.size())).isEqualTo(texts);
     assertThat(enqueued(A) + enqueued(B)).isEqualTo(2L * texts.size());
