@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What delayed messages cost, and what becomes of them when something goes wrong. */
@@ -59,12 +60,18 @@ class DelayedAppendTest {
         .toList();
   }
 
-  /** Counts the entries that scans visit. */
+  /** Counts the entries that scans visit, and the lookups. */
   private static final class CountingEngine extends ForwardingEngine {
     private int visited;
 
     CountingEngine(Engine engine) {
       super(engine);
+    }
+
+    @Override
+    public Optional<byte[]> get(byte[] key) {
+      visited++;
+      return super.get(key);
     }
 
     @Override
@@ -128,6 +135,14 @@ class DelayedAppendTest {
 
     DamagedEngine(Engine engine) {
       super(engine);
+    }
+
+    @Override
+    public Optional<byte[]> get(byte[] key) {
+      if (Arrays.equals(key, damaged)) {
+        throw new EngineException(EngineException.Code.CORRUPT, "a block is damaged");
+      }
+      return super.get(key);
     }
 
     @Override
