@@ -4,6 +4,7 @@ import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.destination.SendPath;
 import io.levee.activemq.fanout.FanOutFilter;
 import io.levee.activemq.fanout.FanOutTransaction;
+import io.levee.activemq.reflect.CursorMembers;
 import io.levee.activemq.reflect.PrivateMembers;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.Origin;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.ConnectionContext;
@@ -35,6 +37,7 @@ import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
+import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.ProducerInfo;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.filter.MessageEvaluationContext;
@@ -193,12 +196,13 @@ final class EditTransaction implements AutoCloseable {
 
   /** Prepares the destinations that have taken the copy, and returns whether there are any. */
   private boolean follow(Message copy, Target target, List<Synchronization> steps, int sendsBefore)
-      throws IOException {
+      throws IOException, InterruptedException {
     int stored = transactions.countSends(id) - sendsBefore;
     List<Message> queued = new ArrayList<>();
     steps.forEach(step -> PrivateMembers.sentMessage(step).ifPresent(queued::add));
     for (Message each : queued) {
       Queue queue = (Queue) each.getRegionDestination();
+      awaitDeparture(queue, each.getMessageId());
       SendPath.forgetEarlierVisit(queue, each.getMessageId());
       guard(each, queue);
     }
@@ -209,6 +213,26 @@ final class EditTransaction implements AutoCloseable {
       return stored > 0;
     }
     return !queued.isEmpty() || (!steps.isEmpty() && !isUnheard(copy, target.region()));
+  }
+
+  /**
+   * A dead letter is visible a moment before its queue forgets the original, and a retry in that
+   * moment would be taken for a duplicate. Gives up after a second, because the caller holds locks.
+   */
+  private static void awaitDeparture(Queue queue, MessageId id) throws InterruptedException {
+    for (int millis = 0; millis < 1000 && isPagedIn(queue, id); millis++) {
+      Thread.sleep(1);
+    }
+  }
+
+  private static boolean isPagedIn(Queue queue, MessageId id) {
+    Lock lock = CursorMembers.pagedInLock(queue);
+    lock.lock();
+    try {
+      return CursorMembers.pagedIn(queue).get(id) != null;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** A JMS topic that does not store a message drops it, unless a subscriber is waiting for it. */

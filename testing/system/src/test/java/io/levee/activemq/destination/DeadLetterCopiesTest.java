@@ -25,6 +25,8 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQMessageConsumer;
@@ -43,6 +45,7 @@ import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageId;
+import org.apache.activemq.management.CountStatisticImpl;
 import org.apache.activemq.plugin.DiscardingDLQBrokerPlugin;
 import org.apache.activemq.util.ByteSequenceData;
 import org.junit.jupiter.api.BeforeEach;
@@ -198,6 +201,38 @@ final class DeadLetterCopiesTest extends PowerCutCase {
 
     until(() -> size(DLQ) == 1);
     assertThat(drain(broker, DLQ)).containsExactly("m0");
+  }
+
+  /** ActiveMQ takes a paged-in message with the same id for a duplicate. */
+  @Test
+  void aRetryThatOvertakesTheRemovalOfItsOriginalIsDelivered() throws Exception {
+    begin();
+    sendAll(QUEUE, 1, 0);
+    MessageConsumer failing = session.createConsumer(QUEUE);
+    assertThat(failing.receive(60_000)).isNotNull();
+    MessageConsumer next =
+        connect()
+            .createSession()
+            .createConsumer(new ActiveMQQueue(QUEUE.getQueueName() + "?consumer.priority=1"));
+    // The queue counts a message after its removal from the store, and before it forgets it.
+    broker
+        .getDestination(QUEUE)
+        .getDestinationStatistics()
+        .getDequeues()
+        .setParent(
+            new CountStatisticImpl("slow", "") {
+              @Override
+              public void increment() {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(300));
+              }
+            });
+    session.rollback();
+    until(() -> size(DLQ) == 1);
+    Queue dead = (Queue) broker.getDestination(DLQ);
+
+    until(() -> dead.retryMessages(broker.getAdminConnectionContext(), 1) == 1);
+
+    assertThat(next.receive(20_000)).isNotNull();
   }
 
   @Test
