@@ -24,7 +24,6 @@ public final class StoreAgent {
 
   /** Called by the virtual machine before the test, with a {@link StoreChoice} as text. */
   public static void premain(String choice, Instrumentation instrumentation) {
-    StandIns.choose(StoreChoice.parse(choice));
     AgentBuilder agent = new AgentBuilder.Default().disableClassFormatChanges();
     agent = advise(agent, "org.apache.activemq.broker.BrokerService", StoreAgent::broker);
     agent =
@@ -36,6 +35,8 @@ public final class StoreAgent {
         advise(agent, "org.apache.activemq.store.kahadb.KahaDBStore", StoreAgent::originalStore);
     agent = advise(agent, "io.levee.activemq.LeveePersistenceAdapter", StoreAgent::ourAdapter);
     agent.installOn(instrumentation);
+    // Last, because linking that class loads the adapters, and a loaded class gets no advice.
+    StandIns.choose(StoreChoice.parse(choice));
   }
 
   private interface Change {
