@@ -19,6 +19,7 @@ import java.util.function.Consumer;
  * @param weightBytes about how many bytes it adds to a batch
  * @param begunNanos when it was submitted ({@link System#nanoTime})
  * @param lazy whether it may wait for others to share its batch
+ * @param stageable whether the writer may return its large values to {@link StagedCommits}
  */
 public record Commit(
     List<Intent> intents,
@@ -29,7 +30,8 @@ public record Commit(
     boolean usesReserve,
     long weightBytes,
     long begunNanos,
-    boolean lazy) {
+    boolean lazy,
+    boolean stageable) {
 
   public Commit(
       List<Intent> intents, CommitDurability durability, Consumer<Receipt> beforeVisible) {
@@ -50,6 +52,7 @@ public record Commit(
         usesReserve,
         Intent.weightBytes(intents),
         System.nanoTime(),
+        false,
         false);
   }
 
@@ -68,7 +71,8 @@ public record Commit(
         usesReserve,
         weightBytes,
         begunNanos,
-        lazy);
+        lazy,
+        stageable);
   }
 
   /** The same commit, for which no caller waits. */
@@ -82,6 +86,22 @@ public record Commit(
         usesReserve,
         weightBytes,
         begunNanos,
+        true,
+        stageable);
+  }
+
+  /** A first attempt, with a future of its own, so that this commit can still be submitted. */
+  Commit asStageable() {
+    return new Commit(
+        intents,
+        durability,
+        beforeVisible,
+        new CommitFuture(),
+        grows,
+        usesReserve,
+        weightBytes,
+        begunNanos,
+        lazy,
         true);
   }
 

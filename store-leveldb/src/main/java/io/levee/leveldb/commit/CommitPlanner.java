@@ -2,6 +2,7 @@ package io.levee.leveldb.commit;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
+import io.levee.engine.ValueStaging;
 import io.levee.leveldb.change.Image;
 import io.levee.leveldb.damage.DamageErrors;
 import io.levee.leveldb.plan.Planner;
@@ -70,6 +71,12 @@ final class CommitPlanner {
       throw errors.of(e, DATA);
     } catch (RuntimeException e) {
       return new PlannedCommit(commit, List.of(), e);
+    }
+    if (commit.stageable() && draft.plannedBytes() > StagedCommits.MAX_UNSTAGED_BYTES) {
+      List<byte[]> large = draft.valuesOfAtLeast(ValueStaging.MIN_VALUE_BYTES);
+      if (large.stream().mapToLong(each -> each.length).sum() > StagedCommits.MAX_UNSTAGED_BYTES) {
+        return new PlannedCommit(commit, List.of(), new StagedCommits.StagingNeeded(large));
+      }
     }
     draft.accept();
     return new PlannedCommit(commit, draft.outcomes(), null);

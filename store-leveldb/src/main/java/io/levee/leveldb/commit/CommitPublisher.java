@@ -70,7 +70,9 @@ final class CommitPublisher {
     long now = System.nanoTime();
     for (PlannedCommit each : planned) {
       Commit commit = each.commit();
-      measures.completed(commit.begunNanos(), now, commit.grows(), each.refusal());
+      if (!(each.refusal() instanceof StagedCommits.StagingNeeded)) { // it comes again
+        measures.completed(commit.begunNanos(), now, commit.grows(), each.refusal());
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import io.levee.engine.ForwardingEngine;
 import io.levee.engine.KeyRange;
 import io.levee.engine.RoundTrips;
 import io.levee.engine.ScanVisitor;
+import io.levee.engine.ValueStaging;
 import io.levee.engine.WritePipeline;
 import io.levee.leveldb.change.Image;
 import io.levee.leveldb.heap.HeapReserve;
@@ -65,6 +66,7 @@ public final class Committer implements Runnable {
   private final GroupPipeline pipeline;
   private final CommitPublisher publisher;
   private final FailStop failStop;
+  private final Optional<StagedCommits> staged;
   private final ExecutorService syncThreads = Executors.newCachedThreadPool(Committer::syncThread);
   private final Thread thread;
   private volatile boolean stopping;
@@ -94,6 +96,11 @@ public final class Committer implements Runnable {
     this.pipeline = new GroupPipeline(writes.isPresent(), syncPolicy(engine));
     this.failStop = new FailStop(queue, visible);
     this.publisher = new CommitPublisher(visible, image, observer, measures);
+    this.staged =
+        engine
+            .service(ValueStaging.class)
+            .map(staging ->
+                new StagedCommits(staging, image::takeContentId, settings.limits().maxBodyBytes()));
     this.thread = new Thread(this, "levee-committer");
     thread.setDaemon(true);
   }
@@ -126,6 +133,11 @@ public final class Committer implements Runnable {
   /** Writes the commit after {@code head} without changes or a stamp. No committer may run. */
   public static void commitNothing(Engine engine, HeadRecord head) {
     BatchWriter.writeHead(engine, head.nextCommit());
+  }
+
+  /** Empty unless the store is replicated. */
+  Optional<StagedCommits> staged() {
+    return staged;
   }
 
   /** Whether the caller plans or publishes a group, and so must not wait for itself. */

@@ -7,6 +7,7 @@ import io.levee.store.Receipt;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -63,7 +64,15 @@ public final class StoreGateway {
    * Commits and waits for the result. Runs on the calling thread if no other commit is in progress.
    */
   public Receipt commit(Commit commit) {
-    if (uninterruptible) {
+    boolean interruptible = !uninterruptible;
+    Optional<StagedCommits> staged = committer.staged();
+    return staged.isEmpty()
+        ? run(commit, interruptible)
+        : staged.get().commit(commit, each -> run(each, interruptible), own -> run(own, false));
+  }
+
+  private Receipt run(Commit commit, boolean interruptible) {
+    if (!interruptible) {
       return commitThroughInterrupts(commit);
     }
     return await(commitHere(commit, true) ? commit.future() : submit(commit));
@@ -80,7 +89,8 @@ public final class StoreGateway {
 
   /**
    * Commits and waits, ignoring interrupts, for a caller that would otherwise lose the messages
-   * dispatched to it. Restores the interrupt flag afterwards.
+   * dispatched to it. Restores the interrupt flag afterwards. Unlike {@link #commit}, this plans
+   * the intents only once, as a poll needs.
    */
   public Receipt executeThroughInterrupts(List<Intent> intents, CommitDurability durability) {
     return commitThroughInterrupts(new Commit(intents, durability));
@@ -162,7 +172,9 @@ public final class StoreGateway {
       if (e.getCause() instanceof StoreException refusal) {
         throw refusal.thrownHere();
       }
-      throw new IllegalStateException(e.getCause());
+      throw e.getCause() instanceof StagedCommits.StagingNeeded needed
+          ? needed
+          : new IllegalStateException(e.getCause());
     }
   }
 

@@ -134,7 +134,7 @@ public final class ReplicaStore implements AutoCloseable {
     parts.add(part.bytes());
     partsBytes = part.end();
     if (partsBytes == part.totalBytes()) {
-      Batch batch = Batch.fromParts(parts, RECORD_BYTES);
+      Batch batch = StagedValues.decode(parts, engine, RECORD_BYTES);
       dropParts();
       batch.put(KEY, new AppliedRecord(cluster, entry, snapshot).toBytes());
       engine.write(batch, Durability.BUFFERED);

@@ -13,7 +13,7 @@ public final class ReplicationFormat {
   public static final int OLDEST = 1;
 
   /** The newest format that this node understands. engines/ratis/README.md lists the formats. */
-  public static final int CURRENT = 3;
+  public static final int CURRENT = 4;
 
   private ReplicationFormat() {}
 

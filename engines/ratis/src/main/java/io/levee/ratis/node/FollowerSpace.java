@@ -142,9 +142,8 @@ final class FollowerSpace {
   private void warnOfRollback(Peer member, int before, int format) {
     if (format < before) {
       log.warn(
-          "Node {} was rolled back from replication format {} to {}. Below format 3, it cannot open"
-              + " a store that has delayed jobs or waiting retries. If this store has any, upgrade"
-              + " that node again before it becomes the leader.",
+          "Node {} was rolled back from replication format {} to {}. It stops at the first log entry"
+              + " or record that it cannot read. Upgrade that node again.",
           member.id(),
           before,
           format);

@@ -8,9 +8,11 @@ import io.levee.engine.KeyRange;
 import io.levee.engine.RawEngine;
 import io.levee.engine.RoundTrips;
 import io.levee.engine.ScanVisitor;
+import io.levee.engine.ValueStaging;
 import io.levee.engine.WritePipeline;
 import io.levee.leveldb.engine.ClusterFormat;
 import io.levee.ratis.log.Command;
+import io.levee.ratis.log.StagedValues;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -40,6 +42,7 @@ final class ReplicatedEngine implements RawEngine {
   private final Lease lease;
   private final LongSupplier followersUsableBytes;
   private final ClusterFormat format;
+  private final StagedValues staged;
   private final Pipeline pipeline;
   private volatile long diskBytes;
   private volatile long usableDiskBytes;
@@ -50,6 +53,7 @@ final class ReplicatedEngine implements RawEngine {
     this.lease = lease;
     this.followersUsableBytes = followersUsableBytes;
     this.format = format;
+    this.staged = new StagedValues(format);
     this.pipeline = new Pipeline();
     this.diskBytes = local.diskBytes();
     this.usableDiskBytes = local.usableDiskBytes();
@@ -63,7 +67,7 @@ final class ReplicatedEngine implements RawEngine {
       lease.requireValid();
       return;
     }
-    ByteBuffer bytes = batch.view();
+    ByteBuffer bytes = staged.encode(batch);
     for (int offset = 0; offset < bytes.remaining(); ) {
       Command.Part part = Command.Part.of(lease.term(), bytes, offset);
       lease.commit(part);
@@ -160,6 +164,9 @@ final class ReplicatedEngine implements RawEngine {
   public <T> Optional<T> service(Class<T> type) {
     if (type == RoundTrips.class) {
       return Optional.of(type.cast(new RoundTrips(MAX_IN_FLIGHT)));
+    }
+    if (type == ValueStaging.class) {
+      return Optional.of(type.cast(staged));
     }
     return type == ClusterFormat.class ? Optional.of(type.cast(format)) : local.service(type);
   }

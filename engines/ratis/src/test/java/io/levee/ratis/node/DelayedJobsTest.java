@@ -1,6 +1,7 @@
 package io.levee.ratis.node;
 
 import static io.levee.ratis.TestReplicas.LIMIT;
+import static io.levee.ratis.log.ReplicationFormat.CURRENT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -93,7 +94,7 @@ final class DelayedJobsTest {
         .peers()
         .forEach(peer -> new NodeInternals(cluster.node(peer.id())).awaitCurrentFormat());
     TestReplicas.Leader first = cluster.awaitLeader();
-    assertThat(first.store().replicationFormat()).hasValue(3);
+    assertThat(first.store().replicationFormat()).hasValue(CURRENT);
     Queues.send(first.store(), "work", "retried");
     failOnce(first.store(), 1_000);
     delay(first.store(), 2_000);
@@ -102,7 +103,7 @@ final class DelayedJobsTest {
     cluster.stop(first.id());
     MessageStore store = cluster.awaitLeader().store();
 
-    assertThat(store.replicationFormat()).as("with one member down").hasValue(3);
+    assertThat(store.replicationFormat()).as("with one member down").hasValue(CURRENT);
     delay(store, 9_000);
     clock.advance(Duration.ofMillis(999));
     assertThat(take(store)).isEmpty();
@@ -152,7 +153,7 @@ final class DelayedJobsTest {
     assertThat(newRecords(engine)).isEmpty();
 
     cluster.start("c");
-    await().atMost(LIMIT).until(() -> store.replicationFormat().orElseThrow() == 3);
+    await().atMost(LIMIT).until(() -> store.replicationFormat().orElseThrow() >= 3);
     clock.advance(Duration.ofSeconds(1));
     failOnce(store, 1_000);
     delay(store, 1_000);
@@ -162,7 +163,7 @@ final class DelayedJobsTest {
 
   @Test
   void aMemberThatReturnsWithAnOlderFormatIsReported() throws IOException {
-    restartWithoutC(4);
+    restartWithoutC(CURRENT + 1);
     PrintStream realErr = System.err;
     ByteArrayOutputStream log = new ByteArrayOutputStream();
     System.setErr(new PrintStream(log, true, UTF_8));
@@ -172,7 +173,9 @@ final class DelayedJobsTest {
           .atMost(LIMIT)
           .untilAsserted(() ->
               assertThat(log.toString(UTF_8))
-                  .contains("Node c was rolled back from replication format 4 to 3."));
+                  .contains(
+                      "Node c was rolled back from replication format %d to %d."
+                          .formatted(CURRENT + 1, CURRENT)));
     } finally {
       System.setErr(realErr);
     }

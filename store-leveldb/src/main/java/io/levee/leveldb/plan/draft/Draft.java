@@ -356,6 +356,14 @@ public final class Draft implements WriteSet {
     return outcomes;
   }
 
+  /** The stored form of each planned value of at least {@code bytes}. */
+  public List<byte[]> valuesOfAtLeast(int bytes) {
+    return writes.values().stream()
+        .filter(value -> !value.isDeleted() && value.size() >= bytes)
+        .flatMap(value -> value.read().stream())
+        .toList();
+  }
+
   /** Applies the planned changes to the image and the pending batch. */
   public void accept() {
     changes.forEach(change -> change.applyTo(image));

@@ -78,6 +78,30 @@ final class LargeCommitTest {
     }
   }
 
+  /** Each phase writes the job's record, which parts cannot divide. */
+  @Test
+  void aLargeDelayedMessageSurvivesAChangeOfLeaderAndAReplayOfTheLog() throws Exception {
+    try (TestCluster cluster = BrokerSetups.cluster(root, "a", "b", "c")) {
+      TestBroker first = cluster.start().awaitLeader();
+      try (TransactedClient client = new TransactedClient(first.url(), Kind.XA_TWO_PHASE)) {
+        client.begin();
+        client.send(REMINDERS, 1, 6_000_000, 0, 1);
+        client.prepare();
+      }
+      first.close();
+
+      TestBroker next = cluster.awaitLeader();
+      try (TransactedClient manager = new TransactedClient(next.url(), Kind.XA_TWO_PHASE)) {
+        ((XASession) manager.session).getXAResource().commit(xid(1), false);
+      }
+      first.start();
+      cluster.awaitCaughtUp();
+      next.close();
+
+      expect(cluster.awaitLeader(), REMINDERS, 1, 6_000_000, 0);
+    }
+  }
+
   private static boolean hasUsedParts(TestBroker node) throws Exception {
     return handle(node.adapter())
         .call(store -> store.collections().find(BrokerCollections.PARTS).isPresent());
