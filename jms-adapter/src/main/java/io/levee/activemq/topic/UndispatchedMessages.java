@@ -4,8 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.region.DurableTopicSubscription;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
+import org.apache.activemq.broker.region.cursors.StoreDurableSubscriberCursor;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.store.InlineListenableFuture;
@@ -20,14 +24,23 @@ import org.apache.activemq.transaction.Transaction;
  * <p>A subscription's cursor counts a message at dispatch, and turns its cache on when the count is
  * zero. If it pages in a message before the dispatch, its count is too low: it turns the cache on
  * too early, skips messages that are only in the store, and reports the dispatch as a duplicate. So
- * its cache stays off until all such messages are dispatched. Thread-safe.
+ * its cache stays off until all such messages are dispatched.
+ *
+ * <p>So does its {@code immediatePriorityDispatch}, which would add such a message a second time if
+ * a disconnect has removed it from the cursor's audit. Thread-safe.
  */
 final class UndispatchedMessages {
 
+  private static final Setting<AbstractStoreCursor> CACHE =
+      new Setting<>(AbstractStoreCursor::isUseCache, AbstractStoreCursor::setUseCache);
+  private static final Setting<StoreDurableSubscriberCursor> IMMEDIATE_DISPATCH =
+      new Setting<>(
+          StoreDurableSubscriberCursor::isImmediatePriorityDispatch,
+          StoreDurableSubscriberCursor::setImmediatePriorityDispatch);
+
   // Weak keys: the broker does not report a send that is rolled back, expires or fails. A cursor
-  // that has paged in such a message keeps its cache off, which is slower but safe.
-  private final Map<MessageId, List<AbstractStoreCursor>> pagedInBy = new WeakHashMap<>();
-  private final Map<AbstractStoreCursor, Integer> awaitedCount = new WeakHashMap<>();
+  // that has paged in such a message keeps both off, which is slower but safe.
+  private final Map<MessageId, List<Runnable>> pagedInBy = new WeakHashMap<>();
 
   /**
    * Call before the message is stored. Returns the send's future, on which the topic calls {@code
@@ -37,8 +50,8 @@ final class UndispatchedMessages {
     MessageId id = message.getMessageId();
     Transaction transaction = context == null ? null : context.getTransaction();
     synchronized (this) {
-      List<AbstractStoreCursor> cursors = pagedInBy.remove(id); // a resend replaces the weak key
-      pagedInBy.put(id, cursors == null ? new ArrayList<>() : cursors);
+      List<Runnable> resumptions = pagedInBy.remove(id); // a resend replaces the weak key
+      pagedInBy.put(id, resumptions == null ? new ArrayList<>() : resumptions);
     }
     return new InlineListenableFuture() {
       @Override
@@ -65,33 +78,58 @@ final class UndispatchedMessages {
 
   /** Call when {@code listener} has taken a message from a page. */
   synchronized void pagedIn(MessageId id, MessageRecoveryListener listener) {
-    List<AbstractStoreCursor> cursors = pagedInBy.get(id);
-    if (cursors != null
-        && listener instanceof AbstractStoreCursor cursor
-        && (cursor.isUseCache() || awaitedCount.containsKey(cursor))) {
-      cursor.setUseCache(false);
-      cursor.setCacheEnabled(false); // a cursor whose count is too high pages with its cache on
-      cursors.add(cursor);
-      awaitedCount.merge(cursor, 1, Integer::sum);
+    List<Runnable> resumptions = pagedInBy.get(id);
+    if (resumptions != null && listener instanceof AbstractStoreCursor cursor) {
+      if (CACHE.suspend(cursor)) {
+        cursor.setCacheEnabled(false); // a cursor whose count is too high pages with its cache on
+        resumptions.add(() -> CACHE.resume(cursor));
+      }
+      if (cursor.getSubscription() instanceof DurableTopicSubscription subscription
+          && subscription.getPending() instanceof StoreDurableSubscriberCursor all
+          && IMMEDIATE_DISPATCH.suspend(all)) {
+        resumptions.add(() -> IMMEDIATE_DISPATCH.resume(all));
+      }
     }
   }
 
   private void dispatched(MessageId id) {
-    List<AbstractStoreCursor> cursors;
+    List<Runnable> resumptions;
     synchronized (this) {
-      cursors = pagedInBy.remove(id);
+      resumptions = pagedInBy.remove(id);
     }
-    if (cursors != null) {
-      cursors.forEach(this::countDown);
+    if (resumptions != null) {
+      resumptions.forEach(Runnable::run);
     }
   }
 
-  /** Locks in the order of a page-in, which holds the cursor's monitor. */
-  private void countDown(AbstractStoreCursor cursor) {
-    synchronized (cursor) {
-      synchronized (this) {
-        if (awaitedCount.compute(cursor, (key, count) -> count == 1 ? null : count - 1) == null) {
-          cursor.setUseCache(true);
+  /** A setting of cursors that is off while any message suspends it, whatever its topic. */
+  private static final class Setting<T> {
+    private final Map<T, Integer> suspensions = new WeakHashMap<>();
+    private final Predicate<T> isOn;
+    private final BiConsumer<T, Boolean> set;
+
+    Setting(Predicate<T> isOn, BiConsumer<T, Boolean> set) {
+      this.isOn = isOn;
+      this.set = set;
+    }
+
+    /** Returns false if the policy has turned it off. */
+    synchronized boolean suspend(T cursor) {
+      if (!isOn.test(cursor) && !suspensions.containsKey(cursor)) {
+        return false;
+      }
+      set.accept(cursor, false);
+      suspensions.merge(cursor, 1, Integer::sum);
+      return true;
+    }
+
+    /** Locks in the order of a page-in, which holds the cursor's monitor. */
+    void resume(T cursor) {
+      synchronized (cursor) {
+        synchronized (this) {
+          if (suspensions.compute(cursor, (_, count) -> count == 1 ? null : count - 1) == null) {
+            set.accept(cursor, true);
+          }
         }
       }
     }

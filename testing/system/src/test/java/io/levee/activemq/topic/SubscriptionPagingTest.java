@@ -37,6 +37,7 @@ final class SubscriptionPagingTest extends FaultCase {
 
   private static final ActiveMQTopic TOPIC = new ActiveMQTopic("events");
   private static final String DELAYED = "delayed";
+  private static final String URGENT = "urgent";
 
   private final CountDownLatch stored = new CountDownLatch(1);
   private final CountDownLatch dispatch = new CountDownLatch(1);
@@ -119,6 +120,29 @@ final class SubscriptionPagingTest extends FaultCase {
     }
   }
 
+  /** The disconnect removes the message from the audit that would stop its second copy. */
+  @Test
+  void anUrgentMessageIsNotDoubledByADisconnectBeforeItsDispatch() throws Exception {
+    delayingPolicy().setPrioritizedMessages(true);
+    startWith("first", "second"); // a subscription from before a restart dispatches nothing at once
+    subscription().getPending().clear(); // so that it pages
+    Future<Void> delayed = publishDelayed(Session.SESSION_TRANSACTED);
+    try (Connection connection = connect("subscriber")) {
+      expect(subscribe(connection), DELAYED);
+    }
+    finish(delayed);
+
+    try (Connection connection = connect("subscriber")) {
+      MessageConsumer consumer = subscribe(connection);
+      expect(consumer, DELAYED, "first");
+      publish(Session.AUTO_ACKNOWLEDGE, URGENT);
+
+      expect(consumer, URGENT, "second");
+      assertThat(consumer.receiveNoWait()).isNull();
+      assertThat(duplicates()).isZero();
+    }
+  }
+
   @Test
   void aResendDoesNotAcknowledgeItsOriginal() throws Exception {
     restartWith();
@@ -159,6 +183,13 @@ final class SubscriptionPagingTest extends FaultCase {
   }
 
   private void restartWith(String... backlog) throws Exception {
+    startWith(backlog);
+    stop();
+    delayingPolicy();
+    start();
+  }
+
+  private void startWith(String... backlog) throws Exception {
     start();
     try (Connection connection = connect("subscriber")) {
       subscribe(connection);
@@ -166,13 +197,15 @@ final class SubscriptionPagingTest extends FaultCase {
     for (String text : backlog) {
       publish(Session.AUTO_ACKNOWLEDGE, text);
     }
-    stop();
+  }
+
+  private PolicyEntry delayingPolicy() {
     PolicyEntry policy = new PolicyEntry();
     policy.setDispatchPolicy(new DelayingPolicy());
     PolicyMap policies = new PolicyMap();
     policies.put(TOPIC, policy);
     broker.setDestinationPolicy(policies);
-    start();
+    return policy;
   }
 
   private Connection connect(String clientId) throws JMSException {
@@ -194,7 +227,8 @@ final class SubscriptionPagingTest extends FaultCase {
       Session session = connection.createSession(mode);
       TextMessage message = session.createTextMessage(text);
       message.setJMSType(text);
-      session.createProducer(TOPIC).send(message);
+      int priority = text.equals(DELAYED) || text.equals(URGENT) ? 9 : 4;
+      session.createProducer(TOPIC).send(message, DeliveryMode.PERSISTENT, priority, 0);
       if (session.getTransacted()) {
         session.commit();
       }
