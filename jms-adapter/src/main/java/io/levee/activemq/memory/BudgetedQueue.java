@@ -25,7 +25,6 @@ public abstract class BudgetedQueue extends Queue {
 
   private final Object paging = new Object();
   private volatile Thread scanner;
-  private volatile Thread purger;
   private volatile boolean postponed;
 
   /** This queue's part of {@link MemoryBudget#unconsumedScanBytes}. */
@@ -112,20 +111,6 @@ public abstract class BudgetedQueue extends Queue {
    */
   final boolean isNeededByCaller(boolean overLimit) {
     return !Thread.holdsLock(paging) || (overLimit && !Thread.currentThread().equals(scanner));
-  }
-
-  @Override
-  public void purge() throws Exception {
-    purger = Thread.currentThread();
-    try {
-      super.purge();
-    } finally {
-      purger = null;
-    }
-  }
-
-  final boolean isPurgedByCaller() {
-    return Thread.currentThread().equals(purger);
   }
 
   /** A lookup keeps its page, and must not pass for a purge. */

@@ -1,5 +1,6 @@
 package io.levee.activemq.memory;
 
+import io.levee.activemq.reflect.CursorMembers;
 import java.io.IOException;
 import org.apache.activemq.broker.region.DurableTopicSubscription;
 import org.apache.activemq.broker.region.Queue;
@@ -66,9 +67,10 @@ public sealed interface Pager {
       return !(queue instanceof BudgetedQueue own) || own.isNeededByCaller(overLimit);
     }
 
+    /** Only a purge pages under this lock. */
     @Override
     public boolean isPurgedByCaller() {
-      return queue instanceof BudgetedQueue own && own.isPurgedByCaller();
+      return CursorMembers.sendLock(queue).isHeldByCurrentThread();
     }
 
     /** Unlike {@link Queue#wakeup}, this never dispatches on the calling thread. */

@@ -6,6 +6,7 @@ import java.lang.reflect.Field;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.apache.activemq.broker.region.AbstractRegion;
 import org.apache.activemq.broker.region.DestinationFactory;
@@ -82,8 +83,8 @@ public final class CursorMembers {
   }
 
   /** Held during a purge, and while a send enters the cursor. It precedes the other locks. */
-  public static Lock sendLock(Queue queue) {
-    return (Lock) SEND_LOCK.get(queue);
+  public static ReentrantLock sendLock(Queue queue) {
+    return (ReentrantLock) SEND_LOCK.get(queue);
   }
 
   /** Returns null if the queue has none. The result is current under {@link #dispatchLock}. */

@@ -137,6 +137,23 @@ final class MemoryCeilingTest extends MemoryCase {
 
   @Test
   void aPurgeEmptiesAQueueWhileStalledConsumersFillTheCeiling() throws Exception {
+    ActiveMQQueue purged = threeMessagesAtAFullCeiling();
+
+    region(purged).purge();
+
+    assertThat(broker.getDestination(purged).getMessageStore().getMessageCount()).isZero();
+  }
+
+  @Test
+  void aPartialPurgeWorksWhileStalledConsumersFillTheCeiling() throws Exception {
+    ActiveMQQueue purged = threeMessagesAtAFullCeiling();
+
+    region(purged).purge(2);
+
+    assertThat(broker.getDestination(purged).getMessageStore().getMessageCount()).isEqualTo(1);
+  }
+
+  private ActiveMQQueue threeMessagesAtAFullCeiling() throws Exception {
     startUncached();
     ActiveMQDestination purged = backlog(false, "purged", 9, 9, 9);
     for (ActiveMQDestination queue : backlogs(20, 9)) {
@@ -144,10 +161,7 @@ final class MemoryCeilingTest extends MemoryCase {
       broker.getDestination(queue).iterate();
     }
     await(() -> memoryPercent() >= 110);
-
-    region((ActiveMQQueue) purged).purge();
-
-    assertThat(broker.getDestination(purged).getMessageStore().getMessageCount()).isZero();
+    return (ActiveMQQueue) purged;
   }
 
   @ParameterizedTest
