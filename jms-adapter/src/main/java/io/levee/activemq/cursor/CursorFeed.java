@@ -51,13 +51,19 @@ public final class CursorFeed {
     }
   }
 
-  public Unstored newUnstored() {
-    return new Unstored();
+  /** {@code cached} is false for a message that goes to a consumer and not into the cursor. */
+  public Unstored newUnstored(boolean cached) {
+    return new Unstored(cached);
   }
 
   /** How many messages have reached the cursor that were announced before they were stored. */
   public long unstoredSends() {
     return unstoredSends.get();
+  }
+
+  /** Whether the queue has yet to add the stored message with {@code sequence} to its cursor. */
+  public synchronized boolean awaitsCursor(long sequence) {
+    return notInCursor.contains(sequence);
   }
 
   /** Whether a page may contain the message with {@code sequence}. */
@@ -93,10 +99,13 @@ public final class CursorFeed {
    * either order.
    */
   public final class Unstored {
+    private final boolean cached;
     private boolean inCursor;
     private long sequence;
 
-    private Unstored() {}
+    private Unstored(boolean cached) {
+      this.cached = cached;
+    }
 
     public void announce(ConnectionContext context, Message message) {
       queue.get().onAdd(new MessageContext(context, message, this::addedToCursor));
@@ -113,7 +122,7 @@ public final class CursorFeed {
 
     private synchronized void addedToCursor() {
       inCursor = true;
-      unstoredSends.incrementAndGet();
+      unstoredSends.addAndGet(cached ? 1 : 0);
       if (sequence != 0) {
         remove(sequence);
       }

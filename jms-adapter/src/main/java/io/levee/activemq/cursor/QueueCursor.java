@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
@@ -34,7 +35,7 @@ public final class QueueCursor {
   private final Set<Position> claimed = new HashSet<>();
 
   /** Kept while they are stored, wherever the cursor moves. */
-  private final Set<Position> takenAhead = new HashSet<>();
+  private final Set<Position> takenAhead = ConcurrentHashMap.newKeySet();
 
   private int checkTakenAt = TAKEN_AHEAD_SLACK;
   private long forgottenUpTo;
@@ -128,6 +129,14 @@ public final class QueueCursor {
   public synchronized void takeAhead(Position position) {
     returned.remove(position);
     unannounced.remove(position.sequence());
+    takenAhead.add(position);
+  }
+
+  /**
+   * The same for a message that was dispatched before it was stored. Called on the committing
+   * thread; takes no lock.
+   */
+  public void bypass(Position position) {
     takenAhead.add(position);
   }
 

@@ -216,7 +216,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   }
 
   @Override
-  public final void addMessage(ConnectionContext context, Message message) throws IOException {
+  public void addMessage(ConnectionContext context, Message message) throws IOException {
     sends.send(context, message, SendPath.Dispatch.AFTER_STORE, tx -> {});
   }
 

@@ -9,6 +9,7 @@ import io.levee.store.Receipt;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Category;
 import io.levee.store.StoreTransaction;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -232,6 +233,18 @@ public final class PendingSend implements ListenableFuture<Object> {
       return done.get(timeout, unit);
     } catch (ExecutionException e) {
       throw translated(e);
+    }
+  }
+
+  /** As {@link #get()}, with the exceptions of a store's method. */
+  void await() throws IOException {
+    try {
+      var _ = get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("Interrupted while waiting for a send. It may still be stored.", e);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
     }
   }
 

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -62,6 +63,8 @@ public final class SendPath {
     AFTER_STORE,
     /** At once, from a queue's cache. The producer's reply waits for the pending send. */
     FROM_CACHE,
+    /** The same, but past the queue's backlog, if its {@link Shortcut} takes the message. */
+    BY_SHORTCUT,
     /** When the pending send is done. A topic waits for it outside its lock. */
     AFTER_WAIT
   }
@@ -97,12 +100,36 @@ public final class SendPath {
   private final AtomicLong pipelinedBytes = new AtomicLong();
   private final AtomicBoolean updateScheduled = new AtomicBoolean();
   private final Lock updating = new ReentrantLock();
+  private volatile Shortcut shortcut; // null unless the queue looks ahead
   private ProducerId lastProducer; // guarded by the topic's lock, like the next field
   private int sendsInARow;
 
   SendPath(DestinationStore store) {
     this.store = store;
     this.session = store.session();
+  }
+
+  public void setShortcut(Shortcut shortcut) {
+    this.shortcut = shortcut;
+  }
+
+  /** Whether to send with {@link Dispatch#BY_SHORTCUT}. A pipelined send would be overtaken. */
+  public boolean hasShortcutFor(Message message) {
+    return shortcut != null
+        && isConcurrencyOn(message)
+        && pipelinedBytes.get() == 0
+        && shortcut.isWanted(message);
+  }
+
+  /** Does what {@code queue} does with the pending send of a cached message: counts, then waits. */
+  public void await(PendingSend send, Queue queue) throws IOException {
+    updateCursor(queue);
+    try {
+      send.await();
+    } catch (IOException | RuntimeException e) {
+      PrivateMembers.recountSend(queue);
+      throw e;
+    }
   }
 
   /**
@@ -122,11 +149,13 @@ public final class SendPath {
     // one of the two may be dispatched first; the store then decides which is the duplicate.
     MessageId id = message.getMessageId();
     boolean first =
-        dispatch == Dispatch.FROM_CACHE && isConcurrencyOn(message) && beingSent.add(id);
+        (dispatch == Dispatch.FROM_CACHE || dispatch == Dispatch.BY_SHORTCUT)
+            && isConcurrencyOn(message)
+            && beingSent.add(id);
     Optional<PendingSend> pending = Optional.empty();
     try {
       PostponableSend.requireOpenTransaction(context);
-      pending = route(context, message, first, dispatch == Dispatch.AFTER_WAIT, also);
+      pending = route(context, message, first, dispatch, also);
       return pending;
     } catch (IOException | SuppressReplyException e) {
       RefusalFilter.reportIfDeferred(context, message, e);
@@ -144,10 +173,10 @@ public final class SendPath {
       ConnectionContext context,
       Message message,
       boolean canDispatchFirst,
-      boolean canWaitLater,
+      Dispatch dispatch,
       Consumer<BrokerTransaction> also)
       throws IOException {
-    boolean sharesSync = canWaitLater && !isAlone(message.getProducerId());
+    boolean sharesSync = dispatch == Dispatch.AFTER_WAIT && !isAlone(message.getProducerId());
     Optional<FiredJob> job = FiredJob.of(context, message);
     if (context instanceof DeadLetterAddresses.Context letter
         && (job.isEmpty() || letter.sends.isOpen())) {
@@ -155,15 +184,32 @@ public final class SendPath {
     } else if (job.isPresent()) {
       storeScheduled(job.get(), context, message, also);
     } else if (canDispatchFirst && willBeAccepted(context, message)) {
-      return storeConcurrently(context, message);
+      return storeConcurrently(context, message, dispatch == Dispatch.FROM_CACHE);
     } else if (sharesSync && message.isResponseRequired() && isSmall(message) && store.isNeeded()) {
       return submit(context, message);
     } else if (store.getIndexListener() instanceof Queue queue && mayPipeline(context, message)) {
       submit(context, message).ifPresent(send -> pipeline(queue, context, message, send));
+    } else if (shortcut != null && message.isInTransaction() && !removesOriginal(context)) {
+      // Later messages would delay the commit's reply, and the queue's thread reads them together.
+      Consumer<BrokerTransaction> first = tx -> tx.ifFirstSend(() -> dispatchCommitted(message));
+      store(message.getTransactionId(), requested(message), context, message, also.andThen(first));
     } else {
       store(message.getTransactionId(), requested(message), context, message, also);
     }
     return Optional.empty();
+  }
+
+  /** The transaction has committed, so a failure must not reach its client. */
+  private void dispatchCommitted(Message message) {
+    MessageId id = message.getMessageId();
+    try {
+      if (id.getEntryLocator() instanceof Position position
+          && Long.valueOf(position.sequence()).equals(id.getFutureOrSequenceLong())) {
+        var _ = shortcut.dispatch(message, CompletableFuture.completedFuture(position), () -> true);
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("Cannot dispatch {} past the backlog of {}", id, store.storeDestination(), e);
+    }
   }
 
   /** Stores a message at once, although it may still name the transaction that sent it. */
@@ -405,8 +451,8 @@ public final class SendPath {
   }
 
   /** Gives the message to the queue now and delays its write, unless it turns out too large. */
-  private Optional<PendingSend> storeConcurrently(ConnectionContext context, Message message)
-      throws IOException {
+  private Optional<PendingSend> storeConcurrently(
+      ConnectionContext context, Message message, boolean cached) throws IOException {
     store.admit(message);
     store.acks().writeDeferred();
     io.levee.store.Message stored =
@@ -418,7 +464,7 @@ public final class SendPath {
       return Optional.empty();
     }
     MessageId id = message.getMessageId();
-    CursorFeed.Unstored entry = store.feed().newUnstored();
+    CursorFeed.Unstored entry = store.feed().newUnstored(cached);
     StoreTransaction transaction = enqueuing(stored);
     PendingSend send = pending(message, stored, transaction);
     transaction.beforeVisible(receipt -> notePosition(id, receipt.outcomes().get(0), send, entry));
@@ -429,7 +475,12 @@ public final class SendPath {
           session.sends().add(id.getProducerId(), send);
           entry.announce(context, message);
         };
-    if (!store.writeUnlessRemoved(() -> store.delayedWrites().add(send, announce))) {
+    Shortcut.Acceptance accept =
+        () -> store.writeUnlessRemoved(() -> store.delayedWrites().add(send, announce));
+    if (!(cached ? accept.accept() : shortcut.dispatch(message, send.position(), accept))) {
+      if (!cached) {
+        store(null, requested(message), context, message, stored, tx -> {});
+      }
       return Optional.empty();
     }
     if (!message.isResponseRequired()) { // the broker does not wait for it

@@ -54,7 +54,7 @@ final class EditableQueue extends BudgetedQueue {
     super(broker, name, stored, all);
     this.stored = stored;
     this.looksAhead = looksAhead;
-    this.lookahead = new Lookahead(this, stored, this::assignMessageGroup);
+    this.lookahead = new Lookahead(this, paging(), stored, this::assignMessageGroup);
     this.dispatchPendingList = lookahead.page();
   }
 
@@ -62,7 +62,7 @@ final class EditableQueue extends BudgetedQueue {
   protected void pageInMessages(boolean force, int pageSize) throws Exception {
     synchronized (paging()) {
       if (looksAhead) {
-        lookahead.after(() -> super.pageInMessages(force, pageSize));
+        lookahead.after(force, () -> super.pageInMessages(force, pageSize));
       } else {
         super.pageInMessages(force, pageSize);
       }

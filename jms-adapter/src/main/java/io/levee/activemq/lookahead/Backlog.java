@@ -1,6 +1,8 @@
 package io.levee.activemq.lookahead;
 
 import io.levee.activemq.cursor.QueueCursor;
+import io.levee.activemq.destination.Shortcut;
+import io.levee.activemq.memory.BudgetedCursor;
 import io.levee.activemq.queue.QueueStoreAdapter;
 import io.levee.activemq.reflect.CursorMembers;
 import io.levee.activemq.reflect.PrivateMembers;
@@ -10,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 import org.apache.activemq.broker.region.IndirectMessageReference;
 import org.apache.activemq.broker.region.MessageReference;
@@ -20,13 +23,15 @@ import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.broker.region.cursors.PendingList;
 import org.apache.activemq.broker.region.cursors.QueueDispatchPendingList;
 import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
+import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
+import org.apache.activemq.usage.MemoryUsage;
 
 /**
  * Pages in single messages from the middle of a queue, which are in the cursor's memory or only in
  * the store. If the cursor has no space, at least as many bytes of waiting messages go back to the
- * store, so the memory usage rises by at most one message for each idle consumer.
+ * store. If that is not enough, only a consumer that {@link #mayPassMark} gets its message.
  */
 final class Backlog {
 
@@ -43,6 +48,12 @@ final class Backlog {
     /** It cannot be paged in now, and later messages must wait for it. */
     NOT_YET
   }
+
+  /** Leaves room for producers, which ActiveMQ blocks at 100 %. */
+  private static final int MAX_PERCENT = 90;
+
+  /** The part of the queue's limit that a consumer may hold above the cursor's mark. */
+  private static final int BATCH_PERCENT = 20;
 
   private final Queue queue;
   private final QueueStoreAdapter store;
@@ -100,7 +111,7 @@ final class Backlog {
       boolean hasRoom =
           (stored.hasSpace() && memory.tryAcquire())
               || (!cached && evict(bytes))
-              || (isIdle(consumer) && memory.tryAcquire());
+              || (mayPassMark(queue, consumer) && memory.tryAcquire());
       if (!hasRoom) {
         return Missed.NOT_YET;
       }
@@ -113,9 +124,58 @@ final class Backlog {
     }
   }
 
-  /** Whether {@code consumer} has nothing to acknowledge, and so cannot make room itself. */
-  static boolean isIdle(Subscription consumer) {
-    return consumer.getDispatchedQueueSize() == 0;
+  /**
+   * Whether {@code consumer} may be unable to make room itself: it has nothing to acknowledge, or
+   * may wait for the rest of a batch while other consumers' messages fill the memory.
+   */
+  static boolean mayPassMark(Queue queue, Subscription consumer) {
+    if (consumer.getDispatchedQueueSize() == 0) {
+      return true;
+    }
+    ConsumerInfo info = consumer.getConsumerInfo();
+    MemoryUsage usage = queue.getMemoryUsage();
+    return (info.getSelector() != null
+            || info.getAssignedGroupCount(queue.getActiveMQDestination()) > 0)
+        && consumer.getInFlightMessageSize() < usage.getLimit() / 100 * BATCH_PERCENT
+        && usage.getPercentUsage() < MAX_PERCENT
+        && (usage.getParent() == null || usage.getParent().getPercentUsage() < MAX_PERCENT);
+  }
+
+  /** Pages in a new message that the cursor will never get. See {@link Shortcut#dispatch}. */
+  Optional<Taken> takeNew(
+      Message message, CompletableFuture<Position> position, Shortcut.Acceptance send)
+      throws IOException {
+    Lock lock = CursorMembers.cursorLock(queue);
+    lock.lock();
+    try {
+      if (!(both instanceof BudgetedCursor budgeted)
+          || !stored.hasSpace()
+          || (position.isDone() && !store.awaitsCursor(position.join()))
+          || !stored.recordUniqueId(message.getMessageId())) {
+        return Optional.empty();
+      }
+      var _ = position.thenAccept(cursor::bypass);
+      if (!accept(send, message)) {
+        return Optional.empty();
+      }
+      budgeted.leaveOut(message);
+      message.incrementReferenceCount();
+      return Optional.of(pageIn(message));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private boolean accept(Shortcut.Acceptance send, Message message) throws IOException {
+    boolean accepted = false;
+    try {
+      accepted = send.accept();
+      return accepted;
+    } finally {
+      if (!accepted) { // or the audit would drop the producer's next attempt
+        stored.rollback(message.getMessageId());
+      }
+    }
   }
 
   private Result takeRead(Message message, Position at) {

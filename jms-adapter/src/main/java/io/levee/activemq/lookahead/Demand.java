@@ -1,29 +1,23 @@
 package io.levee.activemq.lookahead;
 
 import io.levee.activemq.access.PlainLogger;
-import io.levee.activemq.reflect.CursorMembers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.regex.Pattern;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Queue;
-import org.apache.activemq.broker.region.QueueMessageReference;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.command.ConsumerId;
 import org.apache.activemq.filter.MessageEvaluationContext;
 import org.apache.activemq.filter.NonCachedMessageEvaluationContext;
 import org.slf4j.Logger;
 
-/** The consumers of one {@link Selection} that have room, for the time of one {@link Pass}. */
+/** The consumers of one {@link Selection} that had room at the start of the last {@link Pass}. */
 final class Demand {
 
   private static final Logger LOG = PlainLogger.of(Demand.class);
-  private static final Pattern BODY_SELECTOR = Pattern.compile("(?i)XPATH|XQUERY");
 
   final List<Subscription> consumers;
 
@@ -39,18 +33,13 @@ final class Demand {
   private final Selection selection;
   private final Subscription sample;
 
-  /** The groups of the page's matches, with null for a match without one. Null until needed. */
-  private Set<String> inPage;
-
   Demand(Queue queue, Selection selection, List<Subscription> consumers) {
     this.queue = queue;
     this.selection = selection;
     this.consumers = new ArrayList<>(consumers);
     this.sample = consumers.getFirst();
-    String selector = sample.getConsumerInfo().getSelector();
     this.readsBodies =
-        (selector != null && BODY_SELECTOR.matcher(selector).find())
-            || sample.getContext().getMessageAuthorizationPolicy() != null;
+        selection.selectsBodies || sample.getContext().getMessageAuthorizationPolicy() != null;
   }
 
   void begin(int priority) {
@@ -66,31 +55,28 @@ final class Demand {
   }
 
   boolean matches(MessageEvaluationContext context) {
+    return matches(sample, context);
+  }
+
+  static boolean matches(Subscription consumer, MessageEvaluationContext context) {
     MessageReference message = context.getMessageReference();
     try {
-      return sample.matches(message, context);
+      return consumer.matches(message, context);
     } catch (IOException e) {
       LOG.debug("Leaving the malformed message {} to the page", message.getMessageId(), e);
       return false;
     }
   }
 
-  /**
-   * Whether the page has a match of {@code group}, or with null a match without a group. The caller
-   * holds the dispatch lock, from the first call to the last.
-   */
+  /** Whether the page has a match of {@code group}, or with null one for any consumer. */
   boolean waitsInPage(String group) {
-    if (inPage == null) {
-      inPage = new HashSet<>();
-      for (MessageReference each : CursorMembers.undispatched(queue)) {
-        if (!each.isDropped()
-            && !((QueueMessageReference) each).isAcked()
-            && matches(context(queue, each))) {
-          inPage.add(each.getGroupID());
-        }
-      }
-    }
-    return inPage.contains(group);
+    return selection.groupsIn(queue, sample).contains(group);
+  }
+
+  /** Whether this priority has nothing for a consumer up to the sequence {@code last}. */
+  boolean hasRead(int priority, long last) {
+    begin(priority);
+    return from >= last;
   }
 
   /** Returns the consumer for a message of {@code group}, which may be null. */

@@ -3,19 +3,23 @@ package io.levee.activemq.lookahead;
 import io.levee.activemq.access.DamagedMessageException;
 import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.access.ReadPause;
+import io.levee.activemq.destination.Shortcut;
 import io.levee.activemq.queue.QueueStoreAdapter;
 import io.levee.activemq.reflect.CursorMembers;
 import io.levee.store.DestinationInfo;
+import io.levee.store.Position;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Lock;
 import java.util.stream.Collectors;
 import org.apache.activemq.broker.SuppressReplyException;
 import org.apache.activemq.broker.region.Queue;
@@ -23,6 +27,9 @@ import org.apache.activemq.broker.region.QueueMessageReference;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.region.cursors.QueueDispatchPendingList;
 import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
+import org.apache.activemq.command.ConsumerId;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.filter.MessageEvaluationContext;
 import org.slf4j.Logger;
 
 /**
@@ -31,9 +38,10 @@ import org.slf4j.Logger;
  *
  * <p>After each dispatch that has left a consumer with room and without a message, a {@link Pass}
  * reads the store in order. It continues where the consumer's {@link Selection} has stopped, and
- * takes the matches out of the {@link Backlog}. Guarded by the monitor that the queue pages under.
+ * takes the matches out of the {@link Backlog}. A consumer that has read to the end gets a new
+ * message from its producer's thread. Guarded by the monitor that the queue pages under.
  */
-public final class Lookahead {
+public final class Lookahead implements Shortcut {
 
   /** The queue's own paging and dispatch. */
   public interface Dispatch {
@@ -53,9 +61,10 @@ public final class Lookahead {
   private static final long RETRY_MILLIS = 100;
 
   private final Queue queue;
+  private final Object paging;
   private final QueueStoreAdapter store;
   private final Groups groups;
-  private final QueueDispatchPendingList page = new SortedRedeliveries(() -> this.started);
+  private final QueueDispatchPendingList page = new QueuePage(() -> this.started);
   private final ReadPause pause = new ReadPause();
   private final AtomicBoolean retryIsPending = new AtomicBoolean();
 
@@ -65,11 +74,15 @@ public final class Lookahead {
   private volatile boolean started;
   private boolean running;
   private long epoch;
-  private long lastVisible;
-  private long unstoredAtLastVisible;
+  private volatile long lastVisible;
+  private volatile long unstoredAtLastVisible;
 
-  public Lookahead(Queue queue, QueueStoreAdapter store, Groups groups) {
+  /** The demands that the last pass has left at the end of the queue. */
+  private volatile List<Demand> atEnd = List.of();
+
+  public Lookahead(Queue queue, Object paging, QueueStoreAdapter store, Groups groups) {
     this.queue = queue;
+    this.paging = paging;
     this.store = store;
     this.groups = groups;
   }
@@ -79,8 +92,12 @@ public final class Lookahead {
     return page;
   }
 
-  /** Runs {@code dispatch}, and then looks ahead for the consumers that it has left out. */
-  public void after(Dispatch dispatch) throws Exception {
+  /**
+   * Runs {@code dispatch}, and then looks ahead for the consumers that it has left out.
+   *
+   * @param forced whether it pages in although the page is full
+   */
+  public void after(boolean forced, Dispatch dispatch) throws Exception {
     if (running) { // a consumer in this JVM has answered on the thread of a pass
       wake();
       return;
@@ -89,6 +106,12 @@ public final class Lookahead {
       dispatch.run();
       return;
     }
+    List<Subscription> rejecting = forced || !started ? List.of() : rejectingPage();
+    if (!rejecting.isEmpty() && !cursor.getPersistent().isEmpty() && !pause.isActive()) {
+      serve(rejecting, cursor);
+      return;
+    }
+    atEnd = List.of();
     int waiting = page.size();
     int unpaged = cursor.getPersistent().size();
     Map<Subscription, Long> before = waiting == 0 ? Map.of() : dispatchCounts();
@@ -120,6 +143,46 @@ public final class Lookahead {
     }
   }
 
+  /**
+   * Returns the consumers with room if a dispatch would only offer them a full page in vain, and
+   * otherwise none. That offer evaluates each selector for each message, after every send.
+   */
+  private List<Subscription> rejectingPage() {
+    Lock lock = CursorMembers.dispatchLock(queue);
+    lock.lock();
+    try {
+      List<Subscription> withRoom = withRoom(queue);
+      // A dispatch also reports slow consumers, and serves those that withRoom leaves out.
+      long others =
+          queue.getConsumers().stream()
+              .filter(each -> each.isFull() ? !each.isSlowConsumer() : !each.isBrowser())
+              .count();
+      return !withRoom.isEmpty()
+              && withRoom.size() == others
+              && page.size() >= queue.getMaxPageSize()
+              && withRoom.stream().allMatch(this::rejectsPage)
+          ? withRoom
+          : List.of();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private boolean rejectsPage(Subscription consumer) {
+    Selection.Key key = Selection.Key.of(consumer);
+    Selection selection = selections.get(key);
+    if (selection == null || key.consumer() != null) { // an authorization can change
+      return false;
+    }
+    for (String group : selection.groupsIn(queue, consumer)) {
+      ConsumerId owner = group == null ? null : queue.getMessageGroupOwners().get(group);
+      if (owner == null || owner.equals(consumer.getConsumerInfo().getConsumerId())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** The consumers have taken all that was paged in, out of {@code unpaged} stored messages. */
   private void afterWholePage(StoreQueueCursor cursor, int unpaged) throws Exception {
     int left = cursor.getPersistent().size();
@@ -131,11 +194,12 @@ public final class Lookahead {
       wake(); // ActiveMQ would wait for an acknowledgement, and a batch consumer for more messages
       return;
     }
-    List<Subscription> idle = withRoom.stream().filter(Backlog::isIdle).toList();
+    List<Subscription> stuck =
+        withRoom.stream().filter(each -> Backlog.mayPassMark(queue, each)).toList();
     boolean filledByOthers =
         queue.getMemoryUsage().getUsage() > 0 && !cursor.getPersistent().hasSpace();
-    if (filledByOthers && !idle.isEmpty() && !pause.isActive()) {
-      serve(idle, cursor);
+    if (filledByOthers && !stuck.isEmpty() && !pause.isActive()) {
+      serve(stuck, cursor);
     }
   }
 
@@ -160,6 +224,7 @@ public final class Lookahead {
   private void serve(List<Subscription> starved, StoreQueueCursor cursor) throws Exception {
     OptionalLong now = store.cursor().epoch();
     if (now.isEmpty()) {
+      atEnd = List.of();
       retryLater();
       return;
     }
@@ -167,17 +232,23 @@ public final class Lookahead {
       epoch = now.getAsLong();
       selections.clear();
     }
-    started = true;
+    if (!started) {
+      started = true;
+      store.setShortcut(this);
+    }
     running = true;
+    List<Demand> ended = List.of();
     try {
       store.forgetConsumed();
-      Backlog backlog = new Backlog(queue, store, cursor);
-      Pass pass = new Pass(queue, store, backlog, groups, epoch, lastVisible());
-      pass.run(demands(starved));
-      if (pass.unfinished) {
+      Pass pass = pass(cursor, lastVisible());
+      List<Demand> read = pass.run(demands(starved));
+      if (pass.unfinished) { // a producer would wait for the next pass
         wake();
-      } else if (pass.postponed) {
-        retryLater();
+      } else {
+        ended = read;
+        if (pass.postponed) {
+          retryLater();
+        }
       }
     } catch (DamagedMessageException e) {
       pause.begin(this, e, this::wake);
@@ -187,7 +258,63 @@ public final class Lookahead {
       }
       LOG.debug("Cannot look ahead in {} until the store is reopened", store, e);
     } finally {
+      atEnd = ended;
       running = false;
+    }
+  }
+
+  private Pass pass(StoreQueueCursor cursor, long last) {
+    return new Pass(queue, store, new Backlog(queue, store, cursor), groups, epoch, last);
+  }
+
+  @Override
+  public boolean isWanted(Message message) {
+    // With these, the queue must store a message, or changes it, before a consumer has it.
+    return !queue.isPersistJMSRedelivered()
+        && !queue.isReduceMemoryFootprint()
+        && demandFor(message, 0).isPresent();
+  }
+
+  /**
+   * Is empty if the queue has another message that no pass has examined.
+   *
+   * @param sequence that of {@code message}, or 0 if it is not stored
+   */
+  private Optional<Demand> demandFor(Message message, long sequence) {
+    List<Demand> waiting = atEnd;
+    if (waiting.isEmpty()
+        || store.lastKnownSequence() > (sequence == lastVisible + 1 ? sequence : lastVisible)
+        || store.unstoredSends() != unstoredAtLastVisible) {
+      return Optional.empty();
+    }
+    MessageEvaluationContext context = Demand.context(queue, message);
+    return waiting.stream().filter(each -> each.matches(context)).findFirst();
+  }
+
+  @Override
+  public boolean dispatch(Message message, CompletableFuture<Position> position, Acceptance send)
+      throws IOException {
+    long sequence = position.isDone() ? position.join().sequence() : 0;
+    if (sequence > 0 && demandFor(message, sequence).isEmpty()) {
+      return false; // without waiting for the monitor
+    }
+    synchronized (paging) {
+      Optional<Demand> demand = running ? Optional.empty() : demandFor(message, sequence);
+      if (demand.isEmpty() || store.cursor().epoch().orElse(-1) != epoch) {
+        return false;
+      }
+      try {
+        Pass pass = pass((StoreQueueCursor) queue.getMessages(), lastVisible);
+        boolean dispatched = pass.dispatchNew(demand.get(), message, position, send);
+        if (dispatched && sequence == lastVisible + 1) {
+          pass.skipNext(atEnd);
+        }
+        return dispatched;
+      } catch (IOException | RuntimeException e) {
+        throw e;
+      } catch (Exception e) {
+        throw new IOException("Cannot dispatch " + message.getMessageId() + " from " + store, e);
+      }
     }
   }
 
@@ -216,8 +343,7 @@ public final class Lookahead {
         .collect(Collectors.groupingBy(Selection.Key::of, LinkedHashMap::new, Collectors.toList()))
         .forEach((key, consumers) ->
             demands.add(
-                new Demand(
-                    queue, selections.computeIfAbsent(key, _ -> new Selection()), consumers)));
+                new Demand(queue, selections.computeIfAbsent(key, Selection::new), consumers)));
     if (selections.size() > known) {
       forgetIdle();
     }

@@ -1,17 +1,22 @@
 package io.levee.activemq.lookahead;
 
 import io.levee.activemq.cursor.LaneScan;
+import io.levee.activemq.destination.Shortcut;
 import io.levee.activemq.queue.QueueStoreAdapter;
 import io.levee.activemq.reflect.CursorMembers;
 import io.levee.activemq.schema.PriorityBand;
 import io.levee.activemq.schema.codec.DetachedContent;
 import io.levee.activemq.schema.codec.DetachedContent.Layout;
 import io.levee.activemq.schema.codec.JmsMessages;
+import io.levee.store.Position;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import org.apache.activemq.broker.region.Queue;
@@ -73,23 +78,76 @@ final class Pass {
     this.dispatchLock = CursorMembers.dispatchLock(queue);
   }
 
-  /** A demand goes on to a lower priority only if it has reached the end of the higher one. */
-  void run(List<Demand> all) throws Exception {
+  /**
+   * Returns the demands that have read all messages. A demand goes on to a lower priority only if
+   * it has reached the end of the higher one.
+   */
+  List<Demand> run(List<Demand> all) throws Exception {
     demands = all;
     try {
       List<Demand> open = all;
-      for (int priority : store.usesOtherBands() ? ALL_PRIORITIES : DEFAULT_PRIORITY) {
+      for (int priority : priorities()) {
         open.forEach(each -> each.begin(priority));
         List<Demand> near = open.stream().filter(each -> last - each.from <= NEAR).toList();
         List<Demand> far = open.stream().filter(each -> last - each.from > NEAR).toList();
         open = new ArrayList<>(read(priority, near));
         open.addAll(read(priority, far));
       }
+      return open;
     } finally {
-      if (locked) {
-        dispatchLock.unlock();
+      unlock();
+    }
+  }
+
+  /**
+   * In place of {@link #run}, dispatches a message that the cursor lacks, if {@code demand} has no
+   * earlier one. See {@link Shortcut#dispatch}.
+   */
+  boolean dispatchNew(
+      Demand demand,
+      Message message,
+      CompletableFuture<Position> position,
+      Shortcut.Acceptance send)
+      throws Exception {
+    demands = List.of(demand);
+    try {
+      lock();
+      String group = message.getGroupID();
+      for (int priority : priorities()) {
+        if (!demand.hasRead(priority, last) || !demand.progress.needs(Long.MAX_VALUE, group)) {
+          return false;
+        }
+      }
+      Optional<Subscription> consumer = demand.consumerFor(group);
+      // A synchronous dispatch would make the producer wait for the consumer's socket.
+      if (consumer.filter(each -> each.getConsumerInfo().isDispatchAsync()).isEmpty()
+          || demand.waitsInPage(null)
+          || demand.waitsInPage(group)) {
+        return false;
+      }
+      Optional<Backlog.Taken> taken = backlog.takeNew(message, position, send);
+      if (taken.isPresent()) {
+        dispatch(taken.get(), consumer.get(), demand);
+      }
+      return taken.isPresent();
+    } finally {
+      unlock();
+    }
+  }
+
+  /** Spares the next pass the read of the message after {@code last}, which a consumer has. */
+  void skipNext(List<Demand> atEnd) {
+    for (Demand demand : atEnd) {
+      for (int priority : priorities()) {
+        if (demand.hasRead(priority, last)) {
+          demand.progress.end(last + 1);
+        }
       }
     }
+  }
+
+  private int[] priorities() {
+    return store.usesOtherBands() ? ALL_PRIORITIES : DEFAULT_PRIORITY;
   }
 
   /** Reads each message once for all of {@code wanting}, and returns those that reach the end. */
@@ -190,13 +248,24 @@ final class Pass {
     Backlog.Result result =
         backlog.take(stored, message.getMessageId(), bytes, epoch, consumer.get());
     if (result instanceof Backlog.Taken taken) {
-      groups.assign(consumer.get(), taken.message());
-      consumer.get().add(taken.message());
-      dispatches++;
-      demand.consumers.removeIf(Subscription::isFull);
+      dispatch(taken, consumer.get(), demand);
     }
     postponed |= result == Backlog.Missed.NOT_YET;
     return result != Backlog.Missed.NOT_YET;
+  }
+
+  private void dispatch(Backlog.Taken taken, Subscription consumer, Demand demand)
+      throws Exception {
+    groups.assign(consumer, taken.message());
+    consumer.add(taken.message());
+    dispatches++;
+    demand.consumers.removeIf(Subscription::isFull);
+  }
+
+  private void unlock() {
+    if (locked) {
+      dispatchLock.unlock();
+    }
   }
 
   /** From the first match on, no consumer may come or go, and no message may enter the page. */
@@ -204,7 +273,7 @@ final class Pass {
     if (!locked) {
       dispatchLock.lock();
       locked = true;
-      List<Subscription> withRoom = Lookahead.withRoom(queue);
+      Set<Subscription> withRoom = new HashSet<>(Lookahead.withRoom(queue));
       demands.forEach(each -> each.consumers.retainAll(withRoom));
     }
   }

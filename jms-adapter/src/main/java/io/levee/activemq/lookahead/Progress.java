@@ -23,6 +23,9 @@ final class Progress {
   /** Resumes the groups that are {@code available}, and returns the sequence to read after. */
   long begin(Predicate<String> available) {
     resumed.clear();
+    if (deferred.isEmpty()) {
+      return after;
+    }
     deferred.keySet().stream().filter(available).forEach(resumed::add);
     return resumed.stream().mapToLong(deferred::get).reduce(after, Math::min);
   }

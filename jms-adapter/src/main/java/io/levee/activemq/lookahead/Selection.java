@@ -1,7 +1,14 @@
 package io.levee.activemq.lookahead;
 
+import io.levee.activemq.reflect.CursorMembers;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.apache.activemq.broker.region.MessageReference;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.QueueMessageReference;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.command.ConsumerId;
 import org.apache.activemq.command.ConsumerInfo;
@@ -25,16 +32,49 @@ final class Selection {
     }
   }
 
+  private static final Pattern BODY_SELECTOR = Pattern.compile("(?i)XPATH|XQUERY");
+
   /** A selection without deferred groups takes about as much heap as this many groups. */
   private static final int BASE_WEIGHT = 16;
 
   private final Map<Integer, Progress> byPriority = new HashMap<>();
+  private Set<String> inPage = Set.of();
+  private long pageVersion = -1;
+
+  /** Whether an XPath expression may look at a message's body. */
+  final boolean selectsBodies;
+
+  Selection(Key key) {
+    selectsBodies = key.selector() != null && BODY_SELECTOR.matcher(key.selector()).find();
+  }
+
+  /**
+   * The groups of the page's matches, with null for a match that any consumer can take. The caller
+   * holds the dispatch lock.
+   */
+  Set<String> groupsIn(Queue queue, Subscription sample) {
+    QueuePage page = (QueuePage) CursorMembers.undispatched(queue);
+    if (pageVersion != page.version()) {
+      inPage = new HashSet<>();
+      for (MessageReference each : page) {
+        if (!each.isDropped()
+            && !((QueueMessageReference) each).isAcked()
+            && Demand.matches(sample, Demand.context(queue, each))) {
+          inPage.add(each.getGroupSequence() == 1 ? null : each.getGroupID()); // 1 gets a new owner
+        }
+      }
+      pageVersion = page.version();
+    }
+    return inPage;
+  }
 
   Progress at(int priority) {
     return byPriority.computeIfAbsent(priority, _ -> new Progress());
   }
 
   int weight() {
-    return BASE_WEIGHT + byPriority.values().stream().mapToInt(Progress::deferredGroups).sum();
+    return BASE_WEIGHT
+        + inPage.size()
+        + byPriority.values().stream().mapToInt(Progress::deferredGroups).sum();
   }
 }

@@ -1,11 +1,15 @@
 package io.levee.activemq.memory;
 
 import io.levee.activemq.reflect.PrivateMembers;
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
 import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
 import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageId;
 import org.apache.activemq.store.MessageRecoveryListener;
 import org.apache.activemq.usage.MemoryUsage;
 
@@ -17,6 +21,9 @@ public final class BudgetedCursor extends StoreQueueCursor {
 
   /** Whether the store has messages that ActiveMQ would have cached. */
   private boolean withheld;
+
+  /** Weak, because the queue does not add a message that its store has found to be a duplicate. */
+  private final Set<MessageId> leftOut = Collections.newSetFromMap(new WeakHashMap<>(0));
 
   private BudgetedCursor(Queue queue, MemoryBudget budget) {
     super(queue.createConnectionContext().getBroker(), queue);
@@ -37,10 +44,18 @@ public final class BudgetedCursor extends StoreQueueCursor {
     return budget.hasReached(percent, queue.getMemoryUsage(), queue.getCursorMemoryHighWaterMark());
   }
 
+  /** Ignores the coming addition of {@code message}, because a consumer has it already. */
+  public synchronized void leaveOut(Message message) {
+    leftOut.add(message.getMessageId());
+  }
+
   /** Without space, ActiveMQ turns the cache off and tells the store where to continue. */
   @Override
   public synchronized boolean tryAddMessageLast(MessageReference message, long maxWait)
       throws Exception {
+    if (message != null && !leftOut.isEmpty() && leftOut.remove(message.getMessageId())) {
+      return true;
+    }
     withheld &= !isEmpty();
     if (message == null
         || !message.isPersistent()

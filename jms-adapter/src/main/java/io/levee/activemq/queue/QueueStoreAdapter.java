@@ -3,12 +3,14 @@ package io.levee.activemq.queue;
 import io.levee.activemq.access.DamagedMessageException;
 import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.access.ReadPause;
+import io.levee.activemq.cursor.CursorFeed;
 import io.levee.activemq.cursor.DeliveredWatermark;
 import io.levee.activemq.cursor.LaneScan;
 import io.levee.activemq.cursor.QueueCursor;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.destination.PendingSend;
 import io.levee.activemq.destination.SendPath;
+import io.levee.activemq.destination.Shortcut;
 import io.levee.activemq.destination.StoreSession;
 import io.levee.activemq.memory.BudgetedCursor;
 import io.levee.activemq.memory.BudgetedQueue;
@@ -125,12 +127,32 @@ public final class QueueStoreAdapter extends DestinationStore {
     return asyncAddQueueMessage(context, message);
   }
 
+  public void setShortcut(Shortcut shortcut) {
+    sends().setShortcut(shortcut);
+  }
+
+  @Override
+  public void addMessage(ConnectionContext context, Message message) throws IOException {
+    if (sends().hasShortcutFor(message) && indexListener instanceof Queue queue) {
+      Optional<PendingSend> pending =
+          sends().send(context, message, SendPath.Dispatch.BY_SHORTCUT, tx -> {});
+      if (pending.isPresent() && message.isResponseRequired()) {
+        sends().await(pending.get(), queue);
+      }
+    } else {
+      super.addMessage(context, message);
+    }
+  }
+
   /** The queue calls this instead of {@link #addMessage} while its cache is on. */
   @Override
   public ListenableFuture<Object> asyncAddQueueMessage(ConnectionContext context, Message message)
       throws IOException {
-    Optional<PendingSend> pending =
-        sends().send(context, message, SendPath.Dispatch.FROM_CACHE, tx -> {});
+    SendPath.Dispatch dispatch =
+        sends().hasShortcutFor(message)
+            ? SendPath.Dispatch.BY_SHORTCUT
+            : SendPath.Dispatch.FROM_CACHE;
+    Optional<PendingSend> pending = sends().send(context, message, dispatch, tx -> {});
     return pending.isPresent() ? pending.get() : FUTURE;
   }
 
@@ -362,6 +384,11 @@ public final class QueueStoreAdapter extends DestinationStore {
   /** Whether the queue has counted the message at {@code position}, and all before it. */
   public boolean isInCursor(Position position) {
     return feed().mayPageIn(position.sequence());
+  }
+
+  /** As {@link CursorFeed#awaitsCursor}. It holds while the caller has the cursor's lock. */
+  public boolean awaitsCursor(Position position) {
+    return feed().awaitsCursor(position.sequence());
   }
 
   /** Changes with each send that {@link #lastKnownSequence} may not cover yet. */

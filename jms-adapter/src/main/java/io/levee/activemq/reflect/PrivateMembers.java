@@ -98,6 +98,11 @@ public final class PrivateMembers {
     }
   }
 
+  /** Counts an ended send as pending again, because the queue also ends each one that throws. */
+  public static void recountSend(Queue queue) {
+    ((AtomicInteger) PENDING_SENDS.get(queue)).incrementAndGet();
+  }
+
   /** The messages that a cursor has in memory. Without its monitor, only the size may be read. */
   public static PendingList buffered(AbstractStoreCursor cursor) {
     return (PendingList) BUFFERED.get(cursor);

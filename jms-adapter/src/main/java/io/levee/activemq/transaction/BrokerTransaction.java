@@ -76,6 +76,7 @@ public final class BrokerTransaction implements BranchWork {
   private int batchOperations; // of the largest batch, like the next field
   private long batchBytes;
   private boolean preparing;
+  private volatile Runnable afterFirstSend = () -> {};
 
   BrokerTransaction(
       TransactionId id,
@@ -123,6 +124,20 @@ public final class BrokerTransaction implements BranchWork {
    */
   public synchronized void join(Consumer<StoreTransaction> more) {
     joined.add(more);
+  }
+
+  /**
+   * If the last send was the first, runs {@code action} after a one-phase commit, on its caller's
+   * thread and before the broker's own callbacks.
+   */
+  public synchronized void ifFirstSend(Runnable action) {
+    if (messages.size() == 1) {
+      afterFirstSend = action;
+    }
+  }
+
+  void committed() {
+    afterFirstSend.run();
   }
 
   /** Adds the jobs of one send: all of them, or none if it throws. */

@@ -209,6 +209,7 @@ public final class TransactionStoreAdapter implements TransactionStore {
     try {
       if (beginEnding(id, ended)) {
         ended.commit(durability);
+        ended.committed();
       }
     } catch (StoreException e) {
       throw gate.translated(e);

@@ -1,8 +1,12 @@
 package io.levee.activemq.lookahead;
 
+import static io.levee.activemq.AdapterInternals.handle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.store.CommitDurability;
+import io.levee.store.MessageStore;
+import io.levee.store.StoreTransaction;
 import io.levee.system.Setups;
 import io.levee.system.TestBroker;
 import jakarta.jms.BytesMessage;
@@ -17,14 +21,20 @@ import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Enumeration;
+import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import javax.transaction.xa.XAResource;
+import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQMessageConsumer;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.broker.region.Queue;
@@ -145,7 +155,188 @@ final class LookaheadTest {
 
     expect(consumer(1000, WANTED), 1000, 1020);
 
-    assertThat(queue().getMemoryUsage().getPercentUsage()).isLessThan(80);
+    await(() -> queue().getMemoryUsage().getPercentUsage() < 80);
+  }
+
+  @Test
+  void aBatchConsumerGetsItsBatchesBesideAStalledOneThatFillsTheMemory() throws Exception {
+    bodyBytes = 30_000;
+    start(policy -> policy.setUseCache(false));
+    send("other", 0, BACKLOG);
+    send("wanted", 1000, 1030);
+    session(1000, Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE, "JMSType = 'other'");
+    await(() -> queue().getMemoryUsage().getPercentUsage() >= 70);
+    Session session = session(1000, Session.SESSION_TRANSACTED);
+    MessageConsumer consumer = session.createConsumer(QUEUE, WANTED);
+
+    for (int first = 1000; first < 1030; first += 10) {
+      expect(consumer, first, first + 10);
+      assertThat(queue().getMemoryUsage().getPercentUsage()).isLessThan(93);
+      session.commit();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aConsumerAtTheEndGetsAMessageBeforeItIsStored(boolean cache) throws Exception {
+    start(policy -> policy.setUseCache(cache));
+    send("other", 0, BACKLOG);
+    MessageConsumer consumer =
+        session(10, Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE, WANTED);
+    Session session = session(1, Session.AUTO_ACKNOWLEDGE);
+    MessageProducer producer = session.createProducer(QUEUE);
+    queue().iterate();
+    queue().iterate();
+    producer.send(message(session, "wanted", 1000)); // the first dispatch stores a delivery mark
+    expect(consumer, 1000, 1001);
+    queue().iterate();
+    FutureTask<Void> send =
+        new FutureTask<>(() -> {
+          producer.send(message(session, "wanted", 1001));
+          return null;
+        });
+
+    CompletableFuture<Void> writer = stopWriter();
+    try {
+      new Thread(send).start();
+      expect(consumer, 1001, 1002);
+      assertThat(send.isDone()).as("confirmed without a write").isFalse();
+    } finally {
+      writer.complete(null);
+    }
+
+    send.get();
+    broker.stop();
+    broker.start();
+    expect(consumer(10, WANTED), 1000, 1002);
+    assertOnlyLeft(0, BACKLOG);
+  }
+
+  /** The store completes no commit until the result is completed. */
+  private CompletableFuture<Void> stopWriter() throws Exception {
+    CompletableFuture<Void> stopped = new CompletableFuture<>();
+    CompletableFuture<Void> resumed = new CompletableFuture<>();
+    StoreTransaction transaction = handle(broker.adapter()).call(MessageStore::begin);
+    transaction.beforeVisible(_ -> {
+      stopped.complete(null);
+      resumed.join();
+    });
+    var _ = transaction.commitAsync(CommitDurability.BUFFERED);
+    stopped.join();
+    return resumed;
+  }
+
+  /** Each producer mixes the three kinds of send, which reach the consumer on different paths. */
+  @ParameterizedTest
+  @CsvSource({"1, false", "1, true", "3, false", "3, true"})
+  void newMessagesKeepTheOrderOfTheirProducer(int producers, boolean cache) throws Exception {
+    start(policy -> policy.setUseCache(cache));
+    send("other", 0, BACKLOG);
+    MessageConsumer consumer = consumer(5, WANTED);
+    List<FutureTask<Void>> tasks = new ArrayList<>();
+    for (int id = 1; id <= producers; id++) {
+      int first = id * 1000;
+      tasks.add(new FutureTask<>(() -> sendInAllWays(first, first + 300)));
+      new Thread(tasks.getLast()).start();
+    }
+
+    int[] received = new int[producers + 1];
+    for (int count = 0; count < producers * 300; count++) {
+      int number = receive(consumer);
+      assertThat(number % 1000).isEqualTo(received[number / 1000]++);
+    }
+
+    for (FutureTask<Void> task : tasks) {
+      task.get();
+    }
+    assertOnlyLeft(0, BACKLOG);
+  }
+
+  private Void sendInAllWays(int from, int to) throws JMSException {
+    Random random = new Random(from);
+    ActiveMQConnection connection = (ActiveMQConnection) broker.connect("");
+    Session plain = connection.createSession(Session.AUTO_ACKNOWLEDGE);
+    Session transacted = connection.createSession(Session.SESSION_TRANSACTED);
+    MessageProducer inTransaction = transacted.createProducer(QUEUE);
+    MessageProducer outside = plain.createProducer(QUEUE);
+    for (int number = from; number < to; ) {
+      if (random.nextInt(3) == 0) {
+        for (int end = Math.min(to, number + 1 + random.nextInt(2)); number < end; number++) {
+          inTransaction.send(message(transacted, "wanted", number));
+        }
+        transacted.commit();
+      } else {
+        connection.setUseAsyncSend(random.nextBoolean());
+        outside.send(message(plain, "wanted", number++));
+      }
+      LockSupport.parkNanos(random.nextInt(3) * 1_000_000L);
+    }
+    return null;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {Session.AUTO_ACKNOWLEDGE, Session.SESSION_TRANSACTED})
+  void aNewMessageThatItsConsumerLeavesGoesToTheNextOnce(int mode) throws Exception {
+    start(policy -> policy.setUseCache(false));
+    send("other", 0, BACKLOG);
+    Session session = session(1, mode);
+    MessageProducer producer = session.createProducer(QUEUE);
+    try (Session first = session(10, Session.CLIENT_ACKNOWLEDGE)) {
+      MessageConsumer consumer = first.createConsumer(QUEUE, WANTED);
+      for (int number = BACKLOG; number < BACKLOG + 5; number++) {
+        queue().iterate();
+        producer.send(message(session, "wanted", number));
+        if (session.getTransacted()) {
+          session.commit();
+        }
+        expect(consumer, number, number + 1);
+      }
+    }
+
+    try (MessageConsumer next = consumer(10, null)) {
+      expect(next, BACKLOG, BACKLOG + 5);
+    }
+    assertOnlyLeft(0, BACKLOG);
+  }
+
+  @Test
+  void theUrgentMessageOfANewTransactionComesFirst() throws Exception {
+    start(policy -> policy.setPrioritizedMessages(true));
+    send("other", 0, BACKLOG);
+    MessageConsumer consumer = consumer(10, WANTED);
+    send("wanted", 999, 1000);
+    expect(consumer, 999, 1000);
+    queue().iterate();
+
+    send("wanted", 1000, 1002, (number, _, producer) -> producer.setPriority(number - 996));
+
+    expect(consumer, 1001, 1002);
+    expect(consumer, 1000, 1001);
+  }
+
+  @Test
+  void aRejectedPageIsNotOfferedAgainAfterEachSend() throws Exception {
+    Map<Object, Integer> examined = new ConcurrentHashMap<>();
+    FunctionCallExpression.registerFunction("IN_PAGE", new Counter(examined));
+    try {
+      start();
+      send("other", 0, BACKLOG);
+      MessageConsumer consumer = consumer(100, "IN_PAGE(number) AND " + WANTED);
+      send("wanted", 1000, 1001);
+      expect(consumer, 1000, 1001);
+      queue().iterate();
+      int offers = examined.get(0);
+
+      for (int number = 1001; number < 1010; number++) {
+        send("wanted", number, number + 1);
+        expect(consumer, number, number + 1);
+      }
+
+      assertThat(examined).containsEntry(0, offers);
+      assertOnlyLeft(0, BACKLOG);
+    } finally {
+      FunctionCallExpression.deregisterFunction("IN_PAGE");
+    }
   }
 
   /** A synchronous send outside a transaction reaches the cache before the store. */
