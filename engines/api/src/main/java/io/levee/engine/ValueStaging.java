@@ -19,10 +19,10 @@ public interface ValueStaging {
    * understand that.
    *
    * @param values must not change until {@link #clear}
-   * @param write commits a piece, and returns the key whose value begins with it. That key must not
-   *     change until {@link #clear}
+   * @param write commits some pieces, and returns for each the key whose value begins with it.
+   *     Those values must not change until {@link #clear}
    */
-  void stage(List<byte[]> values, int maxPieceBytes, UnaryOperator<byte[]> write);
+  void stage(List<byte[]> values, int maxPieceBytes, UnaryOperator<List<byte[]>> write);
 
   /** Forgets the pieces, so that the caller can delete them. */
   void clear();

@@ -74,7 +74,10 @@ final class CommitPlanner {
     }
     if (commit.stageable() && draft.plannedBytes() > StagedCommits.MAX_UNSTAGED_BYTES) {
       List<byte[]> large = draft.valuesOfAtLeast(ValueStaging.MIN_VALUE_BYTES);
-      if (large.stream().mapToLong(each -> each.length).sum() > StagedCommits.MAX_UNSTAGED_BYTES) {
+      long bytes = large.stream().mapToLong(each -> each.length).sum();
+      // With mostly small values the batch would stay large, and take more heap to encode.
+      if (bytes > Math.max(StagedCommits.MAX_UNSTAGED_BYTES, draft.plannedBytes() / 2)
+          && reserve.isKept(draft.diskBytes() + bytes, usable)) {
         return new PlannedCommit(commit, List.of(), new StagedCommits.StagingNeeded(large));
       }
     }

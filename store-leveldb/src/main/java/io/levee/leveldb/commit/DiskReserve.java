@@ -18,7 +18,7 @@ final class DiskReserve {
    * Returns what is left of {@code usable} after {@code bytes}, or throws if that is too little.
    */
   long require(Commit commit, long bytes, long usable) {
-    long left = usable - 2 * bytes; // in the commit log, and perhaps in the index
+    long left = left(bytes, usable);
     if (commit.grows() && left < keptFrom(commit)) {
       throw new StoreException(
           Code.DISK_RESERVE,
@@ -32,6 +32,15 @@ final class DiskReserve {
               + " All writes are rejected. Free disk space.");
     }
     return left;
+  }
+
+  /** Whether {@code bytes} leave the whole reserve. */
+  boolean isKept(long bytes, long usable) {
+    return left(bytes, usable) >= reserveBytes;
+  }
+
+  private static long left(long bytes, long usable) {
+    return usable - 2 * bytes; // in the commit log, and perhaps in the index
   }
 
   /** Even a commit that may use the reserve leaves part of it for acknowledgements. */

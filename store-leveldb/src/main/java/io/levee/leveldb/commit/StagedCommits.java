@@ -67,7 +67,8 @@ final class StagedCommits {
    */
   Receipt commit(Commit commit, Function<Commit, Receipt> run, Function<Commit, Receipt> runOwn) {
     try {
-      return run.apply(commit.asStageable());
+      // An interrupted caller's commit goes on, which this attempt could not do by itself.
+      return (commit.weightBytes() > MAX_UNSTAGED_BYTES ? runOwn : run).apply(commit.asStageable());
     } catch (StagingNeeded needed) {
       if (turn.tryLock()) {
         List<Intent> discards = new ArrayList<>();
@@ -91,16 +92,7 @@ final class StagedCommits {
 
   private void stage(List<byte[]> values, List<Intent> discards, Function<Commit, Receipt> run) {
     try {
-      staging.stage(
-          values,
-          maxPieceBytes,
-          piece -> {
-            Content content = new Content(contentIds.getAsLong(), piece.length, piece.length);
-            Intent write = new Intent.WriteContent(content, Bytes.wrap(piece));
-            var _ = run.apply(new Commit(List.of(write), CommitDurability.BUFFERED));
-            discards.add(new Intent.DiscardContent(content));
-            return Keys.chunk(content.contentId(), 0);
-          });
+      staging.stage(values, maxPieceBytes, pieces -> write(pieces, discards, run));
     } catch (StoreException e) {
       if (e.code() != Code.DISK_RESERVE && e.code() != Code.DISK_FULL) {
         throw e;
@@ -108,6 +100,20 @@ final class StagedCommits {
       // The commit may be allowed to use the reserve, as that of a prepared branch is.
       log.info("The rest of a large commit travels in one batch: {}", e.getMessage());
     }
+  }
+
+  /** Returns the keys of the pieces. */
+  private List<byte[]> write(
+      List<byte[]> pieces, List<Intent> discards, Function<Commit, Receipt> run) {
+    List<Content> contents = new ArrayList<>();
+    List<Intent> writes = new ArrayList<>();
+    for (byte[] piece : pieces) {
+      contents.add(new Content(contentIds.getAsLong(), piece.length, piece.length));
+      writes.add(new Intent.WriteContent(contents.getLast(), Bytes.wrap(piece)));
+    }
+    var _ = run.apply(new Commit(writes, CommitDurability.BUFFERED));
+    contents.forEach(content -> discards.add(new Intent.DiscardContent(content)));
+    return contents.stream().map(content -> Keys.chunk(content.contentId(), 0)).toList();
   }
 
   /** A failure here must not hide the commit's result. */

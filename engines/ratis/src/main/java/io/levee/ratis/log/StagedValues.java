@@ -9,8 +9,11 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
@@ -38,13 +41,13 @@ public final class StagedValues implements ValueStaging {
   private static final byte LITERAL = 'L';
   private static final byte REFERENCE = 'R';
 
-  /** With the rest of its batch, a piece is one Raft entry. */
+  /** With the rest of their batch, pieces of this total are one Raft entry. */
   private static final int MAX_PIECE_BYTES = Command.MAX_PART_BYTES - (16 << 10);
 
   /** A record's fields and its seal can change after it is staged, so its ends are left out. */
   private static final int MARGIN_BYTES = 256;
 
-  private record Piece(byte[] key, ByteBuffer bytes) {}
+  private record Piece(byte[] key, ByteBuffer bytes, int checksum) {}
 
   private final ClusterFormat format;
   private final Map<Integer, Piece> byChecksum = new ConcurrentHashMap<>();
@@ -55,19 +58,39 @@ public final class StagedValues implements ValueStaging {
   }
 
   @Override
-  public void stage(List<byte[]> values, int maxPieceBytes, UnaryOperator<byte[]> write) {
+  public void stage(List<byte[]> values, int maxPieceBytes, UnaryOperator<List<byte[]>> write) {
     if (format.current() < FORMAT) {
       return;
     }
     pieceBytes = Math.min(maxPieceBytes, MAX_PIECE_BYTES);
+    Map<Integer, ByteBuffer> unwritten = new LinkedHashMap<>();
+    int unwrittenBytes = 0;
     for (byte[] value : values) {
       List<ByteBuffer> segments = cut(ByteBuffer.wrap(value));
       for (ByteBuffer piece : segments.subList(1, Math.max(1, segments.size() - 1))) {
         int checksum = checksum(piece);
-        if (!byChecksum.containsKey(checksum)) {
-          byChecksum.put(checksum, new Piece(write.apply(toArray(piece)), piece));
+        if (byChecksum.containsKey(checksum) || unwritten.containsKey(checksum)) {
+          continue;
         }
+        if (unwrittenBytes + piece.remaining() > MAX_PIECE_BYTES) {
+          writeAll(unwritten, write);
+          unwrittenBytes = 0;
+        }
+        unwritten.put(checksum, piece);
+        unwrittenBytes += piece.remaining();
       }
+    }
+    writeAll(unwritten, write);
+  }
+
+  /** No batch may refer to a piece before it is committed. */
+  private void writeAll(Map<Integer, ByteBuffer> pieces, UnaryOperator<List<byte[]>> write) {
+    if (!pieces.isEmpty()) {
+      Iterator<byte[]> keys =
+          write.apply(pieces.values().stream().map(StagedValues::toArray).toList()).iterator();
+      pieces.forEach(
+          (checksum, piece) -> byChecksum.put(checksum, new Piece(keys.next(), piece, checksum)));
+      pieces.clear();
     }
   }
 
@@ -96,38 +119,49 @@ public final class StagedValues implements ValueStaging {
 
   /** Returns the bytes to replicate. All earlier batches must be in the log. */
   public ByteBuffer encode(Batch batch) {
-    if (byChecksum.isEmpty() || format.current() < FORMAT) {
+    if (byChecksum.isEmpty() || format.current() < FORMAT || !hasPiece(batch)) {
       return batch.view();
     }
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.write(VERSION);
-    boolean refers = false;
     for (Batch.Cursor operation = batch.cursor(); operation.next(); ) {
       write(out, operation.key());
       write(out, operation.isPut() ? operation.valueLength() : DELETE);
       if (operation.valueLength() > 0) {
         for (ByteBuffer segment : cut(operation.valueView())) {
-          refers |= writeSegment(out, segment);
+          writeSegment(out, segment);
         }
       }
     }
-    return refers ? ByteBuffer.wrap(out.toByteArray()) : batch.view();
+    return ByteBuffer.wrap(out.toByteArray());
   }
 
-  /** Returns whether it wrote a reference. */
-  private boolean writeSegment(ByteArrayOutputStream out, ByteBuffer segment) {
-    int checksum = checksum(segment);
-    Piece piece = byChecksum.get(checksum);
-    if (piece == null || !piece.bytes().equals(segment)) {
+  private boolean hasPiece(Batch batch) {
+    for (Batch.Cursor operation = batch.cursor(); operation.next(); ) {
+      if (operation.valueLength() >= MIN_VALUE_BYTES
+          && cut(operation.valueView()).stream().anyMatch(each -> find(each).isPresent())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private Optional<Piece> find(ByteBuffer segment) {
+    return Optional.ofNullable(byChecksum.get(checksum(segment)))
+        .filter(piece -> piece.bytes().equals(segment));
+  }
+
+  private void writeSegment(ByteArrayOutputStream out, ByteBuffer segment) {
+    Piece piece = find(segment).orElse(null);
+    if (piece == null) {
       out.write(LITERAL);
       write(out, toArray(segment));
-      return false;
+      return;
     }
     out.write(REFERENCE);
     write(out, piece.key());
     write(out, segment.remaining());
-    write(out, checksum);
-    return true;
+    write(out, piece.checksum());
   }
 
   private static void write(ByteArrayOutputStream out, byte[] bytes) {

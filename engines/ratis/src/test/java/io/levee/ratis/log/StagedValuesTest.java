@@ -82,7 +82,7 @@ final class StagedValuesTest {
       staged.stage(
           List.of(value),
           1_000 + random.nextInt(50_000),
-          piece -> put(bytes("p" + pieces++), piece));
+          some -> some.stream().map(piece -> put(bytes("p" + pieces++), piece)).toList());
       byte[] changed = value.clone();
       changed[random.nextInt(changed.length)]++;
       Batch batch = new Batch();

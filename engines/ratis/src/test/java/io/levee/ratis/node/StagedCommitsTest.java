@@ -153,7 +153,7 @@ final class StagedCommitsTest {
 
     put(KEY, random(1)).commit();
 
-    assertThat(batchSizes).isNotEmpty().allMatch(size -> size < 110_000);
+    assertThat(batchSizes).hasSizeBetween(5, 8).allMatch(size -> size <= Command.MAX_PART_BYTES);
     assertThat(store.collections().get("values", KEY)).contains(random(1));
   }
 
@@ -210,13 +210,37 @@ final class StagedCommitsTest {
   }
 
   @Test
-  void aPreparedBranchCommitsOnADiskWithoutRoomForPieces() {
+  void aCommitThatFitsOnlyWithoutItsPiecesIsNotStaged() {
+    followersDiskBytes = StoreOptions.DEFAULT.diskReserveBytes() + 5L * LARGE / 2;
+
+    put(KEY, random(1)).commit();
+
+    assertThat(batchSizes).singleElement().matches(size -> size > LARGE);
+  }
+
+  @Test
+  void theCommitOfAnInterruptedCallerGoesOn() {
+    Thread.currentThread().interrupt();
+    try {
+      put(KEY, random(1)).commit();
+    } catch (StoreException e) {
+      assertThat(e.code()).isEqualTo(Code.INTERRUPTED);
+    }
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(store.collections().get("values", KEY)).contains(random(1));
+  }
+
+  @Test
+  void aPreparedBranchCommitsIfTheDiskFillsDuringTheStaging() {
     store.dtx().prepare(branch(), put(KEY, random(1)));
-    followersDiskBytes = StoreOptions.DEFAULT.diskReserveBytes();
+    batchSizes.clear();
+    duringStaging = () -> followersDiskBytes = StoreOptions.DEFAULT.diskReserveBytes();
 
     store.dtx().commit(branch());
 
-    assertThat(batchSizes.getLast()).isGreaterThan(LARGE);
+    assertThat(batchSizes).anyMatch(size -> size > Command.MAX_PART_BYTES);
+    assertThat(unfinishedBodies()).isZero();
     assertThat(store.collections().get("values", KEY)).contains(random(1));
   }
 
