@@ -173,8 +173,7 @@
       </systemUsage>
     </systemUsage>
 
-    <!-- A slow non-durable subscriber keeps only its newest 1000 pending messages.
-         With prioritizedMessages, immediatePriorityDispatch can give a durable subscriber a message twice, on any store. -->
+    <!-- A slow non-durable subscriber keeps only its newest 1000 pending messages. -->
     <destinationPolicy>
       <policyMap>
         <policyEntries>
@@ -182,9 +181,6 @@
             <pendingMessageLimitStrategy>
               <constantPendingMessageLimitStrategy limit="1000"/>
             </pendingMessageLimitStrategy>
-            <pendingDurableSubscriberPolicy>
-              <storeDurableSubscriberCursor immediatePriorityDispatch="false"/>
-            </pendingDurableSubscriberPolicy>
           </policyEntry>
         </policyEntries>
       </policyMap>

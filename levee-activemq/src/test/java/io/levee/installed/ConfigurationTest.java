@@ -107,7 +107,6 @@ final class ConfigurationTest {
             "tempUsage limit=50 gb",
             "policyEntry topic=>",
             "constantPendingMessageLimitStrategy limit=1000",
-            "storeDurableSubscriberCursor immediatePriorityDispatch=false",
             "managementContext createConnector=false",
             "transportConnector name=openwire",
             "transportConnector uri=tcp://" + host + ":61616" + CONNECTOR_LIMITS,

@@ -62,9 +62,6 @@
             <pendingMessageLimitStrategy>
               <constantPendingMessageLimitStrategy limit="1000"/>
             </pendingMessageLimitStrategy>
-            <pendingDurableSubscriberPolicy>
-              <storeDurableSubscriberCursor immediatePriorityDispatch="false"/>
-            </pendingDurableSubscriberPolicy>
           </policyEntry>
         </policyEntries>
       </policyMap>
