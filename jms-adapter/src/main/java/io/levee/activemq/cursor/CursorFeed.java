@@ -113,8 +113,12 @@ public final class CursorFeed {
 
     /** Call before the message can be read. */
     public synchronized void stored(Position position) {
-      delivered.raise(position);
       sequence = position.sequence();
+      if (cached) {
+        delivered.raise(position);
+      } else { // the cursor has not had the backlog before it
+        delivered.announced(sequence);
+      }
       if (!inCursor) {
         add(sequence);
       }

@@ -133,8 +133,8 @@ public final class QueueCursor {
   }
 
   /**
-   * The same for a message that was dispatched before it was stored. Called on the committing
-   * thread; takes no lock.
+   * The same for a new message that the cursor has left out. Takes no lock, because the committing
+   * thread may call it.
    */
   public void bypass(Position position) {
     takenAhead.add(position);

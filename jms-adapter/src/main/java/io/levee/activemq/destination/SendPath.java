@@ -123,7 +123,16 @@ public final class SendPath {
 
   /** Does what {@code queue} does with the pending send of a cached message: counts, then waits. */
   public void await(PendingSend send, Queue queue) throws IOException {
-    updateCursor(queue);
+    boolean interrupted = Thread.interrupted(); // or it would not get the queue's lock
+    try {
+      PrivateMembers.updateCursor(queue);
+    } catch (ReflectiveOperationException e) {
+      throw new IOException("Cannot count a send to " + queue.getActiveMQDestination(), e);
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
     try {
       send.await();
     } catch (IOException | RuntimeException e) {
@@ -190,7 +199,7 @@ public final class SendPath {
     } else if (store.getIndexListener() instanceof Queue queue && mayPipeline(context, message)) {
       submit(context, message).ifPresent(send -> pipeline(queue, context, message, send));
     } else if (shortcut != null && message.isInTransaction() && !removesOriginal(context)) {
-      // Later messages would delay the commit's reply, and the queue's thread reads them together.
+      // Of several messages, the queue's thread reads all together, and in the order of priority.
       Consumer<BrokerTransaction> first = tx -> tx.ifFirstSend(() -> dispatchCommitted(message));
       store(message.getTransactionId(), requested(message), context, message, also.andThen(first));
     } else {
@@ -203,7 +212,8 @@ public final class SendPath {
   private void dispatchCommitted(Message message) {
     MessageId id = message.getMessageId();
     try {
-      if (id.getEntryLocator() instanceof Position position
+      if (store.hasPositionHere(id)
+          && id.getEntryLocator() instanceof Position position
           && Long.valueOf(position.sequence()).equals(id.getFutureOrSequenceLong())) {
         var _ = shortcut.dispatch(message, CompletableFuture.completedFuture(position), () -> true);
       }

@@ -69,6 +69,11 @@ final class EditableQueue extends BudgetedQueue {
     }
   }
 
+  @Override
+  public void purge() throws Exception {
+    lookahead.withoutShortcut(super::purge);
+  }
+
   /**
    * ActiveMQ leaves the messages that expire here in its dispatch list. A retry with the same id
    * would then be paged in without joining that list, and never be dispatched.

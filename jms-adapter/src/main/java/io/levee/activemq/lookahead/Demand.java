@@ -2,10 +2,10 @@ package io.levee.activemq.lookahead;
 
 import io.levee.activemq.access.PlainLogger;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.Subscription;
@@ -36,7 +36,7 @@ final class Demand {
   Demand(Queue queue, Selection selection, List<Subscription> consumers) {
     this.queue = queue;
     this.selection = selection;
-    this.consumers = new ArrayList<>(consumers);
+    this.consumers = new CopyOnWriteArrayList<>(consumers); // producers read it without a lock
     this.sample = consumers.getFirst();
     this.readsBodies =
         selection.selectsBodies || sample.getContext().getMessageAuthorizationPolicy() != null;
@@ -55,13 +55,9 @@ final class Demand {
   }
 
   boolean matches(MessageEvaluationContext context) {
-    return matches(sample, context);
-  }
-
-  static boolean matches(Subscription consumer, MessageEvaluationContext context) {
     MessageReference message = context.getMessageReference();
     try {
-      return consumer.matches(message, context);
+      return sample.matches(message, context);
     } catch (IOException e) {
       LOG.debug("Leaving the malformed message {} to the page", message.getMessageId(), e);
       return false;
@@ -85,6 +81,14 @@ final class Demand {
     return consumers.stream()
         .filter(each -> owner == null || owner.equals(each.getConsumerInfo().getConsumerId()))
         .min(Comparator.comparingInt(this::rank).thenComparingInt(Subscription::getInFlightSize));
+  }
+
+  /**
+   * As {@link #consumerFor}, on a producer's thread. A synchronous dispatch would make it wait for
+   * the consumer's socket.
+   */
+  Optional<Subscription> shortcutFor(String group) {
+    return consumerFor(group).filter(each -> each.getConsumerInfo().isDispatchAsync());
   }
 
   private int rank(Subscription consumer) {

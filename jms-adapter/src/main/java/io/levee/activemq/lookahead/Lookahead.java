@@ -6,6 +6,7 @@ import io.levee.activemq.access.ReadPause;
 import io.levee.activemq.destination.Shortcut;
 import io.levee.activemq.queue.QueueStoreAdapter;
 import io.levee.activemq.reflect.CursorMembers;
+import io.levee.activemq.reflect.PrivateMembers;
 import io.levee.store.DestinationInfo;
 import io.levee.store.Position;
 import java.io.IOException;
@@ -73,6 +74,7 @@ public final class Lookahead implements Shortcut {
 
   private volatile boolean started;
   private boolean running;
+  private int purges;
   private long epoch;
   private volatile long lastVisible;
   private volatile long unstoredAtLastVisible;
@@ -267,6 +269,26 @@ public final class Lookahead implements Shortcut {
     return new Pass(queue, store, new Backlog(queue, store, cursor), groups, epoch, last);
   }
 
+  /**
+   * Runs {@code purge}, which removes as many messages as the queue has counted. One that a
+   * consumer has and the queue has yet to count would take the place of the backlog's last.
+   */
+  public void withoutShortcut(Dispatch purge) throws Exception {
+    synchronized (paging) {
+      purges++;
+    }
+    try {
+      if (started) {
+        PrivateMembers.updateCursor(queue);
+      }
+      purge.run();
+    } finally {
+      synchronized (paging) {
+        purges--;
+      }
+    }
+  }
+
   @Override
   public boolean isWanted(Message message) {
     // With these, the queue must store a message, or changes it, before a consumer has it.
@@ -288,7 +310,9 @@ public final class Lookahead implements Shortcut {
       return Optional.empty();
     }
     MessageEvaluationContext context = Demand.context(queue, message);
-    return waiting.stream().filter(each -> each.matches(context)).findFirst();
+    return waiting.stream()
+        .filter(each -> each.matches(context) && each.shortcutFor(message.getGroupID()).isPresent())
+        .findFirst();
   }
 
   @Override
@@ -299,7 +323,8 @@ public final class Lookahead implements Shortcut {
       return false; // without waiting for the monitor
     }
     synchronized (paging) {
-      Optional<Demand> demand = running ? Optional.empty() : demandFor(message, sequence);
+      Optional<Demand> demand =
+          running || purges > 0 ? Optional.empty() : demandFor(message, sequence);
       if (demand.isEmpty() || store.cursor().epoch().orElse(-1) != epoch) {
         return false;
       }

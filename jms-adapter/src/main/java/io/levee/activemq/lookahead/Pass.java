@@ -118,11 +118,8 @@ final class Pass {
           return false;
         }
       }
-      Optional<Subscription> consumer = demand.consumerFor(group);
-      // A synchronous dispatch would make the producer wait for the consumer's socket.
-      if (consumer.filter(each -> each.getConsumerInfo().isDispatchAsync()).isEmpty()
-          || demand.waitsInPage(null)
-          || demand.waitsInPage(group)) {
+      Optional<Subscription> consumer = demand.shortcutFor(group);
+      if (consumer.isEmpty() || demand.waitsInPage(null) || demand.waitsInPage(group)) {
         return false;
       }
       Optional<Backlog.Taken> taken = backlog.takeNew(message, position, send);

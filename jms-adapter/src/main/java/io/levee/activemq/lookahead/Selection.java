@@ -1,6 +1,7 @@
 package io.levee.activemq.lookahead;
 
 import io.levee.activemq.reflect.CursorMembers;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -56,16 +57,29 @@ final class Selection {
     QueuePage page = (QueuePage) CursorMembers.undispatched(queue);
     if (pageVersion != page.version()) {
       inPage = new HashSet<>();
+      pageVersion = page.version();
       for (MessageReference each : page) {
-        if (!each.isDropped()
-            && !((QueueMessageReference) each).isAcked()
-            && Demand.matches(sample, Demand.context(queue, each))) {
-          inPage.add(each.getGroupSequence() == 1 ? null : each.getGroupID()); // 1 gets a new owner
+        if (!each.isDropped()) {
+          addIfMatch((QueueMessageReference) each, queue, sample);
         }
       }
-      pageVersion = page.version();
     }
     return inPage;
+  }
+
+  private void addIfMatch(QueueMessageReference message, Queue queue, Subscription sample) {
+    try {
+      if (!sample.matches(message, Demand.context(queue, message))) {
+        return;
+      }
+      if (message.isAcked()) {
+        pageVersion = -1; // a rollback revives it without changing the page
+      } else { // the first message of a group gets a new owner
+        inPage.add(message.getGroupSequence() == 1 ? null : message.getGroupID());
+      }
+    } catch (IOException malformed) {
+      inPage.add(null); // the queue's dispatch fails in the same way, and reports it
+    }
   }
 
   Progress at(int priority) {

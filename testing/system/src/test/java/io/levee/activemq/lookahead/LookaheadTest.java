@@ -299,6 +299,59 @@ final class LookaheadTest {
     assertOnlyLeft(0, BACKLOG);
   }
 
+  /** The page has the message while it is still acknowledged, and does not change afterwards. */
+  @Test
+  void aRollbackAfterItsConsumerHasGoneReachesTheNextConsumer() throws Exception {
+    start();
+    send("other", 0, BACKLOG);
+    send("wanted", 1000, 1001);
+    XATransactionId xid = xid();
+    try (XAConnection connection = connectXa()) {
+      XASession session = connection.createXASession();
+      session.getXAResource().start(xid, XAResource.TMNOFLAGS);
+      expect(session.createConsumer(QUEUE, WANTED), 1000, 1001);
+      session.getXAResource().end(xid, XAResource.TMSUCCESS);
+      session.getXAResource().prepare(xid);
+    }
+    MessageConsumer next = consumer(10, WANTED);
+    queue().iterate();
+    queue().iterate();
+
+    try (XAConnection connection = connectXa()) {
+      connection.createXASession().getXAResource().rollback(xid);
+    }
+
+    expect(next, 1000, 1001);
+    assertOnlyLeft(0, BACKLOG);
+  }
+
+  @Test
+  void aPurgeBesideNewMessagesLeavesNothingOfTheBacklog() throws Exception {
+    start(policy -> policy.setUseCache(false));
+    session(10_000, Session.CLIENT_ACKNOWLEDGE).createConsumer(QUEUE, WANTED);
+    Session session = session(1, Session.AUTO_ACKNOWLEDGE);
+    MessageProducer producer = session.createProducer(QUEUE);
+    for (int round = 0; round < 5; round++) {
+      send("other", 0, 5 * BACKLOG);
+      queue().iterate();
+      queue().iterate();
+      FutureTask<Void> purge =
+          new FutureTask<>(() -> {
+            queue().purge();
+            return null;
+          });
+      new Thread(purge).start();
+      while (!purge.isDone()) {
+        producer.send(message(session, "wanted", 1000));
+      }
+
+      purge.get();
+      try (var browser = session.createBrowser(QUEUE, "JMSType = 'other'")) {
+        assertThat(browser.getEnumeration().hasMoreElements()).isFalse();
+      }
+    }
+  }
+
   @Test
   void theUrgentMessageOfANewTransactionComesFirst() throws Exception {
     start(policy -> policy.setPrioritizedMessages(true));
@@ -625,9 +678,7 @@ final class LookaheadTest {
     start();
     send("other", 0, BACKLOG);
     send("wanted", 1000, 1010);
-    XATransactionId xid = new XATransactionId();
-    xid.setGlobalTransactionId(new byte[] {1});
-    xid.setBranchQualifier(new byte[] {1});
+    XATransactionId xid = xid();
     try (XAConnection connection = connectXa()) {
       XASession session = connection.createXASession();
       session.getXAResource().start(xid, XAResource.TMNOFLAGS);
@@ -646,6 +697,13 @@ final class LookaheadTest {
 
     expect(consumer, 1000, 1005);
     assertOnlyLeft(0, BACKLOG);
+  }
+
+  private static XATransactionId xid() {
+    XATransactionId xid = new XATransactionId();
+    xid.setGlobalTransactionId(new byte[] {1});
+    xid.setBranchQualifier(new byte[] {1});
+    return xid;
   }
 
   private XAConnection connectXa() throws JMSException {
