@@ -421,12 +421,18 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   }
 
   public final Page<StoredMessage> page(PageRequest request) throws IOException {
-    return readByName(
-        store ->
-            store.find(storeDestination()).isEmpty()
-                ? NOTHING
-                : store.browse(storeDestination(), request),
-        NOTHING);
+    return readByName(store -> browse(store, request), NOTHING);
+  }
+
+  /** Does not wait for pending writes, so the page may have messages that are acknowledged. */
+  public final Page<StoredMessage> stalePage(PageRequest request) throws IOException {
+    return locked(() -> removed ? NOTHING : gate().call(store -> browse(store, request)));
+  }
+
+  private Page<StoredMessage> browse(io.levee.store.MessageStore store, PageRequest request) {
+    return store.find(storeDestination()).isEmpty()
+        ? NOTHING
+        : store.browse(storeDestination(), request);
   }
 
   /**

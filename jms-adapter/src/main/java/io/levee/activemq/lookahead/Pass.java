@@ -160,7 +160,8 @@ final class Pass {
         long from = open.stream().mapToLong(each -> each.from).min().orElseThrow();
         if (from > reached) {
           reached = from;
-          scan = new LaneScan(store::page, PriorityBand.of(priority).lane(), from);
+          // The backlog knows what has left it, and each wait would cost a producer's sync.
+          scan = new LaneScan(store::stalePage, PriorityBand.of(priority).lane(), from);
         }
       }
       if (reached >= last
