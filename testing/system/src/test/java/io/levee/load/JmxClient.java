@@ -97,8 +97,10 @@ final class JmxClient {
     Order order = new Order(to.destination(), ledger, !ledger.consumed, false);
     Receiver receiver = clients.open(to, Ack.TRANSACTED);
     int delivered = 0;
+    boolean dry = false; // an optional step can be ended while its messages still arrive
     while (!task.cancelled) {
       Message message = receiver.consumer().receive(Clients.LINGER_MILLIS);
+      dry = message == null;
       if (message != null) {
         int id = clients.idOf(message);
         task.outcome.duplicated += unseen.get(id) ? 0 : 1;
@@ -120,7 +122,7 @@ final class JmxClient {
     receiver.session().commit();
     receiver.connection().close();
     order.report(Stream.empty(), task.outcome);
-    task.outcome.miscounted |= delivered != reported;
+    task.outcome.miscounted |= delivered > reported || (dry && delivered < reported);
     task.outcome.note +=
         "%d wanted, %d reported, %d delivered".formatted(wanted, reported, delivered);
     return reported >= wanted && delivered >= reported;
