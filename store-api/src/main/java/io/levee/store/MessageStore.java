@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Function;
 
@@ -320,15 +319,6 @@ public interface MessageStore extends AutoCloseable {
    */
   default Optional<ArchiveStatus> archiveStatus() {
     return Optional.empty();
-  }
-
-  /**
-   * Returns the newest replication format that every member of the store's cluster understands, or
-   * empty if the store is not replicated. It rises when a rolling upgrade ends, and is the oldest
-   * format while a member's release is unknown. Does not block.
-   */
-  default OptionalInt replicationFormat() {
-    return OptionalInt.empty();
   }
 
   /**

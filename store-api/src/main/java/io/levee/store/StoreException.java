@@ -136,11 +136,7 @@ public final class StoreException extends RuntimeException {
     /** The settings of a replicated store do not fit its directory or its cluster. */
     CLUSTER_CONFIGURATION(Category.REFUSED),
     /** The nodes that an admin request needs did not answer in time. It may still take effect. */
-    CLUSTER_UNAVAILABLE(Category.UNKNOWN),
-    /**
-     * The operation needs a replication format that not every member of the cluster has reported.
-     */
-    CLUSTER_NOT_UPGRADED(Category.RETRY);
+    CLUSTER_UNAVAILABLE(Category.UNKNOWN);
 
     private final Category category;
 

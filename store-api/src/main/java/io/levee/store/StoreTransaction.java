@@ -65,7 +65,6 @@ public interface StoreTransaction {
    *
    * @param redeliveries not negative
    * @param retryAtMillis when its wait for a retry ends; a time that has passed means no wait
-   * @throws StoreException {@code CLUSTER_NOT_UPGRADED} as in {@link #enqueueAt}
    */
   @Internal
   default void enqueueFailed(
@@ -105,8 +104,6 @@ public interface StoreTransaction {
    * WRONG_KIND} if the destination is not a queue.
    *
    * @param dueAtMillis the due time in milliseconds since the epoch, not negative
-   * @throws StoreException {@code CLUSTER_NOT_UPGRADED} during a rolling upgrade from a release
-   *     without delayed jobs
    * @throws UnsupportedOperationException if this implementation has no delayed jobs
    */
   default void enqueueAt(Destination queue, Message message, long dueAtMillis) {

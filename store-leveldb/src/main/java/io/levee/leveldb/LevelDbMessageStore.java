@@ -48,7 +48,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
@@ -415,11 +414,6 @@ public final class LevelDbMessageStore implements MessageStore {
   @Internal
   public void acceptEdits(Editor editor) {
     parts.edits.accept(editor);
-  }
-
-  @Override
-  public OptionalInt replicationFormat() {
-    return parts.replicationFormat();
   }
 
   /**

@@ -11,7 +11,6 @@ import io.levee.leveldb.commit.Committer;
 import io.levee.leveldb.commit.EngineErrors;
 import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.damage.DamagedMessages;
-import io.levee.leveldb.engine.ClusterFormat;
 import io.levee.leveldb.expiry.ExpiryChore;
 import io.levee.leveldb.expiry.ExpiryWatermark;
 import io.levee.leveldb.housekeeping.CompactChore;
@@ -57,7 +56,6 @@ import io.levee.store.worker.LeaseTiming;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -129,7 +127,7 @@ final class StoreComponents {
             options.commitSettings(),
             archiver.map(Archiver::stamps).orElseGet(this::toolStamps),
             readOnly);
-    gateway = new StoreGateway(committer, this::replicationFormat);
+    gateway = new StoreGateway(committer);
     destinations = new DestinationCatalog(gateway, engine, visible);
     producers = new ProducerReader(gateway, engine);
     damaged = new DamagedMessages(options.skipDamagedMessages(), engine, visible.collections());
@@ -200,10 +198,6 @@ final class StoreComponents {
 
   boolean lacksCommitsOf(StoreComponents earlier) {
     return commitNumberAtOpening < earlier.committer.commitNumber();
-  }
-
-  OptionalInt replicationFormat() {
-    return engine.service(ClusterFormat.class).stream().mapToInt(ClusterFormat::current).findAny();
   }
 
   Optional<ArchiveStatus> archiveStatus() {

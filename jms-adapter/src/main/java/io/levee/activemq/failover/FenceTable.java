@@ -29,9 +29,6 @@ public final class FenceTable {
 
   static final int CAPACITY = 100_000;
 
-  /** The first replication format whose brokers write fences. */
-  private static final int REPLICATION_FORMAT = 2;
-
   private static final int PAGE_ITEMS = 1_000;
 
   private final StoreHandle handle;
@@ -55,12 +52,6 @@ public final class FenceTable {
           ? OptionalLong.of(number(stored.get()))
           : store.lastProducerSequence(Bytes.utf8("xa-fence:" + connection)); // older form
     });
-  }
-
-  /** Whether the previous leader may have been of a release that writes no fences. */
-  boolean mayBeIncomplete() throws IOException {
-    return handle.call(
-        store -> store.replicationFormat().orElse(REPLICATION_FORMAT) < REPLICATION_FORMAT);
   }
 
   /** Does not wait, and does not sync. */

@@ -48,11 +48,6 @@ final class ReplayFence {
     return inherited.stream().anyMatch(fence -> CommandNumbers.unwrap(begin, fence) <= fence);
   }
 
-  /** As {@link #covers}, or the branch may have been prepared by a broker without fences. */
-  boolean mayCover(int begin) throws IOException {
-    return covers(begin) || table.mayBeIncomplete();
-  }
-
   /** Makes the fence exist for the next connection, just before the client's first branch. */
   synchronized void create(int begin) {
     if (current.isEmpty()) {

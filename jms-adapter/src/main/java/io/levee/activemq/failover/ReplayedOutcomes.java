@@ -1,6 +1,5 @@
 package io.levee.activemq.failover;
 
-import java.io.IOException;
 import javax.transaction.xa.XAException;
 import org.apache.activemq.command.TransactionId;
 
@@ -13,8 +12,7 @@ import org.apache.activemq.command.TransactionId;
  * messages as delivered, and acknowledges them with its next branch.
  *
  * <p>A commit is confirmed only behind the client's {@link ReplayFence}. Otherwise the client may
- * come from an unrelated broker, where the branch is still in doubt. During a rolling upgrade the
- * previous leader may have written no fence, so none is required then.
+ * come from an unrelated broker, where the branch is still in doubt.
  */
 public final class ReplayedOutcomes {
 
@@ -32,8 +30,8 @@ public final class ReplayedOutcomes {
     return refused == null ? NONE : new ReplayedOutcomes(refused);
   }
 
-  public boolean confirmsCommit(XAException failure) throws IOException {
-    return confirmsRollback(failure) && refused.client.failover.fence.mayCover(refused.begin);
+  public boolean confirmsCommit(XAException failure) {
+    return confirmsRollback(failure) && refused.client.failover.fence.covers(refused.begin);
   }
 
   public boolean confirmsRollback(XAException failure) {

@@ -39,9 +39,6 @@ public final class BranchParts {
   /** The format id of a part's XID: "LVPT". */
   private static final int FORMAT = 0x4C565054;
 
-  /** The first replication format whose brokers know parts. */
-  private static final int REPLICATION_FORMAT = 2;
-
   private static final Logger LOG = LoggerFactory.getLogger(BranchParts.class);
   private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,8}");
   private static final int PAGE = 1_000;
@@ -54,14 +51,6 @@ public final class BranchParts {
   private BranchParts(MessageStore store, Bytes key) {
     this.store = store;
     this.key = key;
-  }
-
-  /**
-   * Whether every broker that can take over {@code store} knows parts. An older one would commit
-   * the marker alone, and offer the parts to transaction managers as branches of their own.
-   */
-  public static boolean areUnderstood(MessageStore store) {
-    return store.replicationFormat().orElse(REPLICATION_FORMAT) >= REPLICATION_FORMAT;
   }
 
   /** The parts of the XA branch {@code owner}. */

@@ -225,11 +225,8 @@ public final class BrokerTransaction implements BranchWork {
       if (bytes <= TransactionLimits.ORDINARY_BATCH_BYTES || steps.size() + jobs.size() <= 1) {
         limits.requireHeapForBatch(operations, bytes, twoPhase);
       } else if (needsParts(bytes)) {
-        if (BranchParts.areUnderstood(store)) {
-          limits.requireHeapForParts(sends, others + jobs.operations());
-          return locks.using(names, true, () -> endInParts(twoPhase, parts.get(), write));
-        }
-        requireHeapWithoutParts(operations, bytes, twoPhase);
+        limits.requireHeapForParts(sends, others + jobs.operations());
+        return locks.using(names, true, () -> endInParts(twoPhase, parts.get(), write));
       }
       batchOperations = operations;
       batchBytes = bytes;
@@ -264,19 +261,6 @@ public final class BrokerTransaction implements BranchWork {
     applyJoined(whole);
     beforeStoring();
     return write.apply(whole);
-  }
-
-  private void requireHeapWithoutParts(int operations, long bytes, boolean twoPhase) {
-    try {
-      limits.requireHeapForBatch(operations, bytes, twoPhase);
-    } catch (StoreException e) {
-      throw new StoreException(
-          e.code(),
-          e.getMessage()
-              + " It cannot commit in parts until every member of the cluster is upgraded and has"
-              + " answered this node. See 'levee cluster status'.",
-          e);
-    }
   }
 
   private void takeSteps(StoreTransaction operations, int count) {

@@ -16,13 +16,11 @@ import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.MessageStore;
 import io.levee.store.Receipt;
-import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.activemq.command.MessageId;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,18 +48,8 @@ final class PartsInAClusterTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void itIsRefusedWhileAMemberIsOld(boolean twoPhase) {
-    assertThatThrownBy(() -> endHugeTransaction(1, twoPhase))
-        .isInstanceOf(StoreException.class)
-        .hasMessageContaining("until every member of the cluster is upgraded")
-        .extracting("code")
-        .isEqualTo(StoreException.Code.TRANSACTION_TOO_LARGE);
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void itBeginsPartsOnceAllAreUpgraded(boolean twoPhase) {
-    assertThatThrownBy(() -> endHugeTransaction(2, twoPhase)).hasMessage(PARTS_BEGUN);
+  void aHugeTransactionBeginsParts(boolean twoPhase) {
+    assertThatThrownBy(() -> endHugeTransaction(twoPhase)).hasMessage(PARTS_BEGUN);
   }
 
   @ParameterizedTest
@@ -107,10 +95,10 @@ final class PartsInAClusterTest {
   }
 
   /** The sends share one header, so they count as the whole heap without filling it. */
-  private static void endHugeTransaction(int format, boolean twoPhase) {
+  private static void endHugeTransaction(boolean twoPhase) {
     Bytes header = Bytes.wrap(new byte[(int) (Runtime.getRuntime().maxMemory() / SENDS)]);
     Message message = new Message(header, new Content(1, 0, 1), Optional.empty(), 0, 0);
-    BrokerTransaction transaction = transactionOn(storeOf(format));
+    BrokerTransaction transaction = transactionOn(stubStore());
     SendTarget orders = new Orders(Destination.queue("orders"));
     for (int i = 0; i < SENDS; i++) {
       transaction.add(orders, new MessageId("producer:1:1", i), message, outcome -> {});
@@ -127,14 +115,13 @@ final class PartsInAClusterTest {
   }
 
   /** Ends the transaction at its first look at the collection of the parts. */
-  private static MessageStore storeOf(int format) {
+  private static MessageStore stubStore() {
     return (MessageStore)
         Proxy.newProxyInstance(
             MessageStore.class.getClassLoader(),
             new Class<?>[] {MessageStore.class},
             (proxy, method, arguments) ->
                 switch (method.getName()) {
-                  case "replicationFormat" -> OptionalInt.of(format);
                   case "writeContents" -> List.of();
                   case "discardAll" -> null;
                   case "collections" -> throw new IllegalStateException(PARTS_BEGUN);

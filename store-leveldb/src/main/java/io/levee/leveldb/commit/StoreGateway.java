@@ -8,7 +8,6 @@ import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -21,26 +20,15 @@ import java.util.function.Supplier;
  */
 public final class StoreGateway {
 
-  /** The first replication format with delayed jobs, waiting retries and unfinished runs. */
-  private static final int DELAY_FORMAT = 3;
-
   private final Committer committer;
-  private final Supplier<OptionalInt> replicationFormat;
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile boolean uninterruptible;
 
-  /** Creates the entry to a store. {@code replicationFormat} is empty unless it is replicated. */
-  public StoreGateway(Committer committer, Supplier<OptionalInt> replicationFormat) {
-    this.replicationFormat = replicationFormat;
+  public StoreGateway(Committer committer) {
     this.committer = committer;
   }
 
   // Writing.
-
-  /** Whether every node that can become the leader understands the stored delays of queues. */
-  public boolean storesDelays() {
-    return replicationFormat.get().orElse(DELAY_FORMAT) >= DELAY_FORMAT;
-  }
 
   /** Keeps delayed jobs and retries waiting until the store is closed, even if they are due. */
   public void pauseDelayedJobs() {

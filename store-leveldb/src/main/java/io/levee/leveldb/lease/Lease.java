@@ -98,7 +98,8 @@ public final class Lease implements QueueDelivery, TrackedDelivery {
   @Override
   public synchronized void recordStart() {
     if (!state.equals(RedeliveryRecord.NONE) || table.marksRuns(position().lane())) {
-      marked = source.mark(this, CrashIsolation.runningMark(state.unfinished(), alone));
+      source.mark(this, CrashIsolation.runningMark(state.unfinished(), alone));
+      marked = true;
     }
   }
 
@@ -112,7 +113,8 @@ public final class Lease implements QueueDelivery, TrackedDelivery {
   /** A refusal means that the job was settled meanwhile, or that the store takes no commits. */
   private boolean markIfPossible(int mark) {
     try {
-      return source.mark(this, mark);
+      source.mark(this, mark);
+      return true;
     } catch (StoreException e) {
       if (e.code() != Code.DELIVERY_LAPSED && e.code() != Code.MESSAGE_HELD) {
         ConsumerLog.warn(
@@ -134,11 +136,6 @@ public final class Lease implements QueueDelivery, TrackedDelivery {
         alone = false;
       }
     }
-  }
-
-  /** Whether the store has a mark for this message. */
-  boolean hasMark() {
-    return marked || state.unfinished() > 0;
   }
 
   /** Returns the delivery state at the time of the receive. */

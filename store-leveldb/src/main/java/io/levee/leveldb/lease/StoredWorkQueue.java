@@ -158,20 +158,11 @@ final class StoredWorkQueue implements WorkQueue, LeaseSource {
     }
   }
 
-  /** Stores a {@link CrashIsolation} mark, unless the cluster cannot yet. It survives a kill -9. */
-  boolean mark(Lease lease, int unfinished) {
-    if (!storesStateOf(lease)) {
-      return false;
-    }
+  /** Stores a {@link CrashIsolation} mark. It survives a kill -9. */
+  void mark(Lease lease, int unfinished) {
     Intent mark = new Intent.SetDeliveryState(lease.position(), unfinished, 0);
     gateway.executeThroughInterrupts(
         List.of(lease.check(gateway), mark), CommitDurability.BUFFERED);
-    return true;
-  }
-
-  /** A mark that is stored must also be updated if the cluster's format has fallen since. */
-  private boolean storesStateOf(Lease lease) {
-    return lease.hasMark() || gateway.storesDelays();
   }
 
   @Override
@@ -216,7 +207,7 @@ final class StoredWorkQueue implements WorkQueue, LeaseSource {
 
   /** Returns false if the store cannot take the write now. The delay is then kept in memory. */
   private boolean storeRelease(Lease lease, long delayMillis) {
-    if (!storesStateOf(lease) || !gateway.mayWait()) {
+    if (!gateway.mayWait()) {
       return false;
     }
     Intent state =
@@ -281,8 +272,7 @@ final class StoredWorkQueue implements WorkQueue, LeaseSource {
     Position position = revoked.position();
     List<Intent> intents = new ArrayList<>();
     intents.add(new Intent.RecordRedelivery(position, attempts));
-    boolean stored = channel.isEmpty() && storesStateOf(revoked);
-    if (stored) {
+    if (channel.isEmpty()) {
       intents.add(new Intent.SetDeliveryState(position, unfinished, delayMillis));
     }
     Receipt receipt;
@@ -303,7 +293,7 @@ final class StoredWorkQueue implements WorkQueue, LeaseSource {
       throw e;
     }
     // The next claim finds a stored wait, and drops the slot.
-    revoked.table().reschedule(revoked, stored ? 0 : delayMillis);
+    revoked.table().reschedule(revoked, channel.isEmpty() ? 0 : delayMillis);
     boolean applied = receipt.appliedCount() > 0;
     if (applied && channel.isPresent()) {
       ConsumerLog.warn(

@@ -87,9 +87,6 @@ public final class BufferedTransaction implements StoreTransaction {
   public void enqueueFailed(
       Destination queue, Message message, int redeliveries, long retryAtMillis) {
     notNegative("redeliveries", redeliveries);
-    if (retryAtMillis > 0) {
-      requireDelays(queue);
-    }
     add(new Intent.EnqueueFailed(unlessStored(queue, message), redeliveries, retryAtMillis));
   }
 
@@ -117,20 +114,7 @@ public final class BufferedTransaction implements StoreTransaction {
   }
 
   private void delay(Destination queue, Message message, long atMillis, long afterMillis) {
-    requireDelays(queue);
     add(new Intent.EnqueueDelayed(nonNull(queue), nonNull(message), atMillis, afterMillis));
-  }
-
-  private void requireDelays(Destination queue) {
-    requireOpen();
-    if (!gateway.storesDelays()) {
-      throw new StoreException(
-          Code.CLUSTER_NOT_UPGRADED,
-          ("Cannot delay a job for %s: a member of the cluster runs a release without delayed jobs,"
-                  + " or has not reported its release yet. Upgrade and start every member, or"
-                  + " remove it, and try again.")
-              .formatted(queue));
-    }
   }
 
   private static long notNegative(String name, long value) {

@@ -27,18 +27,16 @@ public interface Control {
   /** This node's hash at {@code index}; empty until it has reached the index and finished. */
   Optional<Digest> digest(UUID cluster, long index);
 
-  /** On the leader: commits an empty entry and returns its index. Since replication format 2. */
+  /** On the leader: commits an empty entry and returns its index. */
   long confirm(UUID cluster);
 
   /**
    * Keeps the log after index {@code after} for a minute, in place of the last hold of {@code
-   * nodeId}. Since replication format 2.
+   * nodeId}.
    */
   void keepLog(UUID cluster, String nodeId, long after);
 
-  /**
-   * Tells a node of a committed member list that it may have missed. Since replication format 2.
-   */
+  /** Tells a node of a committed member list that it may have missed. */
   void offerMembers(UUID cluster, byte[] members);
 
   /** Streams a copy of this node's store. */

@@ -2,7 +2,6 @@ package io.levee.ratis.control;
 
 import io.levee.ratis.directory.Identity;
 import io.levee.ratis.log.EntryId;
-import io.levee.ratis.log.ReplicationFormat;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaHealth;
 import io.levee.store.cluster.ReplicaRole;
@@ -28,7 +27,7 @@ import java.util.UUID;
  * @param hasSingleStore whether it has no cluster yet, and a store to seed one with
  * @param wantsToLead whether a caller is using its store or waiting to
  * @param usableDiskBytes the free space on its disk
- * @param lastEntry the end of its log; empty if it may have lost entries, or has format 1
+ * @param lastEntry the end of its log; empty if it may have lost entries
  * @param destroyedThrough the highest index that the disk may have destroyed at the end of its log;
  *     -1 if it knows of no such damage, or its release does not tell
  */
@@ -41,11 +40,6 @@ public record NodeReport(
     ReplicaStatus status,
     Optional<EntryId> lastEntry,
     long destroyedThrough) {
-
-  /** Whether it answers the control calls of replication format 2. */
-  public boolean hasRecoveryCalls() {
-    return ReplicationFormat.of(status) >= 2;
-  }
 
   /** Whether its store is open and Ratis runs. */
   public boolean isRunning() {
@@ -82,7 +76,6 @@ public record NodeReport(
     }
     out.writeLong(status.logBytes());
     out.writeUTF(status.detail());
-    // Replication format 1 ends here.
     ReplicaHealth health = status.health().orElseThrow();
     out.writeUTF(health.version());
     out.writeInt(health.format());
@@ -107,6 +100,7 @@ public record NodeReport(
     return Optional.of(in.readLong()).filter(millis -> millis >= 0).map(Instant::ofEpochMilli);
   }
 
+  /** Empty for a node of replication format 1, which must be understood to be refused. */
   private static Optional<ReplicaHealth> readHealth(DataInputStream in) throws IOException {
     return in.available() == 0
         ? Optional.empty()

@@ -1,20 +1,14 @@
 package io.levee.ratis.directory;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.FileSystemSupport;
-import io.levee.ratis.log.ReplicationFormat;
-import io.levee.store.cluster.Peer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
@@ -33,7 +27,6 @@ public final class RaftFiles {
   public static final String STATE = "levee.state";
 
   private static final String FALLBACK_MEMBERS = "raft-meta.bootstrap";
-  private static final String FORMATS = "levee.formats";
   private static final Pattern SEGMENT =
       Pattern.compile("log_(?:inprogress_)?(\\d{1,18})(?:-(\\d{1,18}))?");
 
@@ -95,33 +88,6 @@ public final class RaftFiles {
     } else {
       FileTrees.write(current.resolve(MEMBERS), members.toBytes());
     }
-  }
-
-  /** The replication format that each member reported last. Empty if the file is unusable. */
-  public Map<Peer, Integer> readFormats() throws IOException {
-    Map<Peer, Integer> formats = new HashMap<>();
-    try {
-      for (String line : new String(read(FORMATS).orElse(new byte[0]), UTF_8).lines().toList()) {
-        int space = line.lastIndexOf(' ');
-        formats.put(
-            Peer.parse(line.substring(0, Math.max(0, space))),
-            Integer.valueOf(line.substring(space + 1)));
-      }
-      return Map.copyOf(formats);
-    } catch (IllegalArgumentException damaged) {
-      return Map.of(); // unknown members count as the oldest format
-    }
-  }
-
-  /** Leaves out the oldest format, so that damage cannot turn it into a newer one. */
-  public void writeFormats(Map<Peer, Integer> formats) throws IOException {
-    StringBuilder text = new StringBuilder();
-    formats.forEach((peer, format) -> {
-      if (format > ReplicationFormat.OLDEST) {
-        text.append(peer).append(' ').append(format).append('\n');
-      }
-    });
-    FileTrees.write(current.resolve(FORMATS), text.toString().getBytes(UTF_8));
   }
 
   /** A file without content that matters, for finding out whether the disk answers. */

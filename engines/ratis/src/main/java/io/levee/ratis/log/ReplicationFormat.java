@@ -9,8 +9,8 @@ import io.levee.store.cluster.ReplicaStatus;
  */
 public final class ReplicationFormat {
 
-  /** The format of a node that reports none. */
-  public static final int OLDEST = 1;
+  /** The oldest format of a node that may be in one cluster with this node. */
+  public static final int OLDEST = 3;
 
   /** The newest format that this node understands. engines/ratis/README.md lists the formats. */
   public static final int CURRENT = 4;
@@ -19,6 +19,6 @@ public final class ReplicationFormat {
 
   /** Returns the newest format that the node which reported {@code status} understands. */
   public static int of(ReplicaStatus status) {
-    return status.health().map(ReplicaHealth::format).orElse(OLDEST);
+    return status.health().map(ReplicaHealth::format).orElse(1); // format 1 reports none
   }
 }

@@ -4,7 +4,6 @@ import io.levee.engine.Batch;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.ValueStaging;
-import io.levee.leveldb.engine.ClusterFormat;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
 
@@ -49,17 +49,18 @@ public final class StagedValues implements ValueStaging {
 
   private record Piece(byte[] key, ByteBuffer bytes, int checksum) {}
 
-  private final ClusterFormat format;
+  private final IntSupplier format;
   private final Map<Integer, Piece> byChecksum = new ConcurrentHashMap<>();
   private volatile int pieceBytes = MAX_PIECE_BYTES;
 
-  public StagedValues(ClusterFormat format) {
+  /** {@code format} returns the newest one that every member understands, without blocking. */
+  public StagedValues(IntSupplier format) {
     this.format = format;
   }
 
   @Override
   public void stage(List<byte[]> values, int maxPieceBytes, UnaryOperator<List<byte[]>> write) {
-    if (format.current() < FORMAT) {
+    if (format.getAsInt() < FORMAT) {
       return;
     }
     pieceBytes = Math.min(maxPieceBytes, MAX_PIECE_BYTES);
@@ -119,7 +120,7 @@ public final class StagedValues implements ValueStaging {
 
   /** Returns the bytes to replicate. All earlier batches must be in the log. */
   public ByteBuffer encode(Batch batch) {
-    if (byChecksum.isEmpty() || format.current() < FORMAT || !hasPiece(batch)) {
+    if (byChecksum.isEmpty() || format.getAsInt() < FORMAT || !hasPiece(batch)) {
       return batch.view();
     }
     ByteArrayOutputStream out = new ByteArrayOutputStream();

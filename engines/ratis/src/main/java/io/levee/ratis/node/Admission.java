@@ -8,6 +8,7 @@ import io.levee.ratis.control.Survey;
 import io.levee.ratis.directory.Identity;
 import io.levee.ratis.directory.InitialMembership;
 import io.levee.ratis.directory.InitialMembership.Founder;
+import io.levee.ratis.log.ReplicationFormat;
 import io.levee.ratis.security.TransportSecurity;
 import io.levee.store.cluster.Peer;
 import java.util.ArrayList;
@@ -41,6 +42,21 @@ record Admission(Identity self, List<Peer> listed, Survey others) {
     if (isMajority(tls.size())) {
       throw refusal("Node %s cannot connect to its peers. %s".formatted(id(), tls.get(0)));
     }
+  }
+
+  /** Refuses to start beside a node that would misread this node's records as the leader. */
+  void requireSupportedFormats() {
+    others
+        .reports()
+        .forEach((peer, report) -> {
+          int format = ReplicationFormat.of(report.status());
+          if (format < ReplicationFormat.OLDEST) {
+            throw refusal(
+                ("Node %s cannot start beside node %s, which has replication format %d and needs at"
+                        + " least %d. Stop all nodes, and upgrade them together.")
+                    .formatted(id(), peer.id(), format, ReplicationFormat.OLDEST));
+          }
+        });
   }
 
   private Stream<ControlException> handshakeErrors() {

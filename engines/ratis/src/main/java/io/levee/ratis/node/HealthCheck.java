@@ -92,7 +92,7 @@ final class HealthCheck {
   private void offerMembers(Member member) {
     List<Peer> own = member.raft().members();
     for (NodeReport other : node.askOthers(own).reports().values()) {
-      if (other.hasRecoveryCalls() && other.isRunning() && !other.status().members().equals(own)) {
+      if (other.isRunning() && !other.status().members().equals(own)) {
         try (ControlClient client = node.connect(other.identity().node())) {
           client.offerMembers(member.store().cluster(), member.members().toBytes());
         } catch (ControlException e) {
@@ -159,7 +159,6 @@ final class HealthCheck {
     return others
         .leader()
         .filter(leader -> leader.identity().clusterId().equals(self.clusterId()))
-        .filter(NodeReport::hasRecoveryCalls) // format 1 also reports lags before they are valid
         .map(NodeReport::status)
         .filter(leader -> leader.followerLag().containsKey(id))
         .map(leader -> leader.commitIndex() - leader.followerLag().get(id))

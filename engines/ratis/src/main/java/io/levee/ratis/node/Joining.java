@@ -67,6 +67,7 @@ final class Joining {
     requireOwnAddress();
     Admission admission = ask();
     admission.requireMatchingTls();
+    admission.requireSupportedFormats();
     admission.requireFit();
     firstSurvey = admission.others();
     if (identity.founding().isEmpty()) {

@@ -76,7 +76,6 @@ final class LeaderStores {
     log.info(
         "Node {} is the leader in term {}. Opening the store.", node.self().id(), term.getAsLong());
     elected.run();
-    member.followerSpace().learnFormats(member.raft().members());
     Lease next = new Lease(member.raft()::submit, node.self().id(), term.getAsLong());
     lease = next;
     try {

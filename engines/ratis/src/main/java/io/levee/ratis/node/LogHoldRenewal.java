@@ -2,7 +2,6 @@ package io.levee.ratis.node;
 
 import io.levee.ratis.control.ControlClient;
 import io.levee.ratis.control.ControlException;
-import io.levee.ratis.control.NodeReport;
 import io.levee.ratis.control.Survey;
 import io.levee.store.cluster.Peer;
 import io.levee.store.worker.OomSafeLoop;
@@ -41,10 +40,7 @@ final class LogHoldRenewal {
     following = false;
     target = Long.MAX_VALUE;
     List<Peer> peers =
-        others.reports().values().stream()
-            .filter(NodeReport::hasRecoveryCalls)
-            .map(report -> report.identity().node())
-            .toList();
+        others.reports().values().stream().map(report -> report.identity().node()).toList();
     send(cluster, peers, from);
     if (released.getCount() == 0) {
       CountDownLatch end = new CountDownLatch(1);

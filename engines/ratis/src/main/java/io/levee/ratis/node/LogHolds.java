@@ -11,18 +11,14 @@ final class LogHolds {
 
   private record Hold(long index, long renewedNanos) {}
 
-  private final Map<Object, Hold> holds = new ConcurrentHashMap<>();
+  private final Map<String, Hold> holds = new ConcurrentHashMap<>();
 
-  /** Keeps the entries after {@code index}, in place of the holder's earlier hold. */
-  void renew(Object holder, long index) {
-    holds.put(holder, new Hold(index, System.nanoTime()));
+  /** Keeps the entries after {@code index}, in place of the node's earlier hold. */
+  void renew(String nodeId, long index) {
+    holds.put(nodeId, new Hold(index, System.nanoTime()));
   }
 
-  void release(Object holder) {
-    holds.remove(holder);
-  }
-
-  /** The last log index that no holder needs. */
+  /** The last log index that no node needs. */
   long purgeLimit() {
     holds.values().removeIf(hold -> System.nanoTime() - hold.renewedNanos() > LEASE_NANOS);
     return holds.values().stream().mapToLong(Hold::index).min().orElse(Long.MAX_VALUE);

@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -84,7 +83,7 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
     this.followerSpace = new FollowerSpace(node);
     this.snapshots =
         new SnapshotSource(
-            store, this::members, holds, node.storeOptions().engineOptions().logRetention());
+            store, this::members, node.storeOptions().engineOptions().logRetention());
     this.purger = new LogPurger(store, files, node.options().logRetentionBytes());
     this.watchdog = new Watchdog(node, this, leaderStores);
     engine.service(EditEndpoint.class).ifPresent(edits -> edits.refuseWith(this::whereToEdit));
@@ -128,14 +127,10 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
     }
     files.sync();
     dropUnusableLog(check.log());
-    if (check.olderReleaseRan()) {
-      files.writeFormats(Map.of()); // the other members may have been rolled back too
-    }
     // The state comes first: a vote with a checksum promises that it exists.
     files.writeState(state);
     files.writeVote(check.vote());
     files.writeMembers(state.members().orNewer(offered));
-    followerSpace.restoreFormats(files);
     replay = new ReplayProgress(store.snapshot().index(), last.index());
     StoreStateMachine stateMachine = new StoreStateMachine(store, votes, this);
     raft = RaftNode.start(node, fallbackMembers(), stateMachine, control, unmet.isPresent());
@@ -227,7 +222,6 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
 
   void surveyMembers() {
     followerSpace.update(raft);
-    followerSpace.saveFormats(files);
   }
 
   void purgeLog() throws IOException {

@@ -3,7 +3,6 @@ package io.levee.ratis.node;
 import io.levee.ratis.log.ReplicationFormat;
 import io.levee.store.cluster.Peer;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -21,17 +20,6 @@ final class MemberFormats {
   void update(Collection<Peer> members, Map<Peer, Integer> reported) {
     known.putAll(reported);
     known.keySet().retainAll(members);
-  }
-
-  Map<Peer, Integer> known() {
-    return Map.copyOf(known);
-  }
-
-  /** The other members that have never answered. */
-  List<Peer> unknown(Collection<Peer> members) {
-    return members.stream()
-        .filter(member -> !member.equals(self) && !known.containsKey(member))
-        .toList();
   }
 
   /** The newest format that all understand. A member that has never answered has the oldest. */

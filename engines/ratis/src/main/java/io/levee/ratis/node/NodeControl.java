@@ -6,7 +6,6 @@ import io.levee.ratis.control.NodeReport;
 import io.levee.ratis.control.SnapshotReceiver;
 import io.levee.ratis.directory.MemberList;
 import io.levee.ratis.log.Command;
-import io.levee.ratis.log.ReplicationFormat;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.Verification.Digest;
 import java.time.Duration;
@@ -37,22 +36,7 @@ record NodeControl(
   @Override
   public void setMembers(UUID cluster, List<Peer> expected, List<Peer> next, Duration timeout) {
     next.forEach(node.security()::requireAllowed);
-    requireFormat(member(cluster), next.stream().filter(peer -> !expected.contains(peer)).toList());
     member(cluster).raft().setMembers(expected, Peer.distinct(next), timeout);
-  }
-
-  /** The command of an older release does not check this. */
-  private void requireFormat(Member leader, List<Peer> added) {
-    int used = leader.followerSpace().format(leader.raft());
-    node.askOthers(added)
-        .reports()
-        .forEach((peer, report) -> {
-          if (ReplicationFormat.of(report.status()) < used) {
-            throw new ControlException(
-                "Node %s does not understand replication format %d. Upgrade it."
-                    .formatted(peer.id(), used));
-          }
-        });
   }
 
   @Override

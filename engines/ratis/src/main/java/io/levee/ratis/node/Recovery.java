@@ -128,10 +128,6 @@ final class Recovery {
       destroyedElsewhere = Math.max(destroyedElsewhere, report.destroyedThrough());
       if (report.lastEntry().isPresent()) {
         ends.put(id, report.lastEntry().get());
-      } else if (!report.hasRecoveryCalls()) {
-        throw new Blocked(
-            "There is no leader, and the release of node %s cannot tell its last entry. Upgrade it."
-                .formatted(id));
       } else if (!report.isDamaged() || own.tail() == RaftLogScan.Tail.DAMAGED) {
         throw new Blocked(
             "Node %s cannot tell its last entry, and there is no leader.".formatted(id));
@@ -213,8 +209,7 @@ final class Recovery {
   /** Has the leader commit an entry, which it can do only without this node. */
   private EntryId confirm(UUID cluster, NodeReport leader) throws Blocked {
     try (ControlClient client = node.connect(leader.identity().node())) {
-      long index =
-          leader.hasRecoveryCalls() ? client.confirm(cluster) : client.startVerify(cluster);
+      long index = client.confirm(cluster);
       return new EntryId(client.report().status().term(), index);
     } catch (ControlException e) {
       throw new Blocked("The leader has not committed without this node. " + e.getMessage());
@@ -273,7 +268,7 @@ final class Recovery {
     }
   }
 
-  /** The healthy nodes, best first. A leader of format 1 keeps its log only for its own copies. */
+  /** The healthy nodes, best first. */
   private static List<NodeReport> sources(Survey others, long oldest) {
     List<NodeReport> healthy =
         others.reports().values().stream()
@@ -286,10 +281,7 @@ final class Recovery {
           if (report.isStalled() || best - report.status().appliedIndex() > CLOSE_ENTRIES) {
             return 3;
           }
-          if (report.status().role() == ReplicaRole.LEADER) {
-            return report.hasRecoveryCalls() ? 2 : 0;
-          }
-          return 1;
+          return report.status().role() == ReplicaRole.LEADER ? 2 : 1;
         };
     return healthy.stream().sorted(Comparator.comparingInt(rank)).toList();
   }

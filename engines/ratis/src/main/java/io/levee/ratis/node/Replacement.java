@@ -54,7 +54,6 @@ record Replacement(SnapshotDownload.Copy copy, Optional<Vote> spentVote) {
       directory.abortInstall();
       return false;
     }
-    next.writeFormats(old.readFormats());
     directory.commitInstall(setAside);
     return true;
   }

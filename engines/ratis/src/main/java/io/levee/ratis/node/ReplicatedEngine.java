@@ -10,13 +10,13 @@ import io.levee.engine.RoundTrips;
 import io.levee.engine.ScanVisitor;
 import io.levee.engine.ValueStaging;
 import io.levee.engine.WritePipeline;
-import io.levee.leveldb.engine.ClusterFormat;
 import io.levee.ratis.log.Command;
 import io.levee.ratis.log.StagedValues;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -41,18 +41,16 @@ final class ReplicatedEngine implements RawEngine {
   private final Engine local;
   private final Lease lease;
   private final LongSupplier followersUsableBytes;
-  private final ClusterFormat format;
   private final StagedValues staged;
   private final Pipeline pipeline;
   private volatile long diskBytes;
   private volatile long usableDiskBytes;
 
   ReplicatedEngine(
-      Engine local, Lease lease, LongSupplier followersUsableBytes, ClusterFormat format) {
+      Engine local, Lease lease, LongSupplier followersUsableBytes, IntSupplier format) {
     this.local = local;
     this.lease = lease;
     this.followersUsableBytes = followersUsableBytes;
-    this.format = format;
     this.staged = new StagedValues(format);
     this.pipeline = new Pipeline();
     this.diskBytes = local.diskBytes();
@@ -168,7 +166,7 @@ final class ReplicatedEngine implements RawEngine {
     if (type == ValueStaging.class) {
       return Optional.of(type.cast(staged));
     }
-    return type == ClusterFormat.class ? Optional.of(type.cast(format)) : local.service(type);
+    return local.service(type);
   }
 
   @Override

@@ -21,56 +21,37 @@ final class SnapshotSource {
 
   private final ReplicaStore store;
   private final Supplier<MemberList> members;
-  private final LogHolds holds;
   private final Optional<LogRetention> archive;
   private volatile boolean stopped;
 
-  SnapshotSource(
-      ReplicaStore store,
-      Supplier<MemberList> members,
-      LogHolds holds,
-      Optional<LogRetention> archive) {
+  SnapshotSource(ReplicaStore store, Supplier<MemberList> members, Optional<LogRetention> archive) {
     this.archive = archive;
     this.store = store;
     this.members = members;
-    this.holds = holds;
   }
 
-  /** Holds the log too, because a receiver of replication format 1 does not ask for that. */
   void send(SnapshotReceiver receiver) {
-    AtomicLong index = new AtomicLong();
     AtomicLong lastCommit = new AtomicLong();
-    boolean done = false;
-    try {
-      Batch batch = new Batch();
-      boolean whole =
-          store.scanAll(
-              entry -> {
-                index.set(entry.index());
-                commits().ifPresent(commits -> lastCommit.set(commits.written()));
-                holds.renew(receiver, entry.index());
-                receiver.begin(entry, members.get().toBytes());
-              },
-              (key, value) -> {
-                batch.put(key, value);
-                if (batch.sizeBytes() >= MESSAGE_BYTES) {
-                  receiver.entries(batch);
-                  batch.clear();
-                  holds.renew(receiver, index.get());
-                }
-                return !stopped;
-              });
-      if (!whole) {
-        throw new ControlException("The node was stopped.");
-      }
-      awaitArchived(lastCommit.get());
-      receiver.entries(batch);
-      done = true;
-    } finally {
-      if (!done) {
-        holds.release(receiver);
-      }
+    Batch batch = new Batch();
+    boolean whole =
+        store.scanAll(
+            entry -> {
+              commits().ifPresent(commits -> lastCommit.set(commits.written()));
+              receiver.begin(entry, members.get().toBytes());
+            },
+            (key, value) -> {
+              batch.put(key, value);
+              if (batch.sizeBytes() >= MESSAGE_BYTES) {
+                receiver.entries(batch);
+                batch.clear();
+              }
+              return !stopped;
+            });
+    if (!whole) {
+      throw new ControlException("The node was stopped.");
     }
+    awaitArchived(lastCommit.get());
+    receiver.entries(batch);
   }
 
   /** The receiver gets no log of these commits, so as the next leader it could not archive them. */

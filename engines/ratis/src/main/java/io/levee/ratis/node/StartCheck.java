@@ -158,7 +158,7 @@ final class StartCheck {
   }
 
   /** A release of replication format 1 writes only Ratis's files, so the others may be stale. */
-  boolean olderReleaseRan() {
+  private boolean olderReleaseRan() {
     boolean grewAfterStop =
         state
             .filter(NodeState::stopped)

@@ -5,17 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.ratis.TestReplicas;
+import io.levee.ratis.TestReports;
 import io.levee.ratis.control.NodeReport;
 import io.levee.ratis.control.Survey;
 import io.levee.ratis.log.ReplicationFormat;
 import io.levee.ratis.security.TransportSecurity;
 import io.levee.store.StoreException;
 import io.levee.store.cluster.Peer;
-import io.levee.store.cluster.ReplicaStatus;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,35 +41,11 @@ class AddOldNodeTest {
               .get(added);
       assertThat(ReplicationFormat.of(report.status())).isEqualTo(ReplicationFormat.CURRENT);
       Preconditions checks = new Preconditions(ClusterView.ask(members, security));
-      Survey answer = new Survey(Map.of(added, inFormat1(report)), Map.of());
+      Survey answer = new Survey(Map.of(added, TestReports.inFormat(3, report)), Map.of());
 
       assertThatThrownBy(() -> checks.requireReadyToJoin(added, answer))
           .isInstanceOf(StoreException.class)
-          .hasMessageContainingAll("understands replication format 1", "Upgrade it");
+          .hasMessageContainingAll("understands replication format 3", "Upgrade it");
     }
-  }
-
-  private static NodeReport inFormat1(NodeReport report) {
-    ReplicaStatus status = report.status();
-    return new NodeReport(
-        report.identity(),
-        report.listedPeers(),
-        report.hasSingleStore(),
-        report.wantsToLead(),
-        report.usableDiskBytes(),
-        new ReplicaStatus(
-            status.nodeId(),
-            status.clusterId(),
-            status.role(),
-            status.term(),
-            status.leaderId(),
-            status.commitIndex(),
-            status.appliedIndex(),
-            status.members(),
-            status.followerLag(),
-            status.logBytes(),
-            status.detail()),
-        Optional.empty(),
-        -1);
   }
 }

@@ -3,8 +3,15 @@ package io.levee.ratis.node;
 import static io.levee.ratis.log.ReplicationFormat.CURRENT;
 import static io.levee.ratis.log.ReplicationFormat.OLDEST;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.ratis.TestReplicas;
+import io.levee.ratis.TestReports;
+import io.levee.ratis.control.NodeReport;
+import io.levee.ratis.control.Survey;
+import io.levee.ratis.directory.Identity;
+import io.levee.ratis.security.TransportSecurity;
+import io.levee.store.StoreException;
 import io.levee.store.cluster.Peer;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,7 +43,7 @@ class MemberFormatsTest {
   }
 
   @Test
-  void aRollbackOfOneMemberLowersTheFormat() {
+  void theLatestReportOfAMemberCounts() {
     formats.update(ALL, Map.of(B, CURRENT, C, CURRENT));
     formats.update(ALL, Map.of(C, OLDEST));
     assertThat(formats.common(ALL)).isEqualTo(OLDEST);
@@ -62,8 +69,35 @@ class MemberFormatsTest {
 
       cluster.stop(leader);
 
-      assertThat(cluster.awaitLeader().store().replicationFormat()).hasValue(CURRENT);
+      assertThat(new NodeInternals(cluster.node(cluster.awaitLeader().id())).format())
+          .isEqualTo(CURRENT);
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void aNodeDoesNotStartBesideOneBelowTheOldestFormat(@TempDir Path root) {
+    try (TestReplicas cluster = new TestReplicas(root, "b").startAll()) {
+      cluster.awaitLeader();
+      Peer peer = cluster.peer("b");
+      NodeReport report =
+          Survey.of(
+                  List.of(peer), TransportSecurity.forAdmin(cluster.options()), TestReplicas.LIMIT)
+              .reports()
+              .get(peer);
+
+      startBeside(peer, TestReports.inFormat(OLDEST, report));
+      for (int format : List.of(1, 2)) {
+        assertThatThrownBy(() -> startBeside(peer, TestReports.inFormat(format, report)))
+            .isInstanceOf(StoreException.class)
+            .hasMessageContainingAll("node b", "format " + format, "upgrade them together");
+      }
+    }
+  }
+
+  private static void startBeside(Peer peer, NodeReport report) {
+    new Admission(Identity.fresh(A), List.of(A, peer), new Survey(Map.of(peer, report), Map.of()))
+        .requireSupportedFormats();
   }
 
   @Test

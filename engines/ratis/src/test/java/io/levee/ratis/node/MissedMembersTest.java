@@ -5,7 +5,6 @@ import static io.levee.ratis.Queues.send;
 import static io.levee.ratis.TestReplicas.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.levee.ratis.TestReplicas;
 import io.levee.ratis.directory.Identity;
@@ -15,14 +14,12 @@ import io.levee.ratis.directory.RaftFiles;
 import io.levee.ratis.directory.ReplicaDirectory;
 import io.levee.ratis.directory.Vote;
 import io.levee.ratis.log.EntryId;
-import io.levee.ratis.log.ReplicationFormat;
 import io.levee.store.cluster.ClusterAdmin;
 import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.Peer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.RaftPeer;
@@ -68,39 +65,6 @@ class MissedMembersTest {
           RaftPeer.newBuilder().setId(id).setAddress("localhost:1").build().getRaftPeerProto());
     }
     return MemberList.of(1, index, list.build());
-  }
-
-  @Test
-  @Tag("slow")
-  void theFormatOfAMemberThatIsDownSurvivesARestartButNoRollback(@TempDir Path root)
-      throws IOException {
-    try (TestReplicas cluster = new TestReplicas(root, "a", "b", "c").startAll()) {
-      cluster.awaitHealthy();
-      for (String id : List.of("a", "b")) {
-        NodeFiles files = new NodeFiles(cluster.directory(id));
-        await()
-            .atMost(LIMIT)
-            .ignoreExceptions()
-            .until(() -> Files.readAllLines(files.file("levee.formats")).size() == 2);
-      }
-      List.of("c", "b", "a").forEach(cluster::stop);
-
-      cluster.start("a");
-      cluster.start("b");
-
-      assertThat(cluster.awaitLeader().store().replicationFormat())
-          .hasValue(ReplicationFormat.CURRENT);
-
-      for (String id : List.of("a", "b")) {
-        cluster.stop(id);
-        writeVoteAsFormat1(new NodeFiles(cluster.directory(id)));
-      }
-      cluster.start("a");
-      cluster.start("b");
-
-      assertThat(cluster.awaitLeader().store().replicationFormat())
-          .hasValue(ReplicationFormat.OLDEST);
-    }
   }
 
   @Test

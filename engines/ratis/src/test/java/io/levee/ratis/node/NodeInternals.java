@@ -42,7 +42,7 @@ final class NodeInternals {
     member.failed("cannot apply", new EngineException(EngineException.Code.CORRUPT, "as armed"));
   }
 
-  private int format() {
+  int format() {
     return member.followerSpace().format(member.raft());
   }
 

@@ -52,10 +52,7 @@ final class SnapshotSourceTest {
       ReplicaStore.format(engine, new UUID(1, 2));
 
       new SnapshotSource(
-              ReplicaStore.of(engine).orElseThrow(),
-              () -> MemberList.NONE,
-              new LogHolds(),
-              Optional.of(archive))
+              ReplicaStore.of(engine).orElseThrow(), () -> MemberList.NONE, Optional.of(archive))
           .send(
               new SnapshotReceiver() {
                 @Override

@@ -9,7 +9,6 @@ import io.levee.store.CommitDurability;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +50,7 @@ final class ArchivedStore {
     this.clock = clock;
     this.home = home;
     this.archive = archive;
-    gateway = new StoreGateway(committer, OptionalInt::empty);
+    gateway = new StoreGateway(committer);
   }
 
   long confirmedCommit() {
