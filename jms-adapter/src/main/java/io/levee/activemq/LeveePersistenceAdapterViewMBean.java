@@ -1,7 +1,5 @@
 package io.levee.activemq;
 
-import io.levee.activemq.jmx.QuotaTable;
-import java.util.List;
 import javax.management.openmbean.CompositeData;
 import javax.management.openmbean.TabularData;
 import org.apache.activemq.broker.jmx.MBeanInfo;
@@ -20,24 +18,18 @@ public interface LeveePersistenceAdapterViewMBean
    * io.levee.store.FlowControlReason} with commas between them; empty if they are not.
    */
   @MBeanInfo("Why producers are blocked or refused; empty if they are not")
-  default String getProducersBlockedBy() {
-    return "";
-  }
+  String getProducersBlockedBy();
 
   /** Returns the addresses of the destinations that a damaged message has paused. */
   @MBeanInfo("The destinations that a damaged message has paused")
-  default String[] getPausedDestinations() {
-    return new String[0];
-  }
+  String[] getPausedDestinations();
 
   /**
    * Returns the used bytes and the limit of each shared store quota, and of each destination that
    * has its own.
    */
   @MBeanInfo("The used bytes and the limit of each store quota")
-  default TabularData getStoreQuotas() throws Exception {
-    return QuotaTable.of(List.of());
-  }
+  TabularData getStoreQuotas() throws Exception;
 
   /**
    * Returns the prepared branches, and the heuristically completed ones that are not yet forgotten,
@@ -79,7 +71,5 @@ public interface LeveePersistenceAdapterViewMBean
    * @return the components of {@link io.levee.leveldb.BackupInfo}
    */
   @MBeanInfo("Backs the store up into a directory on the broker's machine")
-  default CompositeData backup(@MBeanInfo("directory") String directory) throws Exception {
-    throw new UnsupportedOperationException(getClass().getName() + " cannot write a backup");
-  }
+  CompositeData backup(@MBeanInfo("directory") String directory) throws Exception;
 }

@@ -58,47 +58,29 @@ public interface ReplicationViewMBean extends ScrubAttributes {
 
   /** The Levee version that this node runs. */
   @MBeanInfo("The Levee version that this node runs")
-  default String getVersion() {
-    throw unsupported();
-  }
+  String getVersion();
 
   /** The newest replication format that this node understands. */
   @MBeanInfo("The newest replication format that this node understands")
-  default int getFormat() {
-    throw unsupported();
-  }
+  int getFormat();
 
   /** Whether this node has found damage that it has not healed yet. */
   @MBeanInfo("Whether this node has found damage that it has not healed yet")
-  default boolean isDamaged() {
-    throw unsupported();
-  }
+  boolean isDamaged();
 
   /** The damage that this node has not healed yet; empty if there is none. */
   @MBeanInfo("The damage that this node has not healed yet; empty if there is none")
-  default String getDamage() {
-    throw unsupported();
-  }
+  String getDamage();
 
   /** On the leader, how long the oldest unconfirmed commit has waited. */
   @MBeanInfo("On the leader, how long the oldest unconfirmed commit has waited")
-  default long getOldestCommitAgeMillis() {
-    throw unsupported();
-  }
+  long getOldestCommitAgeMillis();
 
   /** How long this node has waited for its disk without progress. */
   @MBeanInfo("How long this node has waited for its disk without progress")
-  default long getDiskStallMillis() {
-    throw unsupported();
-  }
+  long getDiskStallMillis();
 
   /** Seconds until this node's certificate expires; {@link Long#MAX_VALUE} without TLS. */
   @MBeanInfo("Seconds until this node's certificate expires; Long.MAX_VALUE without TLS")
-  default long getCertificateExpirySeconds() {
-    throw unsupported();
-  }
-
-  private static UnsupportedOperationException unsupported() {
-    return new UnsupportedOperationException("This view does not report the node's health.");
-  }
+  long getCertificateExpirySeconds();
 }

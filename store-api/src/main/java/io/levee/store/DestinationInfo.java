@@ -27,28 +27,4 @@ public record DestinationInfo(
     long heldBytes,
     long lastSequence,
     long delayedCount,
-    long delayedBytes) {
-
-  /** Creates a snapshot without delayed jobs. */
-  public DestinationInfo(
-      Destination destination,
-      int id,
-      DestinationOptions options,
-      long messageCount,
-      long messageBytes,
-      long heldCount,
-      long heldBytes,
-      long lastSequence) {
-    this(
-        destination,
-        id,
-        options,
-        messageCount,
-        messageBytes,
-        heldCount,
-        heldBytes,
-        lastSequence,
-        0,
-        0);
-  }
-}
+    long delayedBytes) {}

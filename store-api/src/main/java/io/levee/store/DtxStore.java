@@ -61,20 +61,14 @@ public interface DtxStore {
   /**
    * Like {@link #prepare(BranchId, StoreTransaction)}, and records who owns the branch in the same
    * write. The store does not restrict who completes it.
-   *
-   * @throws UnsupportedOperationException if this implementation cannot store an owner
    */
-  default Vote prepare(BranchId branch, StoreTransaction work, String owner) {
-    throw new UnsupportedOperationException(getClass().getName() + " stores no branch owners");
-  }
+  Vote prepare(BranchId branch, StoreTransaction work, String owner);
 
   /**
    * Returns the owner of an in-doubt or heuristically completed branch, or empty if the branch has
    * none or is unknown. Does not access the disk.
    */
-  default Optional<String> owner(BranchId branch) {
-    return Optional.empty();
-  }
+  Optional<String> owner(BranchId branch);
 
   /**
    * Commits a prepared branch. Sequences are assigned now, in commit order.
@@ -172,7 +166,5 @@ public interface DtxStore {
    * it have the same. A transaction manager can log it, so that it does not look for a branch in
    * another store.
    */
-  default Optional<String> storeId() {
-    return Optional.empty();
-  }
+  Optional<String> storeId();
 }

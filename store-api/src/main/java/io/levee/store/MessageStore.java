@@ -2,7 +2,6 @@ package io.levee.store;
 
 import io.levee.store.topic.Topics;
 import java.io.InputStream;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -58,9 +57,7 @@ public interface MessageStore extends AutoCloseable {
    * @throws StoreException {@code UNKNOWN_DESTINATION}, {@code WRONG_KIND} if it is not a queue
    */
   @Internal
-  default void addPriorityLanes(Destination queue) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no priority lanes");
-  }
+  void addPriorityLanes(Destination queue);
 
   /**
    * Removes a destination with its messages, subscriptions and retained value, durably and
@@ -114,25 +111,16 @@ public interface MessageStore extends AutoCloseable {
    *
    * @throws StoreException {@code UNKNOWN_DESTINATION}, {@code WRONG_KIND} if it is not a queue,
    *     {@code NAME_TOO_LONG} (channel), {@code READ_ONLY}
-   * @throws UnsupportedOperationException if this implementation has no work queues
    */
-  default WorkQueue workQueue(Destination queue, WorkQueueOptions options) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no work queues");
-  }
+  WorkQueue workQueue(Destination queue, WorkQueueOptions options);
 
   /** Returns a work queue with the {@linkplain WorkQueueOptions#DEFAULT default} options. */
   default WorkQueue workQueue(Destination queue) {
     return workQueue(queue, WorkQueueOptions.DEFAULT);
   }
 
-  /**
-   * Returns the delayed jobs and waiting retries of queues.
-   *
-   * @throws UnsupportedOperationException if this implementation cannot list them
-   */
-  default Delays delays() {
-    throw new UnsupportedOperationException(getClass().getName() + " cannot list delayed jobs");
-  }
+  /** Returns the delayed jobs and waiting retries of queues. */
+  Delays delays();
 
   /** Returns the operations on distributed (XA) transaction branches. */
   DtxStore dtx();
@@ -155,37 +143,18 @@ public interface MessageStore extends AutoCloseable {
    * @throws StoreException {@code MESSAGE_TOO_LARGE}, {@code TRANSACTION_TOO_LARGE}, {@code
    *     DISK_RESERVE}
    */
-  default List<Content> writeContents(List<Bytes> payloads) {
-    List<Content> contents = new ArrayList<>();
-    try {
-      for (Bytes payload : payloads) {
-        try (ContentWriter writer = newContent()) {
-          writer.write(payload.toArray(), 0, payload.size());
-          contents.add(writer.finish());
-        }
-      }
-    } catch (StoreException e) {
-      discardAll(contents);
-      throw e;
-    }
-    return contents;
-  }
+  List<Content> writeContents(List<Bytes> payloads);
 
   /**
    * Returns a finished payload that no message uses yet. The payload stays in the store.
    *
    * @throws StoreException {@code CONTENT_NOT_READY} if it was discarded
    * @throws ArithmeticException if it exceeds the size of an array
-   * @throws UnsupportedOperationException if this implementation does not support it
    */
-  default Bytes readContent(Content content) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no readContent()");
-  }
+  Bytes readContent(Content content);
 
   /** {@linkplain #discard Discards} any number of payloads, not atomically. */
-  default void discardAll(List<Content> contents) {
-    contents.forEach(this::discard);
-  }
+  void discardAll(List<Content> contents);
 
   /**
    * Returns a page of a destination's messages in sequence order, without removing or leasing them.
@@ -301,25 +270,21 @@ public interface MessageStore extends AutoCloseable {
   /**
    * Asks the store to free even small amounts of dead space for the next few seconds, at the cost
    * of more disk I/O. Returns at once. Call it repeatedly while the store is near a size limit of
-   * your own; near its disk reserve, the store does this by itself. By default it does nothing.
+   * your own; near its disk reserve, the store does this by itself.
    */
-  default void reclaimSpace() {}
+  void reclaimSpace();
 
   /**
    * Returns the scrubber, which verifies the store's checksums in the background. It is empty if
    * the store is read-only or has no files.
    */
-  default Optional<Scrubber> scrubber() {
-    return Optional.empty();
-  }
+  Optional<Scrubber> scrubber();
 
   /**
    * Returns how far the store's archive has got, or empty if it has none. A read-only store returns
    * what its last commit recorded. Does not wait for the archive's disk.
    */
-  default Optional<ArchiveStatus> archiveStatus() {
-    return Optional.empty();
-  }
+  Optional<ArchiveStatus> archiveStatus();
 
   /**
    * Completes pending commits, syncs everything to disk and releases all resources. Closing again

@@ -97,30 +97,6 @@ public record RepairReport(
     earlierLists = List.copyOf(earlierLists);
   }
 
-  /** Creates a report without a list of losses. */
-  public RepairReport(
-      long saved,
-      long lost,
-      boolean exact,
-      long mayRedeliver,
-      List<Entry> entries,
-      long omittedEntries,
-      List<String> notes,
-      List<String> damage) {
-    this(
-        saved,
-        lost,
-        exact,
-        mayRedeliver,
-        entries,
-        omittedEntries,
-        notes,
-        damage,
-        0,
-        List.of(),
-        List.of());
-  }
-
   /** Returns the {@linkplain Entry#affected affected} entries. */
   public List<Entry> losses() {
     return entries.stream().filter(Entry::affected).toList();

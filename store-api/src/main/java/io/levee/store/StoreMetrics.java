@@ -74,34 +74,4 @@ public record StoreMetrics(
     stallTimes = Map.copyOf(stallTimes);
     longestStalls = List.copyOf(longestStalls);
   }
-
-  /** Creates the metrics of a store without a scrubber. */
-  public StoreMetrics(
-      StoreStatus status,
-      long refusals,
-      Volume in,
-      Volume out,
-      Latency commits,
-      Latency syncs,
-      Latency pages,
-      int openPages,
-      Map<Stall.Cause, StallTime> stallTimes,
-      List<Stall> longestStalls,
-      Compactions compactions,
-      long branchesInDoubt) {
-    this(
-        status,
-        refusals,
-        in,
-        out,
-        commits,
-        syncs,
-        pages,
-        openPages,
-        stallTimes,
-        longestStalls,
-        compactions,
-        branchesInDoubt,
-        ScrubStatus.NONE);
-  }
 }

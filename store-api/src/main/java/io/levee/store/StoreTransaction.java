@@ -67,10 +67,7 @@ public interface StoreTransaction {
    * @param retryAtMillis when its wait for a retry ends; a time that has passed means no wait
    */
   @Internal
-  default void enqueueFailed(
-      Destination queue, Message message, int redeliveries, long retryAtMillis) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no enqueueFailed()");
-  }
+  void enqueueFailed(Destination queue, Message message, int redeliveries, long retryAtMillis);
 
   /**
    * Stores a message that became a dead letter elsewhere, so that no consumer of {@code origin}
@@ -84,10 +81,8 @@ public interface StoreTransaction {
    * @param reason at most 1,024 characters
    */
   @Internal
-  default void enqueueDeadLetter(
-      Destination origin, Message message, int redeliveries, String channel, String reason) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no enqueueDeadLetter()");
-  }
+  void enqueueDeadLetter(
+      Destination origin, Message message, int redeliveries, String channel, String reason);
 
   /**
    * Stores a delayed job: a message that is added to the end of its lane when the store's clock
@@ -104,11 +99,8 @@ public interface StoreTransaction {
    * WRONG_KIND} if the destination is not a queue.
    *
    * @param dueAtMillis the due time in milliseconds since the epoch, not negative
-   * @throws UnsupportedOperationException if this implementation has no delayed jobs
    */
-  default void enqueueAt(Destination queue, Message message, long dueAtMillis) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no delayed jobs");
-  }
+  void enqueueAt(Destination queue, Message message, long dueAtMillis);
 
   /**
    * Like {@link #enqueueAt}, for a job that is due {@code delayMillis} after the commit. In an XA
@@ -116,9 +108,7 @@ public interface StoreTransaction {
    *
    * @param delayMillis not negative
    */
-  default void enqueueAfter(Destination queue, Message message, long delayMillis) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no delayed jobs");
-  }
+  void enqueueAfter(Destination queue, Message message, long delayMillis);
 
   /**
    * Removes the {@linkplain #enqueueAt delayed job} with this identity. The outcome is {@link
@@ -127,21 +117,15 @@ public interface StoreTransaction {
    *
    * <p>The commit can fail with {@code UNKNOWN_DESTINATION}. Not supported in an XA branch ({@code
    * NOT_IN_BRANCH}).
-   *
-   * @throws UnsupportedOperationException if this implementation has no delayed jobs
    */
-  default void cancelDelayed(Destination queue, MessageIdentity identity) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no delayed jobs");
-  }
+  void cancelDelayed(Destination queue, MessageIdentity identity);
 
   /**
    * Like {@link #cancelDelayed}, but also removes the job if it is already in the queue, as {@link
    * #acknowledge(Position)} does.
    */
   @Internal
-  default void remove(Destination queue, MessageIdentity identity) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no remove()");
-  }
+  void remove(Destination queue, MessageIdentity identity);
 
   /**
    * Removes a delayed job that {@link Delays} has listed. Either the outcome is {@link
@@ -150,32 +134,22 @@ public interface StoreTransaction {
    *
    * <p>The commit can fail with {@code UNKNOWN_DESTINATION}. Not supported in an XA branch ({@code
    * NOT_IN_BRANCH}).
-   *
-   * @throws UnsupportedOperationException if this implementation does not support it
    */
-  default void cancelJob(Destination queue, DelayedJob.Key job) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no cancelJob()");
-  }
+  void cancelJob(Destination queue, DelayedJob.Key job);
 
   /**
    * Like {@link #cancelJob}, but the commit fails with {@code MESSAGE_GONE} if the job is no longer
    * delayed.
    */
   @Internal
-  default void consumeJob(Destination queue, DelayedJob.Key job) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no consumeJob()");
-  }
+  void consumeJob(Destination queue, DelayedJob.Key job);
 
   /**
    * Adds a delayed job to the end of its lane now. The outcome has its position. A job that is no
    * longer delayed, and the errors, are as in {@link #cancelJob}, so a job joins its queue only
    * once.
-   *
-   * @throws UnsupportedOperationException if this implementation does not support it
    */
-  default void runJobNow(Destination queue, DelayedJob.Key job) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no runJobNow()");
-  }
+  void runJobNow(Destination queue, DelayedJob.Key job);
 
   /**
    * Moves a delayed job to another queue, where it keeps its due time and gets a new key. Its lane
@@ -183,12 +157,8 @@ public interface StoreTransaction {
    * are as in {@link #cancelJob}.
    *
    * <p>The commit also fails with {@code WRONG_KIND} if {@code target} is not a queue.
-   *
-   * @throws UnsupportedOperationException if this implementation does not support it
    */
-  default void moveJob(Destination queue, DelayedJob.Key job, Destination target) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no moveJob()");
-  }
+  void moveJob(Destination queue, DelayedJob.Key job, Destination target);
 
   /**
    * Permanently removes a message if it {@linkplain WaitingRetry waits for a retry}. The outcome is
@@ -197,23 +167,15 @@ public interface StoreTransaction {
    * message from a worker.
    *
    * <p>Not supported in an XA branch ({@code NOT_IN_BRANCH}).
-   *
-   * @throws UnsupportedOperationException if this implementation does not support it
    */
-  default void cancelRetry(Position position) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no cancelRetry()");
-  }
+  void cancelRetry(Position position);
 
   /**
    * Ends a message's wait for a retry. It keeps its position and its count of failed attempts. A
    * message that does not wait, and the errors, are as in {@link #cancelRetry}, so a lease is never
    * affected.
-   *
-   * @throws UnsupportedOperationException if this implementation does not support it
    */
-  default void retryNow(Position position) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no retryNow()");
-  }
+  void retryNow(Position position);
 
   /**
    * Records {@code identity} without storing a message. Its sequence counts for {@link
@@ -250,12 +212,8 @@ public interface StoreTransaction {
    *
    * <p>A rollback counts as a failed attempt: the lease then expires after the backoff. A prepared
    * branch holds the message until its outcome, regardless of the lease.
-   *
-   * @throws UnsupportedOperationException if this implementation has no work queues
    */
-  default void acknowledge(QueueDelivery delivery) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no work queues");
-  }
+  void acknowledge(QueueDelivery delivery);
 
   /**
    * Moves a message to the end of another destination, into lane 0 if the target lacks the
@@ -407,12 +365,8 @@ public interface StoreTransaction {
   /**
    * Appends a delayed message now, as if it were due. A message that is no longer delayed, and the
    * errors, are as in {@link #cancel}. Not supported in an XA branch ({@code NOT_IN_BRANCH}).
-   *
-   * @throws UnsupportedOperationException if this implementation does not support it
    */
-  default void appendNow(DelayedAppend delayed) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no appendNow()");
-  }
+  void appendNow(DelayedAppend delayed);
 
   /**
    * Makes the commit fail with {@code CONFLICT} unless {@code position} is still the last position
@@ -476,9 +430,7 @@ public interface StoreTransaction {
    * small records of bounded total size, without which the caller cannot consume safely. A prepared
    * XA branch cannot use the reserve.
    */
-  default void useWholeReserve() {
-    useReserve();
-  }
+  void useWholeReserve();
 
   /** Returns the number of operations added so far. */
   int size();

@@ -37,7 +37,9 @@ final class ReplicaMetersTest {
         Peer.parseList("a=mq1:1,b=mq2:1,c=mq3:1"),
         lag,
         4096,
-        "");
+        "",
+        Optional.empty(),
+        Optional.empty());
   }
 
   private double gauge(String name, String... tags) {

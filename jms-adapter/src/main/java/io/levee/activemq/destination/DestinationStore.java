@@ -516,7 +516,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
 
   private DestinationInfo noFigures() {
     return new DestinationInfo(
-        storeDestination(), declared.id(), declared.options(), 0, 0, 0, 0, 0);
+        storeDestination(), declared.id(), declared.options(), 0, 0, 0, 0, 0, 0, 0);
   }
 
   /**

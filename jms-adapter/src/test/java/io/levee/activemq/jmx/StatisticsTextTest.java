@@ -3,6 +3,7 @@ package io.levee.activemq.jmx;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.store.Latency;
+import io.levee.store.ScrubStatus;
 import io.levee.store.StoreMetrics;
 import io.levee.store.StoreMetrics.Compactions;
 import io.levee.store.StoreMetrics.Volume;
@@ -28,7 +29,8 @@ final class StatisticsTextTest {
         Map.of(),
         List.of(),
         new Compactions(false, 0, 0, 0),
-        0);
+        0,
+        ScrubStatus.NONE);
   }
 
   /** The broker goes on, and the store that was opened again has measured nothing yet. */

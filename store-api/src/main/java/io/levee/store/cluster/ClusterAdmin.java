@@ -23,22 +23,14 @@ public interface ClusterAdmin extends AutoCloseable {
    * Returns whether the majority can spare {@code nodeId}, and changes nothing. It waits up to
    * {@code timeout} for an election and for running members to catch up, but not for members that
    * are down.
-   *
-   * @throws UnsupportedOperationException unless the implementation overrides it, as Levee's does
    */
-  default StopCheck checkStop(String nodeId, Duration timeout) {
-    throw new UnsupportedOperationException(getClass().getName() + " cannot check a stop.");
-  }
+  StopCheck checkStop(String nodeId, Duration timeout);
 
   /**
    * As {@link #checkStop}. If the stop is safe and {@code nodeId} leads, it also makes one of the
    * remaining members the leader. It does not stop the node.
-   *
-   * @throws UnsupportedOperationException unless the implementation overrides it, as Levee's does
    */
-  default StopCheck prepareStop(String nodeId, Duration timeout) {
-    throw new UnsupportedOperationException(getClass().getName() + " cannot prepare a stop.");
-  }
+  StopCheck prepareStop(String nodeId, Duration timeout);
 
   /**
    * Makes {@code peer} a member. It must have been started on an empty directory; this call waits

@@ -45,64 +45,6 @@ public record ReplicaStatus(
     followerLag = Map.copyOf(followerLag);
   }
 
-  /** Creates a status without {@link #health}. */
-  public ReplicaStatus(
-      String nodeId,
-      Optional<String> clusterId,
-      ReplicaRole role,
-      long term,
-      Optional<String> leaderId,
-      long commitIndex,
-      long appliedIndex,
-      List<Peer> members,
-      Map<String, Long> followerLag,
-      long logBytes,
-      String detail,
-      Optional<ScrubStatus> scrub) {
-    this(
-        nodeId,
-        clusterId,
-        role,
-        term,
-        leaderId,
-        commitIndex,
-        appliedIndex,
-        members,
-        followerLag,
-        logBytes,
-        detail,
-        scrub,
-        Optional.empty());
-  }
-
-  /** Creates a status without {@link #scrub} and {@link #health}. */
-  public ReplicaStatus(
-      String nodeId,
-      Optional<String> clusterId,
-      ReplicaRole role,
-      long term,
-      Optional<String> leaderId,
-      long commitIndex,
-      long appliedIndex,
-      List<Peer> members,
-      Map<String, Long> followerLag,
-      long logBytes,
-      String detail) {
-    this(
-        nodeId,
-        clusterId,
-        role,
-        term,
-        leaderId,
-        commitIndex,
-        appliedIndex,
-        members,
-        followerLag,
-        logBytes,
-        detail,
-        Optional.empty());
-  }
-
   /**
    * Returns a number of log entries. On the leader it is the lag of the slowest follower. On other
    * nodes it counts the entries that they know to be committed and have not applied.

@@ -52,12 +52,10 @@ public interface Replica extends AutoCloseable {
    * clients wait instead of backing off.
    *
    * <p>The node can lose its role while the store opens. The wait then continues, so {@code
-   * elected} may run again, or the result may be empty. The default implementation never runs it.
+   * elected} may run again, or the result may be empty.
    */
-  default Optional<Leadership> awaitLeadership(Duration timeout, Runnable elected)
-      throws InterruptedException {
-    return awaitLeadership(timeout);
-  }
+  Optional<Leadership> awaitLeadership(Duration timeout, Runnable elected)
+      throws InterruptedException;
 
   /** Returns this node's status without asking the others, also after a failure or the close. */
   ReplicaStatus status();
@@ -67,17 +65,13 @@ public interface Replica extends AutoCloseable {
    * follower that is catching up it is ahead of {@link ReplicaStatus#commitIndex}, which covers
    * only the entries that the node has received.
    */
-  default OptionalLong leaderCommitIndex() {
-    return OptionalLong.empty();
-  }
+  OptionalLong leaderCommitIndex();
 
   /**
    * Returns the scrubber of this node's copy of the store, in any role. It is empty while the node
    * joins or installs a snapshot. After a snapshot it is another one, without the old listeners.
    */
-  default Optional<Scrubber> scrubber() {
-    return Optional.empty();
-  }
+  Optional<Scrubber> scrubber();
 
   /**
    * Closes an open {@link Leadership}, hands the leader's role to another node if this one has it,

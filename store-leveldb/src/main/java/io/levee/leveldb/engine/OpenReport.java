@@ -36,25 +36,6 @@ public record OpenReport(
     damage = List.copyOf(damage);
   }
 
-  /** Creates the report of an open that migrated nothing and found no damage. */
-  public OpenReport(
-      boolean created,
-      long droppedTailBytes,
-      long missingOperations,
-      boolean ballastReleased,
-      Optional<String> ignoredMarker,
-      boolean mirrorMissing) {
-    this(
-        created,
-        droppedTailBytes,
-        missingOperations,
-        ballastReleased,
-        ignoredMarker,
-        mirrorMissing,
-        false,
-        List.of());
-  }
-
   /** Returns the warnings to log for the store in {@code directory}. The list is usually empty. */
   public List<String> warnings(Path directory) {
     List<String> warnings = new ArrayList<>(damage);

@@ -189,7 +189,7 @@ record Opening(
     }
     return new OpenedEngine(
         new GuardedEngine(start(held, index, state, new StartState(type, LastStop.NONE))),
-        new OpenReport(true, 0, 0, released, Optional.empty(), false));
+        new OpenReport(true, 0, 0, released, Optional.empty(), false, false, List.of()));
   }
 
   private OpenedEngine recover(

@@ -35,7 +35,7 @@ final class DirectoryTest {
     opened.engine().close();
 
     assertThat(opened.report())
-        .isEqualTo(new OpenReport(true, 0, 0, false, Optional.empty(), false));
+        .isEqualTo(new OpenReport(true, 0, 0, false, Optional.empty(), false, false, List.of()));
     assertThat(deep.resolve("CURRENT")).exists();
   }
 

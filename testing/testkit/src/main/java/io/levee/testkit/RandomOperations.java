@@ -22,6 +22,7 @@ import io.levee.testkit.generator.RandomStep;
 import io.levee.testkit.generator.RandomSteps;
 import io.levee.testkit.generator.RandomTransactions;
 import io.levee.testkit.generator.RandomVocabulary;
+import io.levee.testkit.model.ModelStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -41,7 +42,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Applies the same random operations to a store and to the {@link StoreModel}, and compares their
+ * Applies the same random operations to a store and to the {@link ModelStore}, and compares their
  * results and contents.
  *
  * <p>It also reopens the store, fails writes and cuts the power. After a failed write, the store
@@ -77,13 +78,13 @@ public final class RandomOperations {
   private final Deque<String> done = new ArrayDeque<>();
 
   /** What the store may hold after a power cut, the earliest first; not what it holds now. */
-  private final List<StoreModel> notDurable = new ArrayList<>();
+  private final List<ModelStore> notDurable = new ArrayList<>();
 
   /** The store's number for each destination of the model, also of those that were removed. */
   private final Map<Integer, Integer> storeIds = new HashMap<>();
 
   private MessageStore store;
-  private StoreModel model;
+  private ModelStore model;
   private boolean mayFail;
   private int passedMillis;
 
@@ -92,7 +93,7 @@ public final class RandomOperations {
     this.fixture = fixture;
     this.seed = seed;
     this.random = new Random(seed);
-    this.model = new StoreModel(fixture.limits(), clock);
+    this.model = new ModelStore(fixture.limits(), clock);
     RandomPlaces places = new RandomPlaces(random, () -> model);
     RandomLogs logs = new RandomLogs(random, clock);
     this.transactions =
@@ -121,7 +122,7 @@ public final class RandomOperations {
   }
 
   private void step(RandomStep step) {
-    StoreModel before = model.reopened();
+    ModelStore before = model.reopened();
     boolean fails = random.nextInt(FAILED_ONE_IN) == 0;
     if (fails) {
       mayFail = true;
@@ -169,7 +170,7 @@ public final class RandomOperations {
     }
   }
 
-  private void remember(RandomStep step, String result, StoreModel before) {
+  private void remember(RandomStep step, String result, ModelStore before) {
     if (step.durable().test(result)) {
       notDurable.clear();
     } else {
@@ -196,7 +197,7 @@ public final class RandomOperations {
   private void cutPower() {
     if (fixture.cutPower()) {
       mayFail = true;
-      List<StoreModel> possible = new ArrayList<>(notDurable);
+      List<ModelStore> possible = new ArrayList<>(notDurable);
       possible.add(model.reopened());
       recover(possible, "without power");
       notDurable.clear();
@@ -208,7 +209,7 @@ public final class RandomOperations {
   }
 
   /** Opens the store again and goes on with that of the possible states which it holds. */
-  private void recover(List<StoreModel> possible, String how) {
+  private void recover(List<ModelStore> possible, String how) {
     note("reopened, " + how);
     try {
       store.close();
@@ -220,9 +221,9 @@ public final class RandomOperations {
     assertThat(fixture.check()).as("what the check of the closed store finds").isEmpty();
     mayFail = false;
     store = fixture.open(clock);
-    Map<String, StoreModel> byText = new LinkedHashMap<>();
-    for (StoreModel each : possible) {
-      try (StoreModel copy = each.reopened()) {
+    Map<String, ModelStore> byText = new LinkedHashMap<>();
+    for (ModelStore each : possible) {
+      try (ModelStore copy = each.reopened()) {
         byText.put(available(copy) + text(copy), each);
       }
     }

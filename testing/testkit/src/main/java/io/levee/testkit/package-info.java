@@ -5,7 +5,7 @@
  * <ul>
  *   <li>To test an implementation, extend {@link io.levee.testkit.MessageStoreContract} or {@link
  *       io.levee.testkit.EngineContract}.
- *   <li>{@link io.levee.testkit.StoreModel} is a reference store, and {@link
+ *   <li>{@link io.levee.testkit.model.ModelStore} is a reference store, and {@link
  *       io.levee.testkit.RandomOperations} compares another store with it.
  *   <li>{@link io.levee.testkit.MemoryEngine}, {@link io.levee.testkit.FaultyEngine} and {@link
  *       io.levee.testkit.ForkedJvm} simulate power cuts, failed writes and kills.

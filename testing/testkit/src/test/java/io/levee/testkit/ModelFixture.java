@@ -1,6 +1,7 @@
 package io.levee.testkit;
 
 import io.levee.store.MessageStore;
+import io.levee.testkit.model.ModelStore;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -14,7 +15,7 @@ final class ModelFixture implements CrashableFixture {
   private final List<String> faults;
   private final ScheduledExecutorService sweeper = Executors.newSingleThreadScheduledExecutor();
 
-  private StoreModel model;
+  private ModelStore model;
   private ScheduledFuture<?> sweeping;
 
   ModelFixture() {
@@ -28,7 +29,7 @@ final class ModelFixture implements CrashableFixture {
 
   @Override
   public MessageStore open(InstantSource clock) {
-    StoreModel opened = model == null ? new StoreModel(limits(), clock) : model.reopened(clock);
+    ModelStore opened = model == null ? new ModelStore(limits(), clock) : model.reopened(clock);
     model = opened;
     sweeping =
         sweeper.scheduleWithFixedDelay(

@@ -10,6 +10,7 @@ import io.levee.store.MessageIdentity;
 import io.levee.store.Position;
 import io.levee.store.StoreTransaction;
 import io.levee.store.Subscriptions.Start;
+import io.levee.testkit.model.ModelStore;
 import java.time.Instant;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -23,8 +24,8 @@ class StoreTextTest {
   private static final Destination ORDERS = Destination.queue("orders");
   private static final Destination NEWS = Destination.topic("news\n");
 
-  private final StoreModel store =
-      new StoreModel(
+  private final ModelStore store =
+      new ModelStore(
           new StoreLimits(100, 500, 10_000, 2000, 1000, 1500, 1 << 20),
           new ManualClock(Instant.EPOCH));
 

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.levee.store.Internal;
+import io.levee.testkit.model.ModelStore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +21,7 @@ class TestKitLayeringTest {
   private static final String ROOT = "io.levee.testkit";
   private static final JavaClasses TEST_KIT =
       new ClassFileImporter()
-          .importUrl(StoreModel.class.getProtectionDomain().getCodeSource().getLocation());
+          .importUrl(ModelStore.class.getProtectionDomain().getCodeSource().getLocation());
 
   @Test
   void subpackagesHaveNoCycles() {

@@ -70,6 +70,21 @@ final class ModelDtx implements DtxStore {
   }
 
   @Override
+  public Vote prepare(BranchId branch, StoreTransaction work, String owner) {
+    throw new UnsupportedOperationException("The model stores no branch owners");
+  }
+
+  @Override
+  public Optional<String> owner(BranchId branch) {
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<String> storeId() {
+    return Optional.empty();
+  }
+
+  @Override
   public Receipt commit(BranchId branch, Consumer<Receipt> beforeVisible) {
     return commit(branch, beforeVisible, Optional.empty());
   }

@@ -8,6 +8,7 @@ import static io.levee.store.StoreException.Code.STORE_CLOSED;
 import static io.levee.store.StoreException.Code.UNKNOWN_LANE;
 import static io.levee.store.StoreException.Code.WRONG_KIND;
 
+import io.levee.store.ArchiveStatus;
 import io.levee.store.Bytes;
 import io.levee.store.Collections;
 import io.levee.store.CommitDurability;
@@ -29,6 +30,8 @@ import io.levee.store.PageRequest;
 import io.levee.store.Position;
 import io.levee.store.Receipt;
 import io.levee.store.Receipt.Outcome;
+import io.levee.store.ScrubStatus;
+import io.levee.store.Scrubber;
 import io.levee.store.Stall.Cause;
 import io.levee.store.StoreException;
 import io.levee.store.StoreMetrics;
@@ -42,9 +45,11 @@ import io.levee.store.Subscriptions;
 import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
 import io.levee.store.topic.Topics;
+import io.levee.store.worker.StreamedBodies;
 import io.levee.testkit.StoreLimits;
 import java.io.InputStream;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -61,8 +66,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The implementation of {@code StoreModel}. One thread applies the commits, each to a copy of the
- * state; readers see the latest state.
+ * An in-memory reference implementation of {@link MessageStore}, built on plain collections. It is
+ * slow but simple enough to verify by reading. Tests compare real stores with it, and it passes the
+ * contracts itself. One thread applies the commits, each to a copy of the state; readers see the
+ * latest state.
  */
 public final class ModelStore implements MessageStore {
 
@@ -175,7 +182,29 @@ public final class ModelStore implements MessageStore {
   @Override
   public ContentWriter newContent() {
     state();
-    return new ModelContentWriter(this);
+    return StreamedBodies.track(this, new ModelContentWriter(this));
+  }
+
+  @Override
+  public List<Content> writeContents(List<Bytes> payloads) {
+    List<Content> contents = new ArrayList<>();
+    try {
+      for (Bytes payload : payloads) {
+        try (ContentWriter writer = newContent()) {
+          writer.write(payload.toArray(), 0, payload.size());
+          contents.add(writer.finish());
+        }
+      }
+    } catch (StoreException e) {
+      discardAll(contents);
+      throw e;
+    }
+    return contents;
+  }
+
+  @Override
+  public void discardAll(List<Content> contents) {
+    contents.forEach(this::discard);
   }
 
   @Override
@@ -346,12 +375,31 @@ public final class ModelStore implements MessageStore {
             .collect(Collectors.toMap(cause -> cause, cause -> new StallTime(0, 0, false))),
         List.of(),
         new Compactions(false, 0, 0, 0),
-        state().branches.values().stream().filter(ModelBranch::inDoubt).count());
+        state().branches.values().stream().filter(ModelBranch::inDoubt).count(),
+        ScrubStatus.NONE);
   }
 
   @Override
   public DiskUse diskUse(int limit) {
     return ModelDiskUse.of(state(), limit);
+  }
+
+  @Override
+  public void addPriorityLanes(Destination queue) {
+    throw new UnsupportedOperationException("The model has no priority lanes");
+  }
+
+  @Override
+  public void reclaimSpace() {}
+
+  @Override
+  public Optional<Scrubber> scrubber() {
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<ArchiveStatus> archiveStatus() {
+    return Optional.empty();
   }
 
   @Override

@@ -69,6 +69,28 @@ final class ModelTransaction implements StoreTransaction {
   }
 
   @Override
+  public void enqueueFailed(
+      Destination queue, Message message, int redeliveries, long retryAtMillis) {
+    throw new UnsupportedOperationException("The model has no enqueueFailed()");
+  }
+
+  @Override
+  public void enqueueDeadLetter(
+      Destination origin, Message message, int redeliveries, String channel, String reason) {
+    throw new UnsupportedOperationException("The model has no enqueueDeadLetter()");
+  }
+
+  @Override
+  public void remove(Destination queue, MessageIdentity identity) {
+    throw new UnsupportedOperationException("The model has no remove()");
+  }
+
+  @Override
+  public void consumeJob(Destination queue, DelayedJob.Key job) {
+    throw new UnsupportedOperationException("The model has no consumeJob()");
+  }
+
+  @Override
   public void enqueueAt(Destination queue, Message message, long dueAtMillis) {
     requireNotNegative("dueAtMillis", dueAtMillis);
     delay(queue, message, now -> dueAtMillis);
@@ -386,6 +408,11 @@ final class ModelTransaction implements StoreTransaction {
   /** The model's disk is never full. */
   @Override
   public void useReserve() {
+    checkOpen();
+  }
+
+  @Override
+  public void useWholeReserve() {
     checkOpen();
   }
 

@@ -1,4 +1,4 @@
-/** The in-memory reference implementation behind {@code StoreModel}. */
+/** The in-memory reference implementation of a store, {@code ModelStore}. */
 @Internal
 package io.levee.testkit.model;
 

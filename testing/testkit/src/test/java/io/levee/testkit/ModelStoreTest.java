@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Tag;
 /** The model keeps the contract that it is there to judge others by. */
 @Tag("slow")
 @Tag("harnesses")
-class StoreModelTest extends MessageStoreContract {
+class ModelStoreTest extends MessageStoreContract {
 
   @Override
   protected StoreFixture newFixture() {
