@@ -312,7 +312,7 @@ public final class LevelDbMessageStore implements MessageStore {
   /**
    * Runs one round of housekeeping on the calling thread: expires messages, erases purged data,
    * cleans up topics and compacts. The store normally does this in the background. Call it in
-   * tests, or if {@link StoreOptions#housekeepingIntervalMillis} is 0.
+   * tests, or if {@link StoreOptions#withHousekeepingIntervalMillis} has set 0.
    */
   public void runHousekeeping() {
     gateway.requireMayWait();

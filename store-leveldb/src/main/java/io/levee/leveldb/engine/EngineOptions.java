@@ -3,172 +3,59 @@ package io.levee.leveldb.engine;
 import io.levee.engine.IndexType;
 import io.levee.engine.KeyRange;
 import io.levee.engine.spi.DatabaseSettings;
+import io.levee.leveldb.engine.OptionValues.Option;
 import io.levee.leveldb.engine.log.CommitLog;
 import java.nio.file.Path;
 import java.util.HexFormat;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
- * The memory and disk settings of a {@link LevelDbEngine}. Start from {@link #defaults}. A value
- * that is out of range throws {@link IllegalArgumentException}.
- *
- * @param writeBufferBytes how much log is written between two checkpoints; up to four times as much
- *     is replayed after a crash. A segment is half this size, at most 64 MiB. Writes that await a
- *     checkpoint use up to this much heap, and LevelDB half as much native memory
- * @param blockCacheBytes the size of the cache of uncompressed index blocks
- * @param maxOpenFiles the number of index tables that are kept open
- * @param blockBytes the size of the blocks in which a table is read and compressed
- * @param snappy whether tables are compressed
- * @param floorBytes the free disk space below which writes are refused. It leaves room for
- *     LevelDB's compactions, which write through memory maps, so that a full disk would kill the
- *     process
- * @param ballastBytes the size of a placeholder file, which an open deletes if less than the floor
- *     is free; 0 for none
- * @param filedKeys the keys whose values may stay in the commit log; may differ at each open
- * @param filedBytes the size from which those values stay in the log. With {@link
- *     #MAX_FILED_BYTES}, every value is copied into the index
- * @param toleratesDamage whether the store opens although a segment with values is missing or
- *     truncated. If a damaged table stops checkpoints, it also keeps writing to the log until a
- *     quarter of the heap is used. Use it to rescue readable data
- * @param nativeDirectory where the native library is unpacked. If empty, the system property {@code
- *     levee.native.dir} decides, or else it is unpacked beside the data; for another user's store,
- *     in a private temporary directory
- * @param index the index of a new store. If empty, the system property {@code levee.index} decides,
- *     or else RocksDB is preferred on a network mount, macOS and Windows, and LevelDB elsewhere. If
- *     that library does not load, the other one is used. An existing store keeps its index
- * @param scrub how often and how fast the files are verified in the background
- * @param logRetention set by {@code StoreOptions.engineOptions()} if the store has an archive
+ * The memory and disk settings of a {@link LevelDbEngine}. Start from {@link #defaults}. Each
+ * {@code with} method returns a copy, and throws {@link IllegalArgumentException} for a value that
+ * is out of range.
  */
-public record EngineOptions(
-    long writeBufferBytes,
-    long blockCacheBytes,
-    int maxOpenFiles,
-    int blockBytes,
-    boolean snappy,
-    long floorBytes,
-    long ballastBytes,
-    KeyRange filedKeys,
-    int filedBytes,
-    boolean toleratesDamage,
-    Optional<Path> nativeDirectory,
-    Optional<IndexType> index,
-    ScrubOptions scrub,
-    Optional<LogRetention> logRetention) {
+public final class EngineOptions {
 
   private static final long MIB = 1 << 20;
+
+  /** The size of the blocks in which a table is read and compressed. */
+  private static final int BLOCK_BYTES = 4 << 10;
 
   /** A range needs an end; this one misses only keys that begin with 256 bytes of 0xFF. */
   static final KeyRange ALL_KEYS =
       KeyRange.closedOpen(new byte[0], HexFormat.of().parseHex("ff".repeat(256)));
 
-  /** The highest {@link #filedBytes}; it keeps no value in the commit log. */
+  /** The highest size for {@link #withFiledValues}; it keeps no value in the commit log. */
   public static final int MAX_FILED_BYTES = 1 << 20;
 
-  public EngineOptions {
-    within("writeBufferBytes", writeBufferBytes, 64 << 10, 1 << 30);
-    within("blockCacheBytes", blockCacheBytes, 64 << 10, Long.MAX_VALUE);
-    within("maxOpenFiles", maxOpenFiles, 74, 50_000); // LevelDB raises what is below 74 to it
-    within("blockBytes", blockBytes, 1 << 10, 4 << 20);
-    within("floorBytes", floorBytes, 0, Long.MAX_VALUE);
-    within("ballastBytes", ballastBytes, 0, Long.MAX_VALUE);
-    Objects.requireNonNull(filedKeys, "filedKeys");
-    within("filedBytes", filedBytes, 1, MAX_FILED_BYTES);
-    Objects.requireNonNull(nativeDirectory, "nativeDirectory");
-    Objects.requireNonNull(index, "index");
-    Objects.requireNonNull(scrub, "scrub");
-    Objects.requireNonNull(logRetention, "logRetention");
-  }
+  // StoreOptions has these too, and describes them.
+  public static final Option<Long> WRITE_BUFFER_BYTES =
+      Option.ofLong("writeBufferBytes", 32 * MIB, 64 << 10, 1 << 30);
+  public static final Option<Long> BLOCK_CACHE_BYTES =
+      Option.ofLong("blockCacheBytes", 64 * MIB, 64 << 10, 64L << 30);
+  public static final Option<Integer> MAX_OPEN_FILES =
+      Option.ofInt("maxOpenFiles", 200, 74, 50_000); // LevelDB uses at least 74
+  public static final Option<Integer> LOG_VALUE_BYTES =
+      Option.ofInt("logValueBytes", 256, 1, MAX_FILED_BYTES);
+  public static final Option<Optional<IndexType>> INDEX = Option.of("index", Optional.empty());
 
-  /** Creates options without a {@link #logRetention}. */
-  public EngineOptions(
-      long writeBufferBytes,
-      long blockCacheBytes,
-      int maxOpenFiles,
-      int blockBytes,
-      boolean snappy,
-      long floorBytes,
-      long ballastBytes,
-      KeyRange filedKeys,
-      int filedBytes,
-      boolean toleratesDamage,
-      Optional<Path> nativeDirectory,
-      Optional<IndexType> index,
-      ScrubOptions scrub) {
-    this(
-        writeBufferBytes,
-        blockCacheBytes,
-        maxOpenFiles,
-        blockBytes,
-        snappy,
-        floorBytes,
-        ballastBytes,
-        filedKeys,
-        filedBytes,
-        toleratesDamage,
-        nativeDirectory,
-        index,
-        scrub,
-        Optional.empty());
-  }
+  private static final Option<Long> FLOOR_BYTES =
+      Option.ofLong("floorBytes", 256 * MIB, 0, Long.MAX_VALUE);
+  private static final Option<Long> BALLAST_BYTES =
+      Option.ofLong("ballastBytes", 64 * MIB, 0, Long.MAX_VALUE);
+  private static final Option<KeyRange> FILED_KEYS = Option.of("filedKeys", ALL_KEYS);
+  private static final Option<Boolean> TOLERATES_DAMAGE = Option.of("toleratesDamage", false);
+  private static final Option<Optional<Path>> NATIVE_DIRECTORY =
+      Option.of("nativeDirectory", Optional.empty());
+  private static final Option<ScrubOptions> SCRUB = Option.of("scrub", ScrubOptions.DEFAULT);
+  private static final Option<Optional<LogRetention>> LOG_RETENTION =
+      Option.of("logRetention", Optional.empty());
 
-  /** Creates options with the default {@link #scrub}. */
-  public EngineOptions(
-      long writeBufferBytes,
-      long blockCacheBytes,
-      int maxOpenFiles,
-      int blockBytes,
-      boolean snappy,
-      long floorBytes,
-      long ballastBytes,
-      KeyRange filedKeys,
-      int filedBytes,
-      boolean toleratesDamage,
-      Optional<Path> nativeDirectory,
-      Optional<IndexType> index) {
-    this(
-        writeBufferBytes,
-        blockCacheBytes,
-        maxOpenFiles,
-        blockBytes,
-        snappy,
-        floorBytes,
-        ballastBytes,
-        filedKeys,
-        filedBytes,
-        toleratesDamage,
-        nativeDirectory,
-        index,
-        ScrubOptions.DEFAULT);
-  }
+  private final OptionValues values;
 
-  /** Creates options with the default {@link #index} and {@link #scrub}. */
-  public EngineOptions(
-      long writeBufferBytes,
-      long blockCacheBytes,
-      int maxOpenFiles,
-      int blockBytes,
-      boolean snappy,
-      long floorBytes,
-      long ballastBytes,
-      KeyRange filedKeys,
-      int filedBytes,
-      boolean toleratesDamage,
-      Optional<Path> nativeDirectory) {
-    this(
-        writeBufferBytes,
-        blockCacheBytes,
-        maxOpenFiles,
-        blockBytes,
-        snappy,
-        floorBytes,
-        ballastBytes,
-        filedKeys,
-        filedBytes,
-        toleratesDamage,
-        nativeDirectory,
-        Optional.empty());
+  /** Takes this class's options from {@code values}, and ignores any others. */
+  public EngineOptions(OptionValues values) {
+    this.values = values;
   }
 
   /**
@@ -176,171 +63,136 @@ public record EngineOptions(
    * machine with a broker.
    */
   public static EngineOptions defaults() {
-    return new EngineOptions(
-        32 * MIB,
-        64 * MIB,
-        200,
-        4 << 10,
-        true,
-        256 * MIB,
-        64 * MIB,
-        ALL_KEYS,
-        256,
-        false,
-        Optional.empty());
+    return new EngineOptions(OptionValues.DEFAULTS);
   }
 
-  /** Returns a copy with the given {@link #writeBufferBytes}. */
+  /**
+   * Sets how much log is written between two checkpoints; up to four times as much is replayed
+   * after a crash. A segment is half this size, at most 64 MiB. Writes that await a checkpoint use
+   * up to this much heap, and LevelDB half as much native memory.
+   */
   public EngineOptions withWriteBufferBytes(long bytes) {
-    return with(changed -> changed.writeBufferBytes = bytes);
+    return with(WRITE_BUFFER_BYTES, bytes);
   }
 
-  /** Returns a copy with the given {@link #blockCacheBytes}. */
+  public long writeBufferBytes() {
+    return values.get(WRITE_BUFFER_BYTES);
+  }
+
+  /** Sets the size of the cache of uncompressed index blocks. */
   public EngineOptions withBlockCacheBytes(long bytes) {
-    return with(changed -> changed.blockCacheBytes = bytes);
+    return with(BLOCK_CACHE_BYTES, bytes);
   }
 
-  /** Returns a copy with the given {@link #maxOpenFiles}. */
-  public EngineOptions withMaxOpenFiles(int files) {
-    return with(changed -> changed.maxOpenFiles = files);
+  /**
+   * Sets how the engine meets a full disk.
+   *
+   * @param floorBytes the free disk space below which writes are refused. It leaves room for
+   *     LevelDB's compactions, which write through memory maps, so that a full disk would kill the
+   *     process
+   * @param ballastBytes the size of a placeholder file, which an open deletes if less than the
+   *     floor is free; 0 for none
+   */
+  public EngineOptions withDiskReserve(long floorBytes, long ballastBytes) {
+    return with(FLOOR_BYTES, floorBytes).with(BALLAST_BYTES, ballastBytes);
   }
 
-  /** Returns a copy with the given {@link #floorBytes} and {@link #ballastBytes}. */
-  public EngineOptions withDiskReserve(long newFloorBytes, long newBallastBytes) {
-    return with(changed -> {
-      changed.floorBytes = newFloorBytes;
-      changed.ballastBytes = newBallastBytes;
-    });
+  public long floorBytes() {
+    return values.get(FLOOR_BYTES);
   }
 
-  /** Returns a copy with the given {@link #filedKeys} and {@link #filedBytes}. */
+  public long ballastBytes() {
+    return values.get(BALLAST_BYTES);
+  }
+
+  /**
+   * Lets the values of {@code keys} stay in the commit log, from a size of {@code leastBytes}. With
+   * {@link #MAX_FILED_BYTES}, every value is copied into the index. Both may differ at each open.
+   */
   public EngineOptions withFiledValues(KeyRange keys, int leastBytes) {
-    return with(changed -> {
-      changed.filedKeys = keys;
-      changed.filedBytes = leastBytes;
-    });
+    return with(FILED_KEYS, keys).with(LOG_VALUE_BYTES, leastBytes);
   }
 
-  /** Returns a copy with the given {@link #snappy}. */
-  public EngineOptions withSnappy(boolean compressed) {
-    return with(changed -> changed.snappy = compressed);
-  }
-
-  /** Returns a copy with the given {@link #toleratesDamage}. */
+  /**
+   * Sets whether the store opens although a segment with values is missing or truncated. If a
+   * damaged table stops checkpoints, it also keeps writing to the log until a quarter of the heap
+   * is used. Use it to rescue readable data.
+   */
   public EngineOptions withToleratesDamage(boolean tolerates) {
-    return with(changed -> changed.toleratesDamage = tolerates);
+    return with(TOLERATES_DAMAGE, tolerates);
   }
 
-  /** Returns a copy with the given {@link #nativeDirectory}. */
+  public boolean toleratesDamage() {
+    return values.get(TOLERATES_DAMAGE);
+  }
+
+  /**
+   * Sets where the native library is unpacked. By default the system property {@code
+   * levee.native.dir} decides, or else it is unpacked beside the data; for another user's store, in
+   * a private temporary directory.
+   */
   public EngineOptions withNativeDirectory(Path directory) {
-    return with(changed -> changed.nativeDirectory = Optional.of(directory));
+    return with(NATIVE_DIRECTORY, Optional.of(directory));
   }
 
-  /** Returns a copy with the given {@link #index}. */
+  /** Sets the index of a new store. An existing store keeps its index. */
   public EngineOptions withIndex(IndexType type) {
-    return with(changed -> changed.index = Optional.of(type));
+    return with(INDEX, Optional.of(type));
   }
 
-  /** Returns a copy with the given {@link #scrub} settings. */
+  public Optional<IndexType> index() {
+    return values.get(INDEX);
+  }
+
+  /** Sets how often and how fast the files are verified in the background. */
   public EngineOptions withScrub(ScrubOptions settings) {
-    return with(changed -> changed.scrub = settings);
+    return with(SCRUB, settings);
   }
 
-  /** Returns a copy with the given {@link #logRetention}. */
+  public ScrubOptions scrub() {
+    return values.get(SCRUB);
+  }
+
+  /** Sets which log files are kept for the store's archive, if it has one. */
   public EngineOptions withLogRetention(Optional<LogRetention> retention) {
-    return with(changed -> changed.logRetention = retention);
+    return with(LOG_RETENTION, retention);
+  }
+
+  public Optional<LogRetention> logRetention() {
+    return values.get(LOG_RETENTION);
   }
 
   long segmentBytes() {
-    return Math.min(64 * MIB, writeBufferBytes / 2);
+    return Math.min(64 * MIB, writeBufferBytes() / 2);
   }
 
   /** The overlay's size on the heap at which a checkpoint begins. */
   long overlayBytes() {
-    return Math.min(Runtime.getRuntime().maxMemory() / 32, writeBufferBytes / 4);
+    return Math.min(Runtime.getRuntime().maxMemory() / 32, writeBufferBytes() / 4);
   }
 
   CommitLog.Settings logSettings() {
+    int filedBytes = values.get(LOG_VALUE_BYTES);
     return new CommitLog.Settings(
-        segmentBytes(), filedKeys, filedBytes == MAX_FILED_BYTES ? Integer.MAX_VALUE : filedBytes);
+        segmentBytes(),
+        values.get(FILED_KEYS),
+        filedBytes == MAX_FILED_BYTES ? Integer.MAX_VALUE : filedBytes);
   }
 
   DatabaseSettings indexSettings(Path store) {
     return new DatabaseSettings(
-        Math.max(64 << 10, writeBufferBytes / 4),
-        blockCacheBytes,
-        maxOpenFiles,
-        blockBytes,
-        snappy,
-        nativeDirectory
+        Math.max(64 << 10, writeBufferBytes() / 4),
+        values.get(BLOCK_CACHE_BYTES),
+        values.get(MAX_OPEN_FILES),
+        BLOCK_BYTES,
+        /* snappy= */ true,
+        values
+            .get(NATIVE_DIRECTORY)
             .or(() -> Optional.ofNullable(System.getProperty("levee.native.dir")).map(Path::of))
             .orElseGet(() -> store.resolve("levee.native")));
   }
 
-  /** Checked when all of it is together, so that no option is named twice for each other one. */
-  private EngineOptions with(Consumer<Settings> change) {
-    Settings changed = new Settings(this);
-    change.accept(changed);
-    return changed.toOptions();
-  }
-
-  /** Options on their way to being others. */
-  private static final class Settings {
-    private long writeBufferBytes;
-    private long blockCacheBytes;
-    private int maxOpenFiles;
-    private final int blockBytes;
-    private boolean snappy;
-    private long floorBytes;
-    private long ballastBytes;
-    private KeyRange filedKeys;
-    private int filedBytes;
-    private boolean toleratesDamage;
-    private Optional<Path> nativeDirectory;
-    private Optional<IndexType> index;
-    private ScrubOptions scrub;
-    private Optional<LogRetention> logRetention;
-
-    Settings(EngineOptions from) {
-      writeBufferBytes = from.writeBufferBytes;
-      blockCacheBytes = from.blockCacheBytes;
-      maxOpenFiles = from.maxOpenFiles;
-      blockBytes = from.blockBytes;
-      snappy = from.snappy;
-      floorBytes = from.floorBytes;
-      ballastBytes = from.ballastBytes;
-      filedKeys = from.filedKeys;
-      filedBytes = from.filedBytes;
-      toleratesDamage = from.toleratesDamage;
-      nativeDirectory = from.nativeDirectory;
-      index = from.index;
-      scrub = from.scrub;
-      logRetention = from.logRetention;
-    }
-
-    EngineOptions toOptions() {
-      return new EngineOptions(
-          writeBufferBytes,
-          blockCacheBytes,
-          maxOpenFiles,
-          blockBytes,
-          snappy,
-          floorBytes,
-          ballastBytes,
-          filedKeys,
-          filedBytes,
-          toleratesDamage,
-          nativeDirectory,
-          index,
-          scrub,
-          logRetention);
-    }
-  }
-
-  static void within(String name, long value, long least, long most) {
-    if (value < least || value > most) {
-      throw new IllegalArgumentException(
-          name + " is " + value + "; it must be between " + least + " and " + most);
-    }
+  private <T> EngineOptions with(Option<T> option, T value) {
+    return new EngineOptions(values.with(option, value));
   }
 }

@@ -40,8 +40,8 @@ public record ScrubOptions(
   public static final long MAX_BYTES_PER_SECOND = 1L << 40;
 
   public ScrubOptions {
-    EngineOptions.within("intervalMillis", intervalMillis, 0, MAX_INTERVAL_MILLIS);
-    EngineOptions.within(
+    OptionValues.within("intervalMillis", intervalMillis, 0, MAX_INTERVAL_MILLIS);
+    OptionValues.within(
         "bytesPerSecond", bytesPerSecond, MIN_BYTES_PER_SECOND, MAX_BYTES_PER_SECOND);
     Objects.requireNonNull(clock, "clock");
     Objects.requireNonNull(keyDescriber, "keyDescriber");
