@@ -7,7 +7,6 @@ module io.levee.leveldb {
   exports io.levee.leveldb;
   exports io.levee.leveldb.archive;
   exports io.levee.leveldb.cluster;
-  exports io.levee.leveldb.engine;
 
   uses io.levee.engine.spi.DatabaseProvider;
   uses io.levee.leveldb.cluster.ReplicationProvider;

@@ -4,9 +4,7 @@ import io.levee.engine.Engine;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.damage.DamagedRecords;
-import io.levee.leveldb.edit.Editor;
 import io.levee.leveldb.edit.StoreEditor;
-import io.levee.leveldb.engine.StartState;
 import io.levee.leveldb.read.DelayedJobs;
 import io.levee.leveldb.transaction.BufferedTransaction;
 import io.levee.leveldb.transaction.StreamingContentWriter;
@@ -56,7 +54,7 @@ import java.util.OptionalLong;
  */
 public final class LevelDbMessageStore implements MessageStore {
 
-  private final StoreComponents parts;
+  final StoreComponents parts;
   private final StoreGateway gateway;
   private final Optional<Path> home;
   private final DamagedRecords damagedRecords;
@@ -78,7 +76,7 @@ public final class LevelDbMessageStore implements MessageStore {
 
   /**
    * Opens the store in {@code directory}, or creates one if the directory is missing or empty. A
-   * store of format 1 is migrated, after which older releases cannot open it.
+   * store of format 1 is migrated.
    *
    * @throws StoreException {@code DIRECTORY_LOCKED}, {@code DIRECTORY_UNUSABLE}, {@code
    *     NEWER_FORMAT}, {@code CORRUPT}, {@code NATIVE_LIBRARY}, {@code DISK_FULL}; nothing was
@@ -113,6 +111,7 @@ public final class LevelDbMessageStore implements MessageStore {
   }
 
   /** Like {@link #open(Engine, StoreOptions)}, but never writes to {@code engine}. */
+  @Internal
   public static LevelDbMessageStore openReadOnly(Engine engine, StoreOptions options) {
     return new LevelDbMessageStore(StoreOpener.openReadOnly(engine, options));
   }
@@ -121,6 +120,7 @@ public final class LevelDbMessageStore implements MessageStore {
    * Opens the store in {@code engine} and takes ownership of the engine. The engine is closed when
    * the store is closed, or if opening fails.
    */
+  @Internal
   public static LevelDbMessageStore open(Engine engine, StoreOptions options) {
     return new LevelDbMessageStore(StoreOpener.open(engine, options));
   }
@@ -198,15 +198,6 @@ public final class LevelDbMessageStore implements MessageStore {
   @Override
   public void discardAll(List<Content> contents) {
     parts.contentBatches.discard(contents);
-  }
-
-  /**
-   * Makes all later writes uninterruptible: an interrupted thread keeps waiting for its write
-   * instead of failing with {@code INTERRUPTED}, and keeps its interrupt status. Meant for callers
-   * that cannot handle an unknown outcome.
-   */
-  public void makeWritesUninterruptible() {
-    gateway.makeUninterruptible();
   }
 
   @Override
@@ -372,32 +363,6 @@ public final class LevelDbMessageStore implements MessageStore {
         .await(timeout);
   }
 
-  /**
-   * Returns what was found when the store's files were opened, or empty if the store is read-only
-   * or has no files.
-   */
-  @Internal
-  public Optional<StartState> startState() {
-    return parts.engine.service(StartState.class);
-  }
-
-  /**
-   * Returns whether this store was opened without commits that were visible in {@code earlier}, a
-   * closed instance of the same store. For Levee's adapter.
-   */
-  @Internal
-  public boolean lacksCommitsOf(LevelDbMessageStore earlier) {
-    return parts.lacksCommitsOf(earlier.parts);
-  }
-
-  /**
-   * Declares a dead-letter queue, also at the disk reserve, without a sync. For Levee's adapter.
-   */
-  @Internal
-  public DestinationInfo declareInReserve(Destination destination, DestinationOptions options) {
-    return parts.destinations.declare(destination, options, CommitDurability.BUFFERED, true);
-  }
-
   /** Returns the delayed jobs and waiting retries, for Levee's tools. */
   @Internal
   public DelayedJobs delayedJobs() {
@@ -408,12 +373,6 @@ public final class LevelDbMessageStore implements MessageStore {
   @Internal
   public DamagedRecords damagedRecords() {
     return damagedRecords;
-  }
-
-  /** Lets {@code editor} apply the edits of the {@code levee} command. For Levee's adapter. */
-  @Internal
-  public void acceptEdits(Editor editor) {
-    parts.edits.accept(editor);
   }
 
   /**

@@ -11,6 +11,7 @@ import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.topic.TopicStoreAdapter;
+import io.levee.leveldb.AdapterHooks;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.edit.Edit;
 import io.levee.leveldb.edit.Editor;
@@ -67,7 +68,7 @@ public final class BrokerEditor implements Editor {
         .gate()
         .forEachOpening(store -> {
           if (store instanceof LevelDbMessageStore own) {
-            own.acceptEdits(editor);
+            AdapterHooks.acceptEdits(own, editor);
           }
         });
   }

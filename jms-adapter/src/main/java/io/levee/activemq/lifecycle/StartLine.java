@@ -1,5 +1,6 @@
 package io.levee.activemq.lifecycle;
 
+import io.levee.leveldb.AdapterHooks;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.engine.StartState;
 import io.levee.store.DestinationInfo;
@@ -16,7 +17,9 @@ final class StartLine {
   static String of(Path storeDirectory, MessageStore store, boolean rewritten) {
     String version = StartLine.class.getPackage().getImplementationVersion();
     Optional<StartState> state =
-        store instanceof LevelDbMessageStore files ? files.startState() : Optional.empty();
+        store instanceof LevelDbMessageStore files
+            ? AdapterHooks.startState(files)
+            : Optional.empty();
     return "The store in "
         + storeDirectory
         + " is open, "

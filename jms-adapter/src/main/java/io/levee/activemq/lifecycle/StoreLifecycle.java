@@ -13,6 +13,7 @@ import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.schema.BrokerCollections;
 import io.levee.activemq.xa.PreparedBranches;
+import io.levee.leveldb.AdapterHooks;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.engine.directory.PrivateFiles;
@@ -244,7 +245,8 @@ public final class StoreLifecycle {
    */
   private static boolean hasLostCommits(
       LevelDbMessageStore store, MessageStore failed, CursorReconciler cursors) {
-    return (failed instanceof LevelDbMessageStore earlier && store.lacksCommitsOf(earlier))
+    return (failed instanceof LevelDbMessageStore earlier
+            && AdapterHooks.lacksCommitsOf(store, earlier))
         || cursors.areAheadOf(store); // an offline edit raises the commit number
   }
 

@@ -2,6 +2,7 @@ package io.levee.activemq.lifecycle;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.engine.EngineException;
+import io.levee.leveldb.AdapterHooks;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.engine.directory.BrokerLayout;
@@ -217,7 +218,8 @@ public final class StoreOpening {
       throws IOException {
     try {
       LevelDbMessageStore store = how.apply(storeDirectory, options);
-      store.makeWritesUninterruptible(); // the broker treats any exception as "not stored"
+      AdapterHooks.makeWritesUninterruptible(
+          store); // the broker treats any exception as "not stored"
       return store;
     } catch (StoreException e) {
       throw new IOException(

@@ -16,6 +16,7 @@ import io.levee.activemq.schema.codec.JmsMessages;
 import io.levee.activemq.topic.TopicStoreAdapter;
 import io.levee.activemq.transaction.TransactionStoreAdapter;
 import io.levee.activemq.xa.InDoubt;
+import io.levee.leveldb.AdapterHooks;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
@@ -123,7 +124,7 @@ public final class BrokerStores implements AutoCloseable {
           .gate()
           .call(store ->
               DeadLetterSends.isUnderWay() && store instanceof LevelDbMessageStore own
-                  ? own.declareInReserve(storeDestination, options)
+                  ? AdapterHooks.declareInReserve(own, storeDestination, options)
                   : store.declare(storeDestination, options, CommitDurability.BUFFERED));
     }
     if (!there.get().options().equals(options)) {

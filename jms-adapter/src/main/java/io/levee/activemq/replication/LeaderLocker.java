@@ -1,6 +1,7 @@
 package io.levee.activemq.replication;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.leveldb.AdapterHooks;
 import io.levee.leveldb.cluster.Leadership;
 import io.levee.store.MessageStore;
 import io.levee.store.Scrubber;
@@ -100,7 +101,8 @@ public final class LeaderLocker extends AbstractLocker {
       won.close();
       throw new IOException("The node became the leader while it was being closed.");
     }
-    won.store().makeWritesUninterruptible(); // the broker treats any exception as "not stored"
+    AdapterHooks.makeWritesUninterruptible(
+        won.store()); // the broker treats any exception as "not stored"
     leadership = won;
     if (broker != null) {
       stepDown = StepDown.watch(broker, node, won);

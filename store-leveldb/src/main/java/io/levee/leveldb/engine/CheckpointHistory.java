@@ -3,7 +3,6 @@ package io.levee.leveldb.engine;
 import io.levee.leveldb.engine.index.IndexEntry;
 import io.levee.leveldb.engine.log.LogPosition;
 import io.levee.leveldb.engine.log.ValuePointer;
-import io.levee.store.Internal;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,7 +18,6 @@ import java.util.stream.Collectors;
  * The versions of the {@link Checkpoint} records that remain in a damaged index. Unlike a
  * checkpoint, it is usable when some of them are missing.
  */
-@Internal
 public final class CheckpointHistory {
 
   private static final int KIND = Checkpoint.PREFIX.length;

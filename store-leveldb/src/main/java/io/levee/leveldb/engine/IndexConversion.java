@@ -15,7 +15,6 @@ import io.levee.leveldb.engine.index.IndexFiles;
 import io.levee.leveldb.engine.index.IndexReader;
 import io.levee.leveldb.engine.index.StagedIndex;
 import io.levee.leveldb.engine.index.jni.IndexLibraries;
-import io.levee.store.Internal;
 import io.levee.store.ProgressListener;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,7 +28,6 @@ import java.util.function.Consumer;
  * <p>No data file changes until the new index is complete and verified. After a crash at any point
  * the store opens with one of the two indexes.
  */
-@Internal
 public final class IndexConversion {
 
   /**

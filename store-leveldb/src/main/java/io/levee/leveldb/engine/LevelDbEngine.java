@@ -160,7 +160,7 @@ public final class LevelDbEngine implements RawEngine {
 
   /**
    * Opens the store in {@code directory}, and creates one if the directory is missing or empty. A
-   * store of format 1 is migrated, after which older releases cannot open it.
+   * store of format 1 is migrated.
    *
    * @throws EngineException with {@link Code#LOCKED}, {@link Code#DIRECTORY}, {@link Code#CORRUPT},
    *     {@link Code#DISK_FULL} or {@link Code#NATIVE_LIBRARY}; no data was changed then

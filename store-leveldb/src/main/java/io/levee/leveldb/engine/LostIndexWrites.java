@@ -7,7 +7,6 @@ import io.levee.leveldb.engine.index.IndexFiles;
 import io.levee.leveldb.engine.index.IndexReader;
 import io.levee.leveldb.engine.log.CommitLogSalvage;
 import io.levee.leveldb.engine.log.SegmentFiles;
-import io.levee.store.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.NavigableSet;
@@ -21,7 +20,6 @@ import java.util.stream.LongStream;
  * the second case the index's files may hold the only copy of the segment's values, and opening the
  * store would truncate them.
  */
-@Internal
 public final class LostIndexWrites {
   private LostIndexWrites() {}
 

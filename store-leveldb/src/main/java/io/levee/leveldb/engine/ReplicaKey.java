@@ -1,6 +1,5 @@
 package io.levee.leveldb.engine;
 
-import io.levee.store.Internal;
 import java.util.Arrays;
 
 /**
@@ -8,7 +7,6 @@ import java.util.Arrays;
  * with each batch and can be read, but scans skip it. A backup or repair of a replica therefore
  * yields a single store.
  */
-@Internal
 public final class ReplicaKey {
 
   private static final byte[] KEY = {0, 0, 0, 0, 0, 0, 0, 0, 'r', 'e', 'p', 'l', 'i', 'c', 'a'};

@@ -8,7 +8,6 @@ import io.levee.engine.EngineException.Code;
 import io.levee.leveldb.engine.directory.StagedTarget;
 import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.leveldb.engine.directory.TargetChecks;
-import io.levee.store.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -17,7 +16,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Writes a stream of entries as a new store, for a restore or a copy of a running store. */
-@Internal
 public final class StoreCopier {
 
   private static final int BATCH_BYTES = 1 << 20;

@@ -1,7 +1,6 @@
 package io.levee.leveldb.engine;
 
 import io.levee.leveldb.engine.log.ValuePointer;
-import io.levee.store.Internal;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -15,7 +14,6 @@ import java.util.Arrays;
  *          | value                                         any other
  * </pre>
  */
-@Internal
 public final class StoredValues {
 
   private static final byte MARK = (byte) 0xF7;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.leveldb.AdapterHooks;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.Bytes;
@@ -38,7 +39,7 @@ final class LargeGroupTest {
   @BeforeEach
   void declareQueue() {
     store.declare(QUEUE);
-    store.makeWritesUninterruptible();
+    AdapterHooks.makeWritesUninterruptible(store);
   }
 
   @AfterEach
