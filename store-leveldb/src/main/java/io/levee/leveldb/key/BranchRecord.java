@@ -14,7 +14,7 @@ import java.util.Optional;
  *   version u8 (1), state u8, format u32, global id, qualifier,
  *   prepared-at u64, ended-at u64, operations u32, bytes u64,
  *   destination count u32, destination u32 each     cannot be removed while it is in doubt
- *   owner text                                      only if it has one; releases before 1.2 ignore it
+ *   owner text                                      only if it has one
  * </pre>
  *
  * @param id its XID

@@ -10,7 +10,7 @@ import java.util.stream.LongStream;
  *   run:      timeline u32, first commit u64, previous link u32, id u32
  *   commit:   number u64, time u64, previous link u32, link u32
  *   progress: archived commit u64, archived-at u64, gaps u32, restorable u8 (0, 1)
- *   since 1.2, which older builds ignore:
+ *   absent in a record of 1.1.0:
  *             directory u32, newest run u64, flags u8 (01 missing, 02 unchecked, 04 needs a base)
  * </pre>
  */

@@ -9,8 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The file that keeps a store closed while it holds part of an import. Only a process that has
- * claimed the marker can open the store, to finish or undo the import. Older releases refuse the
- * file as foreign.
+ * claimed the marker can open the store, to finish or undo the import.
  */
 public final class ImportMarker implements AutoCloseable {
 
