@@ -47,6 +47,7 @@ public final class StagedValues implements ValueStaging {
   /** A record's fields and its seal can change after it is staged, so its ends are left out. */
   private static final int MARGIN_BYTES = 256;
 
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Piece(byte[] key, ByteBuffer bytes, int checksum) {}
 
   private final IntSupplier format;
