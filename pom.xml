@@ -570,16 +570,15 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
           <configuration>
-            <!-- The API packages. All others are internal. -->
+            <!-- The API. All else is internal. -->
             <sourceFileIncludes>
               <include>io/levee/store/*.java</include>
               <include>io/levee/store/cluster/*.java</include>
               <include>io/levee/store/topic/*.java</include>
-              <include>io/levee/engine/*.java</include>
+              <include>io/levee/engine/IndexType.java</include>
               <include>io/levee/leveldb/*.java</include>
               <include>io/levee/leveldb/cluster/*.java</include>
               <include>io/levee/leveldb/archive/*.java</include>
-              <include>io/levee/leveldb/engine/*.java</include>
               <include>io/levee/dtx/*.java</include>
               <include>io/levee/dtx/narayana/*.java</include>
               <include>io/levee/narayana/*.java</include>
@@ -588,7 +587,7 @@
               <include>io/levee/spring/store/*.java</include>
               <include>io/levee/micrometer/*.java</include>
               <include>io/levee/shell/*.java</include>
-              <include>io/levee/testkit/*.java</include>
+              <include>io/levee/testkit/ManualClock.java</include>
             </sourceFileIncludes>
             <!-- With sourceFileIncludes the plugin passes no source path for the internal packages. -->
             <additionalOptions>

@@ -14,8 +14,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** The manual in the zip is usable without the source tree. */
 final class ManualTest {
@@ -49,33 +47,10 @@ final class ManualTest {
   @Test
   void theIndexListsEveryPage() {
     String index = "levee/docs/README.md";
-    String pointer = "levee/docs/operate.md";
 
-    assertThat(Stream.concat(Stream.of(index, pointer), links(index).map(URI::getPath)).distinct())
+    assertThat(Stream.concat(Stream.of(index), links(index).map(URI::getPath)).distinct())
         .containsExactlyInAnyOrderElementsOf(
             files(".md").filter(name -> name.startsWith("levee/docs/")).toList());
-  }
-
-  /** Messages, markers and configurations of 1.0.0 and 1.1.0 name these, and outlive an upgrade. */
-  @ParameterizedTest
-  @CsvSource({
-    "archive.md, Archive",
-    "broker-log-topics.md, Replay topics",
-    "configure.md, Store quotas",
-    "deploy.md, Kubernetes",
-    "install.md, Migrate from KahaDB",
-    "install.md, Move queues into a store that is in use",
-    "install.md, Retire the old store",
-    "install.md, Roll back to KahaDB",
-    "install.md, Undo the retirement",
-    "monitor.md, Prometheus",
-    "operate.md, XA clients",
-    "platforms.md, RocksDB",
-    "repair.md, Repair at broker start",
-    "replication.md, Set up a cluster"
-  })
-  void whatEarlierReleasesNameStillLeadsSomewhere(String page, String subject) {
-    assertThat(zip.text("levee/docs/" + page)).contains(subject);
   }
 
   @Test

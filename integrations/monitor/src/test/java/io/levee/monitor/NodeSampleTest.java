@@ -28,7 +28,9 @@ final class NodeSampleTest {
             List.of(),
             Map.of(),
             0,
-            "");
+            "",
+            Optional.empty(),
+            Optional.empty());
     sample =
         sample.next(
             Optional.of(status), OptionalLong.of(leaderCommit), TimeUnit.SECONDS.toNanos(second));

@@ -178,7 +178,9 @@ final class ReportsTest {
             List.of(),
             lag,
             0,
-            HOSTILE);
+            HOSTILE,
+            Optional.empty(),
+            Optional.empty());
     return new ClusterStatus.Node(peer(id), member, Optional.of(status), "");
   }
 

@@ -11,6 +11,7 @@ import io.levee.cli.BranchStore;
 import io.levee.cli.Levee;
 import io.levee.cli.browse.BrowseCommand;
 import io.levee.cli.console.Exit;
+import io.levee.leveldb.AdapterHooks;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.cluster.Leadership;
@@ -149,12 +150,14 @@ final class OnlineEditTest {
   void aMessageThatArrivesAfterThePlanIsNotSelected() {
     try (LevelDbMessageStore store = LevelDbMessageStore.open(directory, OPTIONS)) {
       fill(store, "planned");
-      store.acceptEdits((edits, client) -> {
-        if (edits.isEmpty()) { // the command's first request follows its plan's snapshot
-          fill(store, "later");
-        }
-        new StoreEditor(store).apply(edits, client);
-      });
+      AdapterHooks.acceptEdits(
+          store,
+          (edits, client) -> {
+            if (edits.isEmpty()) { // the command's first request follows its plan's snapshot
+              fill(store, "later");
+            }
+            new StoreEditor(store).apply(edits, client);
+          });
 
       succeed("move DIR orders --to parked --all --yes");
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.cli.BranchStore;
 import io.levee.cli.Levee;
 import io.levee.cli.console.Exit;
+import io.levee.leveldb.AdapterHooks;
 import io.levee.leveldb.archive.RestorePoint;
 import io.levee.leveldb.archive.select.MessageQuery;
 import io.levee.leveldb.archive.select.SelectedMessages;
@@ -96,15 +97,17 @@ final class UndoEditTest extends ArchivedStoreCase {
     send(ORDERS, "first");
     Position consumed = send(ORDERS, "consumed");
     send(ORDERS, "last");
-    store.acceptEdits((edits, client) -> {
-      if (!edits.isEmpty()) {
-        commit(tx -> tx.acknowledge(consumed));
-        new StoreEditor(store).apply(edits, client);
-        send(ORDERS, "purged by the application");
-        store.purge(ORDERS);
-        store.runHousekeeping();
-      }
-    });
+    AdapterHooks.acceptEdits(
+        store,
+        (edits, client) -> {
+          if (!edits.isEmpty()) {
+            commit(tx -> tx.acknowledge(consumed));
+            new StoreEditor(store).apply(edits, client);
+            send(ORDERS, "purged by the application");
+            store.purge(ORDERS);
+            store.runHousekeeping();
+          }
+        });
     Levee.Result result =
         purge
             ? Levee.run("purge", live, "orders", "--online", "--yes")
@@ -118,12 +121,14 @@ final class UndoEditTest extends ArchivedStoreCase {
     start(live);
     send(ORDERS, "deleted");
     send(ORDERS, "kept");
-    store.acceptEdits((edits, client) -> {
-      if (!edits.isEmpty()) {
-        new StoreEditor(store).apply(edits.subList(0, 1), client);
-        throw new IOException("Interrupted.");
-      }
-    });
+    AdapterHooks.acceptEdits(
+        store,
+        (edits, client) -> {
+          if (!edits.isEmpty()) {
+            new StoreEditor(store).apply(edits.subList(0, 1), client);
+            throw new IOException("Interrupted.");
+          }
+        });
     Levee.Result result =
         Levee.run("delete", live, "orders", "--selector", "true", "--online", "--yes");
     archived();
