@@ -17,15 +17,10 @@
   <properties>
     <levee.module.name>io.levee.perf</levee.module.name>
     <artemis.version>2.58.0</artemis.version>
-    <berkeleydb.version>18.3.12</berkeleydb.version>
     <caffeine.version>3.3.1</caffeine.version>
     <chartjs.version>4.5.1</chartjs.version>
-    <chronicle-core.version>2026.7</chronicle-core.version>
-    <chronicle-posix.version>2026.3</chronicle-posix.version>
-    <chronicle-queue.version>2026.4</chronicle-queue.version>
     <commons-lang3.version>3.22.0</commons-lang3.version>
     <commons-logging.version>1.4.0</commons-logging.version>
-    <qpid-broker.version>10.1.0</qpid-broker.version>
   </properties>
 
   <!-- What the brokers that are measured bring in several versions. The other modules keep theirs. -->
@@ -68,23 +63,6 @@
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
       </dependency>
-      <!-- Chronicle's modules name different versions of each other. Its analytics report over the network. -->
-      <dependency>
-        <groupId>net.openhft</groupId>
-        <artifactId>chronicle-core</artifactId>
-        <version>${chronicle-core.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>net.openhft</groupId>
-            <artifactId>chronicle-analytics</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>net.openhft</groupId>
-        <artifactId>posix</artifactId>
-        <version>${chronicle-posix.version}</version>
-      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -117,7 +95,7 @@
       <groupId>io.levee</groupId>
       <artifactId>levee-test-brokers</artifactId>
     </dependency>
-    <!-- levee perf also starts the XA crash and broker restart campaigns. -->
+    <!-- For the sync delay and the network namespaces. -->
     <dependency>
       <groupId>io.levee</groupId>
       <artifactId>levee-fault-tests</artifactId>
@@ -150,27 +128,8 @@
       <artifactId>activemq-kahadb-store</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.apache.activemq</groupId>
-      <artifactId>activemq-jdbc-store</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.postgresql</groupId>
-      <artifactId>postgresql</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>net.openhft</groupId>
-      <artifactId>chronicle-queue</artifactId>
-      <version>${chronicle-queue.version}</version>
-      <exclusions>
-        <exclusion>
-          <groupId>net.openhft</groupId>
-          <artifactId>chronicle-analytics</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.apache.artemis</groupId>
@@ -181,46 +140,6 @@
       <groupId>org.apache.artemis</groupId>
       <artifactId>artemis-jakarta-client</artifactId>
       <version>${artemis.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.qpid</groupId>
-      <artifactId>qpid-broker-core</artifactId>
-      <version>${qpid-broker.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.qpid</groupId>
-      <artifactId>qpid-broker-plugins-amqp-1-0-protocol</artifactId>
-      <version>${qpid-broker.version}</version>
-      <scope>runtime</scope>
-    </dependency>
-    <!-- It names a Berkeley DB that only Oracle has; the newer one is in Maven Central. -->
-    <dependency>
-      <groupId>org.apache.qpid</groupId>
-      <artifactId>qpid-bdbstore</artifactId>
-      <version>${qpid-broker.version}</version>
-      <scope>runtime</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>com.sleepycat</groupId>
-          <artifactId>je</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>com.sleepycat</groupId>
-      <artifactId>je</artifactId>
-      <version>${berkeleydb.version}</version>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.qpid</groupId>
-      <artifactId>qpid-jms-client</artifactId>
-    </dependency>
-    <!-- Named in signatures of Broker-J, which leaves it out. -->
-    <dependency>
-      <groupId>com.google.errorprone</groupId>
-      <artifactId>error_prone_annotations</artifactId>
-      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.jboss.narayana.jta</groupId>
@@ -245,10 +164,6 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>com.h2database</groupId>
-      <artifactId>h2</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.fusesource.leveldbjni</groupId>
       <artifactId>leveldbjni-all</artifactId>
     </dependency>
@@ -267,10 +182,6 @@
     <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
     </dependency>
     <!-- The file that browsers load has everything in it. -->
     <dependency>
@@ -294,6 +205,27 @@
       <artifactId>slf4j-simple</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- These four are for one-off programs that take target/lib as their class path. -->
+    <dependency>
+      <groupId>org.apache.qpid</groupId>
+      <artifactId>qpid-jms-client</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.activemq</groupId>
+      <artifactId>activemq-jdbc-store</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
@@ -309,20 +241,6 @@
   <build>
     <finalName>perf-tests</finalName>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <proc combine.self="override" />
-          <annotationProcessorPaths>
-            <path>
-              <groupId>org.openjdk.jmh</groupId>
-              <artifactId>jmh-generator-annprocess</artifactId>
-              <version>${jmh.version}</version>
-            </path>
-          </annotationProcessorPaths>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -3,9 +3,7 @@ package io.levee.perf;
 import io.levee.perf.contest.Workload;
 import io.levee.perf.report.HeadlineChart;
 import io.levee.perf.report.HeadlineTables;
-import io.levee.perf.report.Markdown;
 import io.levee.perf.report.Page;
-import io.levee.perf.report.ShortForm;
 import io.levee.perf.result.Run;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,11 +22,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "report",
     description = {
-      "Turns result files into an HTML page with charts, Markdown tables or an SVG chart.",
-      "Without options, prints the Markdown."
+      "Turns result files into an HTML page with charts, or into the tables and charts of the performance page.",
+      "Without options, writes the page to " + ReportCommand.DEFAULT_PAGE + "."
     },
     mixinStandardHelpOptions = true)
 final class ReportCommand implements Callable<Integer> {
+  static final String DEFAULT_PAGE = "target/levee-perf/report.html";
 
   @Parameters(
       arity = "0..*",
@@ -39,9 +38,6 @@ final class ReportCommand implements Callable<Integer> {
 
   @Option(names = "--html", paramLabel = "FILE", description = "Writes a self-contained HTML page.")
   private Optional<Path> html = Optional.empty();
-
-  @Option(names = "--markdown", paramLabel = "FILE", description = "Writes the Markdown tables.")
-  private Optional<Path> markdown = Optional.empty();
 
   @Option(
       names = "--svg",
@@ -56,12 +52,6 @@ final class ReportCommand implements Callable<Integer> {
           "Prints only the tables of docs/performance.md, for the results that there are.")
   private boolean headline;
 
-  @Option(
-      names = "--keep",
-      paramLabel = "DIR",
-      description = "Writes compact copies of the result files, for archiving.")
-  private Optional<Path> kept = Optional.empty();
-
   @Override
   public Integer call() throws IOException {
     List<Run> runs = runs(files);
@@ -71,22 +61,14 @@ final class ReportCommand implements Callable<Integer> {
     if (svg.isPresent()) { // first, so that nothing is written if a result is missing
       Files.writeString(svg.get(), HeadlineChart.of(runs));
     }
-    if (kept.isPresent()) {
-      Files.createDirectories(kept.get());
-      for (Run run : runs) {
-        ShortForm.of(run).write(kept.get().resolve(run.name() + ".json"));
-      }
-    }
-    if (html.isPresent()) {
-      Files.writeString(html.get(), Page.of(runs, command()));
-    }
-    if (markdown.isPresent()) {
-      Files.writeString(markdown.get(), Markdown.of(runs, command()));
-    }
     if (headline) {
       System.out.print(HeadlineTables.of(runs));
-    } else if (html.isEmpty() && markdown.isEmpty() && svg.isEmpty() && kept.isEmpty()) {
-      System.out.print(Markdown.of(runs, command()));
+    }
+    if (html.isPresent() || (!headline && svg.isEmpty())) {
+      Path page = html.orElse(Path.of(DEFAULT_PAGE));
+      Files.createDirectories(page.toAbsolutePath().getParent());
+      Files.writeString(page, Page.of(runs, command()));
+      System.out.println("The report is in " + page);
     }
     return 0;
   }
@@ -131,7 +113,6 @@ final class ReportCommand implements Callable<Integer> {
     StringBuilder command = new StringBuilder("./levee perf report");
     files.forEach(file -> command.append(' ').append(shown(file)));
     html.ifPresent(file -> command.append(" --html ").append(shown(file)));
-    markdown.ifPresent(file -> command.append(" --markdown ").append(shown(file)));
     svg.ifPresent(file -> command.append(" --svg ").append(shown(file)));
     return command.toString();
   }

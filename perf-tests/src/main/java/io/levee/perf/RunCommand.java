@@ -38,8 +38,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Runs workloads on their peers in interleaved rounds, and compares the peers.",
       "Exits with status 1 if a required figure is missed; a missed goal is only reported.",
-      "Saves one result file per workload and sync delay after each trial, for 'report' and"
-          + " 'compare'."
+      "Saves one result file per workload and sync delay after each trial, for 'report'."
     },
     mixinStandardHelpOptions = true,
     showDefaultValues = true)

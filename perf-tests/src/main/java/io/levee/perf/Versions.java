@@ -10,12 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import net.openhft.chronicle.queue.ChronicleQueue;
 import org.apache.activemq.artemis.core.server.embedded.EmbeddedActiveMQ;
 import org.apache.activemq.broker.BrokerService;
-import org.apache.qpid.server.SystemLauncher;
 import org.fusesource.leveldbjni.internal.NativeDB;
-import org.h2.mvstore.MVStore;
 import org.rocksdb.RocksDB;
 
 /** The versions of the measured software. */
@@ -30,11 +27,8 @@ final class Versions {
     versions.put("levee", commit().orElse(ofJar(LevelDbMessageStore.class)));
     versions.put("activemq", ofJar(BrokerService.class));
     versions.put("artemis", ofJar(EmbeddedActiveMQ.class));
-    versions.put("qpid broker-j", ofJar(SystemLauncher.class));
-    versions.put("h2", ofJar(MVStore.class));
     versions.put("leveldbjni", ofJar(NativeDB.class));
     versions.put("rocksdb", ofJar(RocksDB.class));
-    versions.put("chronicle queue", ofJar(ChronicleQueue.class));
     versions.put("narayana", ofJar(TransactionManager.class));
     return versions;
   }

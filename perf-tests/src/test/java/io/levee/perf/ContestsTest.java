@@ -105,7 +105,7 @@ public class ContestsTest {
         assertThat(turns.get(0).figures().get("p50_ms")).isGreaterThanOrEqualTo(20);
       }
     }
-    assertThat(run("report", file.toString()))
+    assertThat(report(file))
         .contains("Throughput of stock brokers, queued syncs of +20 ms", "Levee baseline");
     assertThat(run("report", file.toString(), "--headline"))
         .startsWith("| 20 ms per sync, queued | Levee baseline, first minute |");
@@ -134,7 +134,7 @@ public class ContestsTest {
 
   @Test
   @Tag("harnesses")
-  void aResultIsComparedAndWrittenAsHtmlMarkdownAndCompactResults() throws IOException {
+  void aResultIsWrittenAsAPage() throws IOException {
     Path workload = directory.resolve("own.json");
     Files.writeString(
         workload,
@@ -147,25 +147,9 @@ public class ContestsTest {
         """);
     Path results = directory.resolve("kept");
     run("run", workload.toString(), "--results=" + results);
-    String run = results.resolve("own.json").toString();
 
-    assertThat(run("compare", run, run).lines().filter(line -> line.contains("raw-log")).toList())
-        .hasSize(2)
-        .allMatch(line -> line.endsWith(" 1.00 |"));
-
-    Path html = directory.resolve("report.html");
-    Path markdown = directory.resolve("report.md");
-    Path compact = directory.resolve("compact");
-    run(
-        "report",
-        results.toString(),
-        "--html=" + html,
-        "--markdown=" + markdown,
-        "--keep=" + compact);
-
-    assertThat(html).content().contains("<canvas", "p99 latency (ms)", "Plain file");
-    assertThat(markdown).content().contains("| p99 latency (ms)", "| seconds per round");
-    assertThat(run("report", compact.toString())).contains("| p99 latency (ms)", "Plain file");
+    assertThat(report(results))
+        .contains("<canvas", "p99 latency (ms)", "Plain file", "seconds per round");
   }
 
   @Test
@@ -232,18 +216,17 @@ public class ContestsTest {
   @Test
   @Tag("harnesses")
   void reportKeepsTheSyncDelaysOfOneWorkloadApartAndInOrder() throws IOException {
-    Path compact = directory.resolve("compact");
     for (String delay : List.of("none", "queue-2ms", "overlap-10ms")) {
       Environment environment = new Environment(SyncDelay.parse(delay).facts());
       Run run = new Run("own", "Own", "", "2026-01-01", environment, List.of(), List.of());
       run.write(directory.resolve(run.name() + ".json"));
     }
 
-    run("report", directory.toString(), "--keep=" + compact);
-
-    assertThat(run("report", compact.toString()).lines())
+    assertThat(report(directory))
         .containsSubsequence(
-            "## Own", "## Own, queued syncs of +2 ms", "## Own, overlapping syncs of +10 ms");
+            ">Own</h2>",
+            ">Own, queued syncs of +2 ms</h2>",
+            ">Own, overlapping syncs of +10 ms</h2>");
   }
 
   @Test
@@ -251,10 +234,10 @@ public class ContestsTest {
   void whatCannotBeReadIsNamedInOneLine() throws IOException {
     Path foreign = Files.writeString(directory.resolve("foreign.json"), "{\"speed\": 1}");
 
-    assertThat(runToFailure("compare", "absent.json", "absent.json"))
-        .isEqualToIgnoringNewLines("levee perf compare: no such file: absent.json");
-    assertThat(runToFailure("compare", foreign.toString(), "absent.json"))
-        .startsWith("levee perf compare: " + foreign + " is not a result file")
+    assertThat(runToFailure("report", "absent.json"))
+        .isEqualToIgnoringNewLines("levee perf report: no such file: absent.json");
+    assertThat(runToFailure("report", foreign.toString()))
+        .startsWith("levee perf report: " + foreign + " is not a result file")
         .hasLineCount(1);
   }
 
@@ -262,8 +245,13 @@ public class ContestsTest {
   @Tag("harnesses")
   void theListNamesEveryWorkload() {
     assertThat(run("list"))
-        .contains(
-            "smoke", "store: levee, kahadb, levee-store, raw-log", "goals                suite of");
+        .contains("smoke", "limit: levee-store, raw-log", "goals                suite of");
+  }
+
+  private String report(Path results) throws IOException {
+    Path page = directory.resolve("report.html");
+    run("report", results.toString(), "--html=" + page);
+    return Files.readString(page);
   }
 
   private String run(String... arguments) {

@@ -33,18 +33,18 @@ class HeadlineChartTest {
   @TempDir Path directory;
 
   @Test
-  void barsShowTheRatiosOfTheMarkdownOnOneScaleFromZero() throws Exception {
+  void barsShowTheRatiosOfThePageOnOneScaleFromZero() throws Exception {
     write("none", "abc123", TRIALS, PEERS, 500);
     write("overlap-2ms", "abc123", TRIALS, PEERS, 1700);
-    Path markdown = directory.resolve("report.md");
+    Path page = directory.resolve("report.html");
 
-    assertThat(report("--markdown=" + markdown)).isZero();
+    assertThat(report("--html=" + page)).isZero();
 
     List<String> values = values();
     assertThat(values).hasSize(24).startsWith("0.50×", "0.25×", "0.60×").endsWith("2.20×", "1.10×");
     assertThat(values)
         .isEqualTo(
-            Files.readString(markdown)
+            Files.readString(page)
                 .lines()
                 .filter(line -> !line.contains("CPU"))
                 .flatMap(line -> Pattern.compile("\\d\\.\\d\\d×").matcher(line).results())

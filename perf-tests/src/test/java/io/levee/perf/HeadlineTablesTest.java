@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.levee.perf.contest.Workload;
 import io.levee.perf.report.HeadlineTables;
-import io.levee.perf.report.Markdown;
 import io.levee.perf.report.Page;
 import io.levee.perf.result.Run;
 import io.levee.perf.result.Turn;
@@ -48,9 +47,10 @@ final class HeadlineTablesTest {
             | `one` | 700 | 1,100 | **0.70** | 1.10 ±6.9 % | 0.50† ±0.0 % |
             | `drain` | | 30,000† | | 1.50† | |
             """);
-    assertThat(Markdown.of(List.of(run), ""))
+    assertThat(Page.of(List.of(run), ""))
         .contains("1.10× (1.00–1.21) ±6.9 %")
-        .contains("before the JIT was quiet: Bare journal in `one`, Levee in `drain`.");
+        .contains(
+            "before the JIT was quiet: Bare journal in <code>one</code>, Levee in <code>drain</code>.");
   }
 
   @Test

@@ -40,7 +40,7 @@ class PerformanceDocumentTest {
   private static final String TESTING = "testing/README.md";
 
   @ParameterizedTest
-  @ValueSource(strings = {RESULTS, "perf-tests/results.md", HARNESS, TESTING})
+  @ValueSource(strings = {RESULTS, "perf-tests/results.md", HARNESS})
   void everyCommandParsesAndRunsKnownWorkloads(String page) throws IOException {
     List<String> commands = matches("(?m)\\./levee perf (\\w[^`#\\n]*)", text(page));
 

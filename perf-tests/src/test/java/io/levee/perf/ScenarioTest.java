@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Tag("harnesses")
 class ScenarioTest {
-  private final Scenario scenario = new ManyQueues();
+  private final Scenario scenario = new Reclaim();
 
   @Test
   void oneMissedLimitFailsTheScenario() {
@@ -43,6 +43,6 @@ class ScenarioTest {
   /** No JVM starts with this heap. */
   @Test
   void aFailedChildFailsTheScenario() {
-    assertThat(Main.run("flat-heap", "--heap=1k")).isEqualTo(Scenario.NOT_HELD);
+    assertThat(Main.run("delayed-jobs", "--heap=1k")).isEqualTo(Scenario.NOT_HELD);
   }
 }

@@ -49,7 +49,7 @@ final class ColdStarts {
     this.observer = observer;
     for (Step step : steps) {
       turns.put(step, new LinkedHashMap<>());
-      step.trial().present().forEach(peer -> turns.get(step).put(peer, new ArrayList<>()));
+      step.trial().contestants().forEach(peer -> turns.get(step).put(peer, new ArrayList<>()));
     }
   }
 
@@ -58,7 +58,10 @@ final class ColdStarts {
     warmUpClients();
     List<String> peers =
         new ArrayList<>(
-            steps.stream().flatMap(step -> step.trial().present().stream()).distinct().toList());
+            steps.stream()
+                .flatMap(step -> step.trial().contestants().stream())
+                .distinct()
+                .toList());
     for (int start = 0; start < workload.coldStarts(); start++) {
       for (String peer : peers) {
         measure(peer, pool);
@@ -102,7 +105,8 @@ final class ColdStarts {
   }
 
   private void measure(String peer, WorkerPool pool) throws IOException, InterruptedException {
-    List<Step> own = steps.stream().filter(step -> step.trial().present().contains(peer)).toList();
+    List<Step> own =
+        steps.stream().filter(step -> step.trial().contestants().contains(peer)).toList();
     Path files = Files.createTempDirectory(directory, peer + "-");
     WorkerProcess process = start(peer, files);
     try {

@@ -2,7 +2,6 @@ package io.levee.perf.contest;
 
 import io.levee.perf.contest.ColdStarts.Step;
 import io.levee.perf.contest.Trial.Between;
-import io.levee.perf.peer.Participation;
 import io.levee.perf.peer.Payload;
 import io.levee.perf.result.Environment;
 import io.levee.perf.result.Result;
@@ -33,8 +32,6 @@ public final class Contest {
 
   /** Receives the contest's progress. */
   public interface Observer {
-    /** A peer cannot take part in a trial. */
-    void leftOut(String trial, String contestant, String why);
 
     /** A peer starts a warm-up or a round. Not called for rounds beyond the minimum. */
     void begins(String trial, Setting setting, String contestant);
@@ -75,21 +72,10 @@ public final class Contest {
   }
 
   /**
-   * Runs the workload.
+   * Runs the workload with JVMs that outlive it.
    *
    * @param name the workload's name, for the result file
    * @param versions of the measured software, for the result file
-   */
-  public Run run(String name, Map<String, String> versions)
-      throws IOException, InterruptedException {
-    try (WorkerPool pool = new WorkerPool()) {
-      return run(name, versions, pool, Optional.empty(), unfinished -> {});
-    }
-  }
-
-  /**
-   * Runs it with JVMs that outlive it.
-   *
    * @param unfinished an interrupted run, whose results are kept if it had the same environment
    */
   public Run run(
@@ -107,11 +93,6 @@ public final class Contest {
             .filter(run -> run.environment().equals(environment.asUnfinished()))
             .map(Run::results)
             .orElse(List.of());
-    for (Trial trial : workload.trials()) {
-      for (String each : trial.contestants()) {
-        Participation.obstacle(each).ifPresent(why -> observer.leftOut(trial.name(), each, why));
-      }
-    }
 
     List<Result> results = new ArrayList<>();
     for (List<Step> steps : stages()) {
@@ -121,7 +102,7 @@ public final class Contest {
         found =
             steps.get(0).trial().cold()
                 ? new ColdStarts(workload, steps, directory, jvms, observer).run(pool)
-                : sideBySide(steps, results, pool);
+                : sideBySide(steps, pool);
       }
       found.forEach(observer::result);
       results.addAll(found);
@@ -165,7 +146,7 @@ public final class Contest {
     return results.stream()
         .filter(result -> result.trial().equals(step.trial().name()))
         .filter(result -> result.setting().equals(step.setting()))
-        .filter(result -> result.turns().keySet().equals(Set.copyOf(step.trial().present())))
+        .filter(result -> result.turns().keySet().equals(Set.copyOf(step.trial().contestants())))
         .findFirst();
   }
 
@@ -190,16 +171,16 @@ public final class Contest {
   }
 
   /** The steps are settings of one trial. */
-  private List<Result> sideBySide(List<Step> steps, List<Result> earlier, WorkerPool pool)
+  private List<Result> sideBySide(List<Step> steps, WorkerPool pool)
       throws IOException, InterruptedException {
     Trial trial = steps.get(0).trial();
     List<Place> contestants = new ArrayList<>();
     try {
       for (Step step : steps) {
-        for (String contestant : trial.present()) {
+        for (String contestant : trial.contestants()) {
           Place place = new Place(trial, step.setting(), contestant, ++places, pool);
           contestants.add(place);
-          place.begin(withPeak(trial, step.setting(), earlier));
+          place.begin();
         }
       }
       int least = contestants.stream().mapToInt(place -> place.lengths.rounds()).max().orElse(0);
@@ -254,12 +235,6 @@ public final class Contest {
     }
   }
 
-  private static Setting withPeak(Trial trial, Setting setting, List<Result> earlier) {
-    return trial.peak() == null
-        ? setting
-        : setting.with(Map.of(Works.PEAK, trial.peak().perSecond(earlier, setting)));
-  }
-
   private static Result result(Trial trial, Setting setting, List<Place> contestants) {
     Map<String, List<Turn>> turns = new LinkedHashMap<>();
     contestants.stream()
@@ -279,7 +254,6 @@ public final class Contest {
     private final List<Turn> turns = new ArrayList<>();
     private final Random moments = new Random(Payload.SEED); // the same for all peers
     private final WorkerPool pool;
-    private Setting workerSetting;
     private Lengths lengths;
     private Map<String, Double> warmUpMetrics = Map.of();
     private WorkerProcess process;
@@ -294,17 +268,16 @@ public final class Contest {
       this.files = directory.resolve(number + "-" + contestant);
     }
 
-    void begin(Setting withPeak) throws IOException, InterruptedException {
-      workerSetting = withPeak;
+    void begin() throws IOException, InterruptedException {
       process = workload.reusesJvms(trial) ? pool.take(contestant).orElse(null) : null;
       lengths = workload.lengths(trial, contestant, process != null);
       if (process == null) {
         process = start();
       } else {
-        process.open(trial.work(), files, workerSetting);
+        process.open(trial.work(), files, setting);
       }
       if (workload.stockBrokers() && !contestant.equals(Works.DISK_LIMIT)) {
-        clients = new RemoteClients(trial, workerSetting, process, process.serve(), files);
+        clients = new RemoteClients(trial, setting, process, process.serve(), files);
         clients.connect();
       } else {
         process.prepare();
@@ -314,7 +287,7 @@ public final class Contest {
 
     private WorkerProcess start() throws IOException {
       Path log = directory.resolve(number + "-" + contestant + ".log");
-      return new WorkerProcess(trial.work(), contestant, files, workerSetting, jvms, log);
+      return new WorkerProcess(trial.work(), contestant, files, setting, jvms, log);
     }
 
     /** Ends the process between rounds. */

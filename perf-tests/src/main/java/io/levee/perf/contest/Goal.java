@@ -82,13 +82,6 @@ public record Goal(
     this(name, figure, of, to, when, against, atLeast, atMost, why, null, null, null, null, null);
   }
 
-  /** Returns it with another title, and with these bounds instead of its own. */
-  public Goal withUpperBounds(double required, double goal, String newTitle) {
-    return new Goal(
-        name, figure, of, to, when, against, null, required, why, null, goal, toBestOf, newTitle,
-        null);
-  }
-
   /** All peers that it names. */
   List<String> peers() {
     return Stream.concat(Stream.of(of, to), toBestOf.stream()).filter(Objects::nonNull).toList();

@@ -1,6 +1,5 @@
 package io.levee.perf.contest;
 
-import io.levee.perf.peer.Participation;
 import io.levee.perf.process.Build;
 import io.levee.perf.result.SyncDelay;
 import io.levee.testkit.process.Launcher;
@@ -18,7 +17,6 @@ public final class PeerJvms {
   private final List<String> options;
   private final SyncDelay syncDelay;
   private final Optional<SyncDelayLibrary> library;
-  private final Build current;
   private final Optional<Build> baseline;
   private final List<String> variantOptions;
 
@@ -26,36 +24,28 @@ public final class PeerJvms {
       List<String> options,
       SyncDelay syncDelay,
       Optional<SyncDelayLibrary> library,
-      Build current,
       Optional<Build> baseline,
       List<String> variantOptions) {
     this.options = List.copyOf(options);
     this.syncDelay = syncDelay;
     this.library = library;
-    this.current = current;
     this.baseline = baseline;
     this.variantOptions = List.copyOf(variantOptions);
   }
 
   /** Returns JVMs of this build, without a sync delay. */
   public static PeerJvms withOptions(List<String> options) {
-    return new PeerJvms(
-        options, SyncDelay.NONE, Optional.empty(), Build.running(), Optional.empty(), List.of());
+    return new PeerJvms(options, SyncDelay.NONE, Optional.empty(), Optional.empty(), List.of());
   }
 
   /** Adds the build that the peer {@link Trial#BASELINE} runs. */
   public PeerJvms withBaseline(Optional<Build> build) {
-    return new PeerJvms(options, syncDelay, library, current, build, variantOptions);
+    return new PeerJvms(options, syncDelay, library, build, variantOptions);
   }
 
   /** Sets the options that the peer {@link Trial#VARIANT} has after those of all peers. */
   public PeerJvms withVariant(List<String> more) {
-    return new PeerJvms(options, syncDelay, library, current, baseline, more);
-  }
-
-  /** Replaces the build that all other peers run. */
-  public PeerJvms withCurrent(Build build) {
-    return new PeerJvms(options, syncDelay, library, build, baseline, variantOptions);
+    return new PeerJvms(options, syncDelay, library, baseline, more);
   }
 
   /** Adds a sync delay, whose library is compiled into {@code directory}. */
@@ -65,7 +55,7 @@ public final class PeerJvms {
         delay.equals(SyncDelay.NONE)
             ? Optional.empty()
             : Optional.of(SyncDelayLibrary.compile(delay, compiler, directory));
-    return new PeerJvms(options, delay, compiled, current, baseline, variantOptions);
+    return new PeerJvms(options, delay, compiled, baseline, variantOptions);
   }
 
   /**
@@ -77,7 +67,7 @@ public final class PeerJvms {
     if (!delay.equals(syncDelay)) {
       library.orElseThrow(() -> new IllegalStateException("no sync delay was added")).set(delay);
     }
-    return new PeerJvms(options, delay, library, current, baseline, variantOptions);
+    return new PeerJvms(options, delay, library, baseline, variantOptions);
   }
 
   SyncDelay syncDelay() {
@@ -98,18 +88,9 @@ public final class PeerJvms {
 
   /** Returns the command that starts {@code main} for a peer. */
   Launcher launcher(String peer, Class<?> main) {
-    if (!syncDelay.equals(SyncDelay.NONE) && Participation.isElsewhere(peer)) {
-      throw new IllegalArgumentException(
-          ("the peer '%s' syncs in its own server, which the delay %s cannot reach; leave it out"
-                  + " with --peers")
-              .formatted(peer, syncDelay));
-    }
     List<String> all = new ArrayList<>();
     all.add("-XX:+ExitOnOutOfMemoryError"); // a broker would otherwise stay up and do nothing
     all.add("-XX:+DisplayVMOutputToStderr"); // only that stream is quoted when a peer fails
-    // Only Qpid brings this library here. ActiveMQ would spend half a second of each start on it.
-    all.add("-Dorg.apache.activemq.broker.BouncyCastleNotAdded=true");
-    all.addAll(Participation.jvmOptions(peer));
     all.addAll(options);
     if (peer.equals(Trial.VARIANT)) {
       all.addAll(variantOptions);
@@ -120,7 +101,7 @@ public final class PeerJvms {
 
   private Build build(String peer) {
     if (!peer.equals(Trial.BASELINE)) {
-      return current;
+      return Build.running();
     }
     return baseline.orElseThrow(() ->
         new IllegalArgumentException(

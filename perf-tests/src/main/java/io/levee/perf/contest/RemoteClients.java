@@ -28,7 +28,7 @@ final class RemoteClients implements AutoCloseable {
     // A trial's name may have characters that mean something in a queue's name.
     String queues = "orders." + trial.name().replaceAll("\\W", "_");
     work = Works.openRemote(trial.work(), peer, directory, setting, address, queues);
-    runner = new RoundRunner(work, directory, broker, false);
+    runner = new RoundRunner(work, directory, broker);
   }
 
   void connect() throws IOException, InterruptedException {

@@ -20,14 +20,11 @@ final class RoundRunner {
   private final Work work;
   private final Path directory;
   private final MeasuredJvm jvm;
-  private final boolean externalStore;
 
-  /** With {@code externalStore}, a database server does the storing, so costs are not reported. */
-  RoundRunner(Work work, Path directory, MeasuredJvm jvm, boolean externalStore) {
+  RoundRunner(Work work, Path directory, MeasuredJvm jvm) {
     this.work = work;
     this.directory = directory;
     this.jvm = jvm;
-    this.externalStore = externalStore;
   }
 
   /**
@@ -107,18 +104,18 @@ final class RoundRunner {
     if (!settles) {
       done = done.without(Usage.OF_SETTLING);
     }
-    if (!work.isCountedWhole() || externalStore) {
+    if (!work.isCountedWhole()) {
       done = done.without(Usage.OF_WHOLE_TURN);
     }
-    return used.toTurn(externalStore ? done.without(Usage.OF_THIS_PROCESS) : done, settlingSeconds);
+    return used.toTurn(done, settlingSeconds);
   }
 
   private double awaitQuiet() throws IOException, InterruptedException {
     return Usage.awaitQuiet(jvm.handle(), jvm.lookMillis());
   }
 
-  private boolean settles(double seconds) {
-    return seconds >= LEAST_MEASURED_SECONDS && work.rests();
+  private static boolean settles(double seconds) {
+    return seconds >= LEAST_MEASURED_SECONDS;
   }
 
   private static double secondsUntil(long nanos) {

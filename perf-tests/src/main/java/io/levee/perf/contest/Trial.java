@@ -1,7 +1,6 @@
 package io.levee.perf.contest;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.levee.perf.peer.Participation;
 import io.levee.perf.result.Result;
 import io.levee.perf.result.Setting;
 import io.levee.perf.result.SyncDelay;
@@ -27,7 +26,6 @@ import java.util.stream.Stream;
  * @param between what happens to a peer's process between its rounds
  * @param goals the metrics to judge or report
  * @param lengths those that differ from the workload's
- * @param peak the reference rate of a paced trial; without one, each peer uses its own peak
  * @param cold whether it measures new stock brokers, in one round. Its warm-up is for the clients
  *     only
  * @param continues whether a cold trial follows the cold trial before it at once, on the same
@@ -42,7 +40,6 @@ public record Trial(
     Between between,
     List<Goal> goals,
     Lengths lengths,
-    Peak peak,
     boolean cold,
     boolean continues,
     Double baselineAtLeast) {
@@ -83,10 +80,6 @@ public record Trial(
       throw new IllegalArgumentException(
           "work '%s' does not support 'between'; only %s do".formatted(work, Works.REOPENING));
     }
-    if (peak != null && !work.equals(Works.PACED)) {
-      throw new IllegalArgumentException(
-          "work '%s' does not support 'peak'; only %s does".formatted(work, Works.PACED));
-    }
     if (continues && (!cold || Setting.combinations(choices).size() != 1)) {
       throw new IllegalArgumentException(
           "trial '%s' has 'continues', which needs 'cold' and one value per setting"
@@ -103,7 +96,7 @@ public record Trial(
     }
   }
 
-  /** A trial with the workload's lengths, and without a reference rate. */
+  /** A trial with the workload's lengths. */
   public Trial(
       String name,
       String work,
@@ -111,22 +104,12 @@ public record Trial(
       List<String> contestants,
       Between between,
       List<Goal> goals) {
-    this(name, work, choices, contestants, between, goals, null, null, false, false, null);
+    this(name, work, choices, contestants, between, goals, null, false, false, null);
   }
 
   Trial withLengths(Lengths others) {
     return new Trial(
-        name,
-        work,
-        choices,
-        contestants,
-        between,
-        goals,
-        others,
-        peak,
-        cold,
-        continues,
-        baselineAtLeast);
+        name, work, choices, contestants, between, goals, others, cold, continues, baselineAtLeast);
   }
 
   /** Returns the name that a peer has in its own JVM. */
@@ -147,12 +130,7 @@ public record Trial(
   Trial withPeers(List<String> peers) {
     List<Goal> left = goals.stream().flatMap(goal -> goal.among(peers).stream()).toList();
     return new Trial(
-        name, work, choices, peers, between, left, lengths, peak, cold, continues, baselineAtLeast);
-  }
-
-  /** Returns the peers that can run on this machine. */
-  List<String> present() {
-    return contestants.stream().filter(each -> Participation.obstacle(each).isEmpty()).toList();
+        name, work, choices, peers, between, left, lengths, cold, continues, baselineAtLeast);
   }
 
   /** Returns every combination of the choices. */

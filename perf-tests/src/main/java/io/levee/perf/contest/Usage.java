@@ -35,9 +35,6 @@ record Usage(long processorNanos, long writtenBytes, long flushes, long diskByte
   /** The metrics that need a process which becomes idle after a round. */
   static final List<String> OF_SETTLING = List.of("settling_ms", "settled_per_second");
 
-  /** The metrics that need the store to be in this process. */
-  static final List<String> OF_THIS_PROCESS = List.of(Memory.LIVE_HEAP, Memory.NATIVE, "disk_mb");
-
   private static final int UNKNOWN = -1;
   private static final long LONGEST_WORK_NANOS = 10_000_000_000L;
 

@@ -7,9 +7,7 @@ import io.levee.perf.contest.Order.Task;
 import io.levee.perf.peer.BrokerMode;
 import io.levee.perf.peer.BrokerPeer;
 import io.levee.perf.peer.BrokerPeers;
-import io.levee.perf.peer.Participation;
 import io.levee.perf.peer.QueuePolicy;
-import io.levee.perf.peer.Transport;
 import io.levee.perf.result.Setting;
 import io.levee.perf.work.Work;
 import io.levee.perf.work.Works;
@@ -49,9 +47,7 @@ final class Worker {
     directory = Path.of(task.directory());
     policy = QueuePolicy.of(task.setting());
     work = Works.open(task.work(), contestant, directory, task.setting());
-    runner =
-        new RoundRunner(
-            work, directory, new MeasuredJvm.Current(), Participation.isElsewhere(contestant));
+    runner = new RoundRunner(work, directory, new MeasuredJvm.Current());
   }
 
   /** Arguments: the kind of work, the peer, its directory, the setting. */
@@ -96,8 +92,7 @@ final class Worker {
           return new Answer(runner.round(request.seconds()), null, null, null, null, null);
         }
         case SERVE -> {
-          stockBroker =
-              BrokerPeers.open(contestant, directory, Transport.TCP, BrokerMode.STOCK, policy);
+          stockBroker = BrokerPeers.open(contestant, directory, BrokerMode.STOCK, policy);
           return new Answer(null, stockBroker.address(), null, null, null, null);
         }
         case STATUS -> {

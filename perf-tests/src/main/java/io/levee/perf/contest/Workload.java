@@ -100,14 +100,8 @@ public record Workload(
       throw new IllegalArgumentException(
           "'reusedWarmUpSeconds' must not be negative, but is " + reusedWarmUpSeconds);
     }
-    for (int index = 0; index < trials.size(); index++) {
-      Trial trial = trials.get(index);
+    for (Trial trial : trials) {
       requireSupported(trial, stockBrokers);
-      if (trial.peak() != null) {
-        for (Setting setting : trial.settings()) {
-          trial.peak().requireIn(trials.subList(0, index), setting);
-        }
-      }
     }
   }
 
@@ -167,7 +161,9 @@ public record Workload(
    */
   public static Workload named(String name) throws IOException {
     if (names().contains(name)) {
-      return bundled(name);
+      try (InputStream file = resource(name + ".json").openStream()) {
+        return JSON.readValue(file, Workload.class);
+      }
     }
     if (Files.isRegularFile(Path.of(name))) {
       try {
@@ -179,13 +175,6 @@ public record Workload(
     throw new IllegalArgumentException(
         "no workload or file named '%s'; available: %s"
             .formatted(name, String.join(", ", names())));
-  }
-
-  /** Returns a workload that comes with the program, even if {@link #names} does not list it. */
-  public static Workload bundled(String name) throws IOException {
-    try (InputStream file = resource(name + ".json").openStream()) {
-      return JSON.readValue(file, Workload.class);
-    }
   }
 
   private static URL resource(String name) {
@@ -283,7 +272,7 @@ public record Workload(
 
   /** Returns the stock brokers, one per client library, that warm up the clients for a trial. */
   static List<String> clientWarmUpPeers(Trial trial) {
-    return trial.present().stream()
+    return trial.contestants().stream()
         .filter(peer -> trial.cold() && !peer.equals(Works.DISK_LIMIT))
         .map(peer -> peer.equals("artemis") ? peer : "memory")
         .distinct()
@@ -361,7 +350,8 @@ public record Workload(
     List<String> idleJvms = new ArrayList<>();
     for (Trial trial : trials) {
       for (List<Setting> group : trial.groups()) {
-        List<String> peers = group.stream().flatMap(setting -> trial.present().stream()).toList();
+        List<String> peers =
+            group.stream().flatMap(setting -> trial.contestants().stream()).toList();
         if (trial.cold()) {
           idleJvms.removeAll(peers); // only the older JVM of a peer is kept
         }

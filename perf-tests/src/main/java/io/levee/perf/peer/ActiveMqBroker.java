@@ -32,7 +32,6 @@ final class ActiveMqBroker implements BrokerPeer {
       String name,
       PersistenceAdapter store,
       Path directory,
-      Transport transport,
       BrokerMode mode,
       QueuePolicy policy,
       List<BrokerPlugin> plugins)
@@ -56,16 +55,11 @@ final class ActiveMqBroker implements BrokerPeer {
     if (mode == BrokerMode.STOCK) {
       broker.getSystemUsage().getMemoryUsage().setPercentOfJvmHeap(70);
     }
-    if (transport == Transport.TCP) {
-      broker.addConnector("tcp://127.0.0.1:0");
-    }
+    broker.addConnector("tcp://127.0.0.1:0");
     broker.start();
     broker.waitUntilStarted();
-    String address =
-        transport == Transport.TCP
-            ? "tcp://127.0.0.1:" + broker.getTransportConnectors().get(0).getConnectUri().getPort()
-            : "vm://" + name + "?create=false";
-    clientSide = RemoteBroker.activeMq(address);
+    int port = broker.getTransportConnectors().get(0).getConnectUri().getPort();
+    clientSide = RemoteBroker.activeMq("tcp://127.0.0.1:" + port);
   }
 
   private static PolicyMap policies(BrokerMode mode, QueuePolicy policy) {

@@ -12,16 +12,8 @@ import org.apache.activemq.store.MessageStore;
 import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
 
-/** A persistence adapter with its default settings, called as a broker would call it. */
+/** A persistence adapter with its default settings, called as a broker's queue calls it. */
 final class AdapterStore implements StorePeer {
-
-  /** The broker's two ways to store a message. */
-  enum Way {
-    /** The sending thread stores it. */
-    DIRECT,
-    /** The sending thread queues it and waits, as in a queue whose cache is enabled. */
-    QUEUED
-  }
 
   private static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");
   private static final ConnectionContext CONTEXT = new ConnectionContext();
@@ -29,30 +21,28 @@ final class AdapterStore implements StorePeer {
   private final PersistenceAdapter adapter;
   private final MessageStore store;
   private final Payload payload;
-  private final Way way;
   private final AtomicInteger sessions = new AtomicInteger();
 
-  private AdapterStore(PersistenceAdapter adapter, Path directory, Payload payload, Way way)
+  private AdapterStore(PersistenceAdapter adapter, Path directory, Payload payload)
       throws Exception {
     this.adapter = adapter;
     this.payload = payload;
-    this.way = way;
     adapter.setDirectory(directory.toFile());
     adapter.start();
     store = adapter.createQueueMessageStore(QUEUE);
     store.start();
   }
 
-  static StorePeer levee(Path directory, Payload payload, Way way) throws Exception {
-    return new AdapterStore(new LeveePersistenceAdapter(), directory, payload, way);
+  static StorePeer levee(Path directory, Payload payload) throws Exception {
+    return new AdapterStore(new LeveePersistenceAdapter(), directory, payload);
   }
 
-  static StorePeer kahaDb(Path directory, Payload payload, Way way) throws Exception {
+  static StorePeer kahaDb(Path directory, Payload payload) throws Exception {
     KahaDBPersistenceAdapter adapter = new KahaDBPersistenceAdapter();
     BrokerService neverStarted = new BrokerService();
     neverStarted.setUseJmx(false);
     adapter.setBrokerService(neverStarted);
-    return new AdapterStore(adapter, directory, payload, way);
+    return new AdapterStore(adapter, directory, payload);
   }
 
   @Override
@@ -61,11 +51,7 @@ final class AdapterStore implements StorePeer {
     id.setSessionId(sessions.incrementAndGet());
     BrokerMessages messages = new BrokerMessages(QUEUE, payload, id);
     return () -> {
-      if (way == Way.DIRECT) {
-        store.addMessage(CONTEXT, messages.next(true));
-      } else {
-        store.asyncAddQueueMessage(CONTEXT, messages.next(true)).get();
-      }
+      store.asyncAddQueueMessage(CONTEXT, messages.next()).get();
       return 1;
     };
   }

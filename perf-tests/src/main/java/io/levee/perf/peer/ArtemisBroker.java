@@ -26,13 +26,12 @@ final class ArtemisBroker implements BrokerPeer {
   private final EmbeddedActiveMQ broker = new EmbeddedActiveMQ();
   private final RemoteBroker clientSide;
 
-  ArtemisBroker(Path directory, Transport transport, BrokerMode mode) throws Exception {
-    boolean tcp = transport == Transport.TCP;
+  ArtemisBroker(Path directory, BrokerMode mode) throws Exception {
     Configuration configuration = configuration(directory);
     configuration.setJMXManagementEnabled(mode == BrokerMode.STOCK);
-    configuration.addAcceptorConfiguration(ACCEPTOR, tcp ? "tcp://127.0.0.1:0" : "vm://0");
+    configuration.addAcceptorConfiguration(ACCEPTOR, "tcp://127.0.0.1:0");
     broker.setConfiguration(configuration).start();
-    clientSide = RemoteBroker.artemis(tcp ? "tcp://127.0.0.1:" + port() : "vm://0");
+    clientSide = RemoteBroker.artemis("tcp://127.0.0.1:" + port());
   }
 
   private static Configuration configuration(Path directory) throws IOException {

@@ -8,17 +8,12 @@ import org.apache.activemq.command.ProducerId;
 import org.apache.activemq.util.ByteSequence;
 
 /** One producer's messages, as a broker passes them to its store. Not thread-safe. */
-public final class BrokerMessages {
+final class BrokerMessages {
 
   private final ActiveMQDestination destination;
   private final Payload payload;
   private final ProducerId producer;
   private long sequence;
-
-  /** Uses the first producer's id. */
-  public BrokerMessages(ActiveMQDestination destination, Payload payload) {
-    this(destination, payload, new ProducerId(Payload.producerName(0)));
-  }
 
   BrokerMessages(ActiveMQDestination destination, Payload payload, ProducerId producer) {
     this.destination = destination;
@@ -26,15 +21,15 @@ public final class BrokerMessages {
     this.producer = producer;
   }
 
-  /** Returns the next message; {@code sync} if its sender waits for a reply. */
-  public Message next(boolean sync) {
+  /** Returns the next message, whose sender waits for a reply. */
+  Message next() {
     sequence++;
     ActiveMQBytesMessage message = new ActiveMQBytesMessage();
     message.setMessageId(new MessageId(producer, sequence));
     message.setProducerId(producer);
     message.setDestination(destination);
     message.setPersistent(true);
-    message.setResponseRequired(sync);
+    message.setResponseRequired(true);
     message.setPriority((byte) jakarta.jms.Message.DEFAULT_PRIORITY);
     message.setTimestamp(sequence);
     message.setContent(new ByteSequence(payload.body(sequence)));

@@ -7,24 +7,13 @@ import java.io.IOException;
 /** A broker that JMS clients connect to. */
 public interface BrokerPeer extends AutoCloseable {
 
-  /**
-   * Returns the URL for {@link BrokerPeers#connect}.
-   *
-   * @throws UnsupportedOperationException if the broker cannot run in a process of its own
-   */
-  default String address() {
-    throw new UnsupportedOperationException(
-        "only ActiveMQ Classic and Artemis run as stock brokers; remove this peer");
-  }
+  /** Returns the URL for {@link BrokerPeers#connect}. */
+  String address();
 
-  /** Returns a factory for clients on the configured {@link Transport}. */
+  /** Returns a factory for clients, which connect over loopback TCP. */
   ConnectionFactory clients();
 
-  /**
-   * Returns a factory for XA clients.
-   *
-   * @throws UnsupportedOperationException if the broker has no XA
-   */
+  /** Returns a factory for XA clients. */
   XAConnectionFactory xaClients();
 
   /**

@@ -8,9 +8,7 @@ public enum LogPeers {
   /** A topic, with a hundred messages in each commit. */
   LEVEE_PACKED,
   /** A topic, with one message in each commit. */
-  LEVEE_SINGLE,
-  /** Chronicle Queue. */
-  CHRONICLE;
+  LEVEE_SINGLE;
 
   private static final int PACKED = 100;
 
@@ -19,7 +17,6 @@ public enum LogPeers {
     return switch (Named.find(List.of(values()), name, "log")) {
       case LEVEE_PACKED -> new LeveeTopic(directory, payload, PACKED);
       case LEVEE_SINGLE -> new LeveeTopic(directory, payload, 1);
-      case CHRONICLE -> new ChronicleLog(directory, payload);
     };
   }
 }

@@ -18,7 +18,7 @@ public record QueuePolicy(long memoryLimitBytes, boolean uncached, boolean delay
   /** The setting for {@link #memoryLimitBytes}. */
   public static final String MEMORY_LIMIT = "queueMemoryBytes";
 
-  static final QueuePolicy DEFAULT = new QueuePolicy(0, false, false);
+  public static final QueuePolicy DEFAULT = new QueuePolicy(0, false, false);
 
   /** Reads the settings {@value #MEMORY_LIMIT}, {@code uncached} and {@value #DELAY}. */
   public static QueuePolicy of(Setting setting) {

@@ -6,11 +6,6 @@ import java.util.Map;
 /** A store that producers in this process call, each from a thread of its own. */
 public interface StorePeer extends AutoCloseable {
 
-  /** Returns how many threads run for this number of producers. */
-  default int threads(int producers) {
-    return producers;
-  }
-
   /** A new producer. */
   Producer producer(int number) throws Exception;
 

@@ -8,7 +8,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** A build of the store that child JVMs can run. */
 public final class Build {
@@ -32,27 +31,13 @@ public final class Build {
     for (String module : List.of("levee-cli", "perf-tests")) {
       Path jars = checkout.resolve(module).resolve("target/lib");
       if (Files.isDirectory(jars)) {
-        return ofClassPath(jars + File.separator + "*");
+        // This build comes last, and supplies the benchmark and the other peers.
+        return new Build(
+            jars + File.separator + "*" + File.pathSeparator + running().classPath, jars);
       }
     }
     throw new IOException(
         checkout + " is not a built checkout. Run 'mvn -DskipTests package' in it.");
-  }
-
-  /** The store and its dependencies. The first entry identifies the commit. */
-  public static Build ofClassPath(String classPath) throws IOException {
-    List<Path> entries =
-        Stream.of(classPath.split(File.pathSeparator, -1))
-            .map(entry -> Path.of(entry.replaceFirst("\\*$", "")))
-            .toList();
-    for (Path entry : entries) {
-      // The JVM would skip a mistyped entry and could load another build from a later one.
-      if (!Files.exists(entry)) {
-        throw new IOException("Class path entry " + entry + " does not exist.");
-      }
-    }
-    // This build comes last, and supplies the benchmark and the other peers.
-    return new Build(classPath + File.pathSeparator + running().classPath, entries.get(0));
   }
 
   /** Returns the class path of a child JVM. */

@@ -2,7 +2,7 @@ package io.levee.perf.report;
 
 import java.util.List;
 
-/** A part of a report, which is written as a page or as Markdown. */
+/** A part of the report, which {@link Page} writes as HTML. */
 sealed interface Block {
 
   /**
@@ -24,6 +24,6 @@ sealed interface Block {
    */
   record Grid(String title, List<List<String>> rows, boolean detail) implements Block {}
 
-  /** A chart, shown only in HTML. The tables beside it have its values. */
+  /** A chart. The tables beside it have its values. */
   record Drawing(Chart chart) implements Block {}
 }

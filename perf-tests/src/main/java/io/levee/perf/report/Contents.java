@@ -56,7 +56,7 @@ final class Contents {
                 + " value is the median of the rounds, followed by their range, and for a ratio by its standard error. Peers differ in"
                 + " durability: see the table of peers. Compare peers only within one workload,"
                 + " because warm-up times differ between workloads. `./levee perf run` measures,"
-                + " and `./levee perf report` writes this report; `--html` adds charts."));
+                + " and `./levee perf report` writes this report."));
     blocks.add(
         new Text(
             "Clients run in their broker's JVM and count towards its CPU time and memory, unless a"

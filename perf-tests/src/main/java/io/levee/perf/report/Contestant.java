@@ -56,39 +56,12 @@ record Contestant(String name, String title, String about, int colour, boolean d
                   5,
                   false),
               new Contestant(
-                  "levee-direct",
-                  "Levee called directly",
-                  "the ActiveMQ adapter, called synchronously by the producer threads",
-                  0,
-                  true),
-              new Contestant(
-                  "leveldb",
-                  "LevelDB alone",
-                  "plain LevelDB. One thread writes one message per configured producer in a"
-                      + " single synced batch: the best case, with no thread handoffs",
-                  7,
-                  false),
-              new Contestant(
-                  "rocksdb", "RocksDB", "RocksDB, used in the same way as plain LevelDB", 3, true),
-              new Contestant(
-                  "h2-mvstore",
-                  "H2 MVStore",
-                  "H2's storage engine, used in the same way as plain LevelDB",
-                  2,
-                  true),
-              new Contestant(
                   "kahadb",
                   "KahaDB",
                   "ActiveMQ's default store with default settings: outside transactions it syncs each"
                       + " message separately, unless the message is consumed first",
                   1,
                   false),
-              new Contestant(
-                  "kahadb-direct",
-                  "KahaDB called directly",
-                  "KahaDB, called synchronously by the producer threads",
-                  1,
-                  true),
               new Contestant(
                   "kahadb-serial",
                   "KahaDB tuned",
@@ -97,27 +70,11 @@ record Contestant(String name, String title, String about, int colour, boolean d
                   4,
                   false),
               new Contestant(
-                  "kahadb-unsynced",
-                  "KahaDB unsynced",
-                  "KahaDB without fsync: a power cut loses messages",
-                  3,
-                  false),
-              new Contestant(
-                  "jdbc-h2",
-                  "H2 database",
-                  "ActiveMQ's JDBC store on H2, without fsync: a power" + " cut loses messages",
-                  7,
-                  true),
-              new Contestant(
-                  "jdbc-postgresql", "PostgreSQL", "ActiveMQ's JDBC store on PostgreSQL", 6, true),
-              new Contestant(
                   "artemis",
                   "Artemis",
                   "the ActiveMQ Artemis broker with its NIO journal",
                   5,
                   false),
-              new Contestant(
-                  "qpid", "Qpid Broker-J", "the Qpid broker with its Berkeley DB store", 4, true),
               new Contestant(
                   "levee-packed",
                   "Levee batched",
@@ -130,8 +87,6 @@ record Contestant(String name, String title, String about, int colour, boolean d
                   "a log topic, one message per commit",
                   5,
                   true),
-              new Contestant(
-                  "chronicle", "Chronicle Queue", "a log in memory-mapped files", 4, true),
               new Contestant(
                   "memory",
                   "Memory only",

@@ -3,7 +3,6 @@ package io.levee.perf.report;
 import io.levee.perf.report.Chart.Point;
 import io.levee.perf.result.Turn;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -14,7 +13,6 @@ import org.HdrHistogram.Histogram;
 final class Latencies {
 
   private static final int DIGITS = 3;
-  private static final int KEPT_DIGITS = 2;
   private static final int POINTS_A_NINE = 8;
   private static final double NANOS_A_MILLI = 1e6;
 
@@ -22,7 +20,7 @@ final class Latencies {
 
   /** Returns milliseconds by percentile over all rounds; empty if none was timed. */
   static List<Point> curve(List<Turn> turns) {
-    Histogram all = sum(turns, DIGITS);
+    Histogram all = sum(turns);
     if (all.getTotalCount() == 0) {
       return List.of();
     }
@@ -32,19 +30,8 @@ final class Latencies {
         .toList();
   }
 
-  /** Merges the rounds into one encoded histogram of lower precision; empty if none was timed. */
-  static String together(List<Turn> turns) {
-    Histogram all = sum(turns, KEPT_DIGITS);
-    if (all.getTotalCount() == 0) {
-      return "";
-    }
-    ByteBuffer buffer = ByteBuffer.allocate(all.getNeededByteBufferCapacity());
-    int length = all.encodeIntoCompressedByteBuffer(buffer);
-    return Base64.getEncoder().encodeToString(Arrays.copyOf(buffer.array(), length));
-  }
-
-  private static Histogram sum(List<Turn> turns, int digits) {
-    Histogram all = new Histogram(digits);
+  private static Histogram sum(List<Turn> turns) {
+    Histogram all = new Histogram(DIGITS);
     turns.stream()
         .map(Turn::latencies)
         .filter(text -> !text.isEmpty())

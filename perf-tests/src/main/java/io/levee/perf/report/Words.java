@@ -37,8 +37,6 @@ final class Words {
           Map.entry("first_delivery_ms", "Time to first delivery (ms)"),
           Map.entry("open_ms", "Time to open the store (ms)"),
           Map.entry("gap_ms", "Longest stall (ms)"),
-          Map.entry("p999_to_p50", "p99.9 / p50 latency"),
-          Map.entry("most_per_second", "Peak throughput (ops/s)"),
           Map.entry("caught_up_per_second", "Catch-up rate (msg/s)"),
           Map.entry("replayed_per_second", "Replay rate (msg/s)"));
 
@@ -60,8 +58,7 @@ final class Words {
           "waiting", "a backlog of %s",
           "together", "%s per transaction",
           "refuseOneIn", "1 message in %s dead-lettered",
-          "idleSeconds", "%s s idle afterwards",
-          "percent", "%s %% of peak throughput");
+          "idleSeconds", "%s s idle afterwards");
 
   /** Labels for the keys of a result file's environment; other keys are shown as they are. */
   private static final Map<String, String> FACTS =
@@ -109,9 +106,6 @@ final class Words {
 
   /** A setting, such as {@code 16 threads} or {@code 64 KiB messages}. */
   static String setting(String name, long value) {
-    if (name.equals("vm")) {
-      return value == 1 ? "clients over vm://" : "clients over TCP";
-    }
     if (name.equals("composite")) {
       return value == 1 ? "a composite destination" : "a virtual topic";
     }

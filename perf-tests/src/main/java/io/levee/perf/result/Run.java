@@ -10,7 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /**
- * The record of one run of a workload, with all that a report or a comparison needs.
+ * The record of one run of a workload, with all that a report needs.
  *
  * @param workload the workload's name
  * @param title its heading in reports

@@ -5,7 +5,6 @@ import io.levee.perf.peer.BrokerPeer;
 import io.levee.perf.peer.BrokerPeers;
 import io.levee.perf.peer.Payload;
 import io.levee.perf.peer.QueuePolicy;
-import io.levee.perf.peer.Transport;
 import io.levee.perf.result.Setting;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -19,8 +18,7 @@ import java.util.Optional;
 import org.apache.activemq.ActiveMQConnection;
 
 /**
- * The base of all work on a broker: the broker, client connections and messages. Clients use TCP,
- * or the VM transport if the setting {@code vm} is 1.
+ * The base of all work on a broker: the broker, client connections and messages. Clients use TCP.
  *
  * <p>With the setting {@code syncSends} of 1, the messages of a backlog are sent synchronously, as
  * persistent messages outside a transaction are. ActiveMQ stores that flag with the message, and
@@ -62,11 +60,10 @@ abstract class BrokerWork implements Work {
 
   @Override
   public void prepare() throws Exception {
-    Transport transport = setting.get("vm", 0) == 1 ? Transport.VM : Transport.TCP;
     broker =
         remoteAddress.isPresent()
             ? BrokerPeers.connect(contestant, remoteAddress.get())
-            : BrokerPeers.open(contestant, directory, transport, mode(), QueuePolicy.of(setting));
+            : BrokerPeers.open(contestant, directory, mode(), QueuePolicy.of(setting));
   }
 
   BrokerMode mode() {

@@ -108,7 +108,7 @@ abstract class MessageFlow extends BrokerWork {
     return perSecond() > 0 ? times.addTo(turn(plan.atRate(perSecond()))) : turn(plan);
   }
 
-  final Done turn(Plan plan) throws Exception {
+  private Done turn(Plan plan) throws Exception {
     long begin = System.nanoTime();
     Done sent = Clients.run(producers, plan, bodyBytes());
     sentBefore += sent.operations();

@@ -3,15 +3,12 @@ package io.levee.perf.work;
 import io.levee.perf.result.Setting;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
-import jakarta.jms.Message;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.command.ActiveMQQueue;
 
@@ -20,15 +17,11 @@ import org.apache.activemq.command.ActiveMQQueue;
  *
  * <p>Further settings: {@code consumers}, without which the messages stay; {@code queues}, which
  * each producer sends to in turn; {@code dedicated} of 1, with which each queue has one of the
- * consumers, not all; {@code refuseOneIn}, to dead-letter one message in that many; {@code
- * waiting}, the backlog of another queue, whose consumer is slow. With {@code backlogAtMost} and no
- * consumers, a round ends at the latest with that many messages, and ActiveMQ Classic starts each
- * round with empty queues.
+ * consumers, not all; {@code refuseOneIn}, to dead-letter one message in that many. With {@code
+ * backlogAtMost} and no consumers, a round ends at the latest with that many messages, and ActiveMQ
+ * Classic starts each round with empty queues.
  */
 final class Sends extends MessageFlow {
-
-  private static final String SLOW_QUEUE = "slow";
-  private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   Sends(String contestant, Path directory, Setting setting) {
     super(contestant, directory, setting);
@@ -36,9 +29,6 @@ final class Sends extends MessageFlow {
 
   @Override
   int startConsumers(LongAdder received) throws Exception {
-    if (setting().get("waiting", 0) > 0) {
-      addSlowQueue();
-    }
     int consumers = setting().get("consumers", 1);
     int step = setting().get("dedicated", 0) == 1 ? consumers : 1;
     for (int number = 0; number < consumers; number++) {
@@ -79,20 +69,5 @@ final class Sends extends MessageFlow {
   @Override
   long backlogLimit() {
     return setting().get("consumers", 1) == 0 ? setting().get("backlogAtMost", 0) : 0;
-  }
-
-  private void addSlowQueue() throws Exception {
-    fill(SLOW_QUEUE, setting().get("waiting"));
-    Session session = session(Session.AUTO_ACKNOWLEDGE);
-    session.createConsumer(session.createQueue(SLOW_QUEUE)).setMessageListener(Sends::takeSlowly);
-  }
-
-  private static void takeSlowly(Message message) {
-    LockSupport.parkNanos(SLOW_NANOS);
-  }
-
-  @Override
-  public boolean rests() {
-    return setting().get("waiting", 0) == 0;
   }
 }

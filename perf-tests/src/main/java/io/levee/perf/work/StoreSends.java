@@ -37,7 +37,7 @@ final class StoreSends implements Work {
   public Done turn(double seconds) throws Exception {
     store.figures(); // discards the earlier metrics
     List<Clients.Client> clients = new ArrayList<>();
-    for (int number = 0; number < store.threads(producers); number++) {
+    for (int number = 0; number < producers; number++) {
       StorePeer.Producer producer = store.producer(number);
       clients.add(producer::send);
     }

@@ -16,8 +16,6 @@ import java.util.stream.Stream;
 /** Measures a store's directory from outside, also while the store is running. */
 public final class StoredFiles {
 
-  private static final int DU_ATTEMPTS = 3;
-
   private StoredFiles() {}
 
   /** Returns the size of all files in {@code directory}. Skips files that are deleted meanwhile. */
@@ -41,21 +39,6 @@ public final class StoredFiles {
       return found.isRegularFile() && first ? found.size() : 0;
     } catch (IOException e) {
       return 0;
-    }
-  }
-
-  /** Allocated blocks, so that preallocated space counts and holes do not. 1 MB is 10^6 bytes. */
-  static double allocatedMegabytes(Path directory) throws IOException {
-    for (int attempt = 1; ; attempt++) {
-      try {
-        String output = Launcher.of("du", "-sk", directory.toAbsolutePath().toString()).run();
-        return Long.parseLong(output.substring(0, output.indexOf('\t'))) * 1024 / 1e6;
-      } catch (IOException e) {
-        // du fails if the open store deletes a file during the scan.
-        if (attempt == DU_ATTEMPTS) {
-          throw e;
-        }
-      }
     }
   }
 

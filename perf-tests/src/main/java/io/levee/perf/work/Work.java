@@ -32,11 +32,6 @@ public interface Work extends AutoCloseable {
     return true;
   }
 
-  /** Whether the peer is idle between rounds. */
-  default boolean rests() {
-    return true;
-  }
-
   /** Continues after a round, unmeasured, until the process is killed. */
   default void workOn() throws Exception {
     while (true) {

@@ -1,6 +1,5 @@
 package io.levee.perf.work;
 
-import io.levee.perf.peer.Payload;
 import io.levee.perf.result.Setting;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,8 +11,7 @@ import java.util.TreeMap;
 public final class Works {
 
   /** The kinds whose round opens the store of an earlier process. */
-  public static final List<String> REOPENING =
-      List.of("restarts", "store-backlogs", "embedded-opens");
+  public static final List<String> REOPENING = List.of("restarts", "store-backlogs");
 
   /** The kind that drains an {@link InterleavedBacklog}. */
   public static final String INTERLEAVED = "interleaved-drains";
@@ -24,12 +22,6 @@ public final class Works {
 
   /** The peer that has no broker in {@code sends}, and shows the disk's limit. */
   public static final String DISK_LIMIT = "raw-log";
-
-  /** The kind that sends at a share of a peak rate. */
-  public static final String PACED = "steady-sends";
-
-  /** The setting that gives {@link #PACED} its peak rate, in operations per second. */
-  public static final String PEAK = "peakPerSecond";
 
   /** Creates the work for a peer, in a new or used directory. */
   @FunctionalInterface
@@ -43,25 +35,17 @@ public final class Works {
               Map.entry("store-sends", StoreSends::new),
               Map.entry("store-backlogs", StoreBacklogs::new),
               Map.entry("sends", Works::sends),
-              Map.entry(PACED, SteadySends::new),
               Map.entry("durable-topic-sends", DurableTopicSends::new),
               Map.entry("fan-outs", FanOuts::new),
               Map.entry("moves", Moves::new),
               Map.entry("disk-use", DiskUse::new),
-              Map.entry("drains", Drains::new),
               Map.entry(INTERLEAVED, InterleavedDrains::new),
               Map.entry("catch-ups", CatchUps::new),
               Map.entry("expiries", Expiries::new),
               Map.entry("restarts", Restarts::new),
               Map.entry("xa-transactions", XaTransactions::new),
               Map.entry("logs", Logs::replayed),
-              Map.entry("log-groups", Logs::shared),
-              Map.entry("embedded-backlogs", Works::embeddedBacklogs),
-              Map.entry("embedded-opens", EmbeddedOpens::new),
-              Map.entry("embedded-transactions", EmbeddedTransactions::new),
-              Map.entry("embedded-xa", EmbeddedXa::new),
-              Map.entry("embedded-topics", EmbeddedTopics::new),
-              Map.entry("embedded-reclaims", EmbeddedReclaims::new)));
+              Map.entry("log-groups", Logs::shared)));
 
   private Works() {}
 
@@ -95,15 +79,6 @@ public final class Works {
     BrokerWork work = (BrokerWork) open(name, contestant, directory, setting);
     work.useBrokerAt(address, queuePrefix);
     return work;
-  }
-
-  private static Work embeddedBacklogs(String contestant, Path directory, Setting setting) {
-    if (!contestant.equals(DISK_LIMIT)) {
-      return new EmbeddedBacklogs(contestant, directory, setting);
-    }
-    // The file's records get the size of the store's messages, whose headers are shorter.
-    long bytes = Math.max(0, setting.get("bytes") + Bodies.HEADER_BYTES - Payload.HEADER_BYTES);
-    return new StoreSends(contestant, directory, setting.with(Map.of("bytes", bytes)));
   }
 
   private static Work sends(String contestant, Path directory, Setting setting) {

@@ -7,7 +7,6 @@ import io.levee.perf.ContestsTest;
 import io.levee.perf.result.Result;
 import io.levee.perf.result.Run;
 import io.levee.perf.result.Setting;
-import io.levee.perf.result.Turn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Trials that share their peers' JVMs, have their own lengths, and pace by an earlier trial. */
+/** Trials that share their peers' JVMs, and have their own lengths. */
 @Tag("slow")
 @Tag("harnesses")
 class ReusedJvmsTest {
@@ -32,15 +31,15 @@ class ReusedJvmsTest {
        "restSeconds": 0,
        "trials": [{"name": "flow", "work": "sends", "contestants": ["levee", "memory"],
                    "settings": {"threads": [1]}},
-                  {"name": "paced", "work": "steady-sends", "contestants": ["levee", "memory"],
-                   "peak": {"trial": "flow", "of": "levee"}, "lengths": {"rounds": 2},
-                   "settings": {"threads": [1], "percent": [70]}}]}
+                  {"name": "second", "work": "sends", "contestants": ["levee", "memory"],
+                   "lengths": {"rounds": 2},
+                   "settings": {"threads": [1]}}]}
       """;
 
   @TempDir private Path directory;
 
   @Test
-  void eachPeerHasOneJvmForAllRunsAndIsPacedByTheReference() throws Exception {
+  void eachPeerHasOneJvmForAllRuns() throws Exception {
     Workload workload = workload(WORKLOAD).withLengths(new Lengths(null, 0.05, 0.05));
     Path place = Files.createDirectory(directory.resolve("contest"));
     Rounds rounds = new Rounds();
@@ -73,11 +72,7 @@ class ReusedJvmsTest {
     }
     assertThat(rounds.peers).hasSize(10).hasSize(workload.turns());
     assertThat(run.results().get(0).figure("levee", JitTime.PERCENT)).isPresent();
-    double peak = run.results().get(0).figure("levee", Turn.PER_SECOND).orElseThrow().median();
-    assertThat(run.results().get(1).turns().values().stream().flatMap(List::stream))
-        .extracting(turn -> turn.figures().get("most_per_second"))
-        .hasSize(4)
-        .containsOnly(Math.ceil(peak));
+    assertThat(run.results().get(1).turns().values().stream().flatMap(List::stream)).hasSize(4);
   }
 
   @Test
@@ -92,14 +87,6 @@ class ReusedJvmsTest {
 
     assertThat(workload.lengths(workload.trials().get(1), "levee", true))
         .isEqualTo(new Lengths(1, 10.0, 2.0));
-  }
-
-  @Test
-  void aPeakThatWillNotBeMeasuredIsRejectedBeforeTheRun() {
-    assertRejected("\"trial\": \"flow\"", "\"trial\": \"paced\"", "an earlier trial 'paced'");
-    assertRejected("\"of\": \"levee\"", "\"of\": \"kahadb\"", "the peer 'kahadb'");
-    assertRejected("[1], \"percent\"", "[2], \"percent\"", "part of 'threads=2 percent=70'");
-    assertRejected("steady-sends", "sends", "does not support 'peak'");
   }
 
   @Test
@@ -124,11 +111,6 @@ class ReusedJvmsTest {
     @Override
     public void begins(String trial, Setting setting, String contestant) {
       peers.add(contestant);
-    }
-
-    @Override
-    public void leftOut(String trial, String contestant, String why) {
-      throw new AssertionError(contestant + " was left out: " + why);
     }
 
     @Override

@@ -14,25 +14,14 @@ class SuitesTest {
 
   @Test
   void aSuiteStandsForItsWorkloadsEachOnce() throws IOException {
-    assertThat(Suites.expand(List.of("own.json", "xa", "goals-long", "expiry")))
-        .containsExactly(
-            "own.json",
-            "xa",
-            "broker",
-            "stored",
-            "durable-topic",
-            "fan-out",
-            "expiry",
-            "latency",
-            "archive");
+    assertThat(Suites.expand(List.of("own.json", "expiry", "goals", "archive")))
+        .containsExactly("own.json", "expiry", "fan-out", "archive");
   }
 
   @Test
   void everyGoalIsInASuite() throws IOException {
     List<String> inSuites =
-        Suites.expand(
-            List.of(
-                "goals", "goals-long", "headline-everyday", "headline-stock", "headline-restart"));
+        Suites.expand(List.of("goals", "headline-everyday", "headline-stock", "headline-restart"));
 
     assertThat(Suites.all().get("headline"))
         .contains("headline-everyday", "headline-stock", "headline-restart");

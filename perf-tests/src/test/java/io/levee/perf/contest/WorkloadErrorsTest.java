@@ -18,8 +18,8 @@ final class WorkloadErrorsTest {
       delimiter = '|',
       textBlock =
           """
-          "peak": 5000                     | .peak: expected an object
-          "peak": {"of": "kahadb"}         | .peak: 'peak' needs 'trial' and 'of'
+          "lengths": 5000                  | .lengths: expected an object
+          "goals": [{"of": "kahadb"}]      | .goals[0]: a goal needs 'name' and 'of'
           "lengths": {"round": 2}          | .lengths.round: unknown key; the keys here are [rounds,
           "goals": [{"toBestOf": "levee"}] | .goals[0].toBestOf: expected a list
           "goals": [{"goalAtLeast": "2x"}] | .goals[0].goalAtLeast: expected a number

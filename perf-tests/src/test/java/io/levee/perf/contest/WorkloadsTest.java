@@ -3,12 +3,10 @@ package io.levee.perf.contest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.levee.perf.ContestsTest;
 import io.levee.perf.peer.BrokerMode;
 import io.levee.perf.peer.BrokerPeer;
 import io.levee.perf.peer.BrokerPeers;
-import io.levee.perf.peer.Participation;
-import io.levee.perf.peer.Transport;
+import io.levee.perf.peer.QueuePolicy;
 import io.levee.perf.result.Setting;
 import io.levee.perf.result.Turn;
 import io.levee.perf.work.Done;
@@ -61,34 +59,22 @@ class WorkloadsTest {
 
   private static List<Case> distinctCases() throws IOException {
     Map<List<Object>, Case> cases = new LinkedHashMap<>();
-    List<String> names = new ArrayList<>(Workload.names());
-    names.add("baseline");
-    for (String name : names) {
-      Workload workload = Workload.bundled(name);
+    for (String name : Workload.names()) {
+      Workload workload = Workload.named(name);
       for (Trial trial : workload.trials()) {
         Setting setting = smallest(trial);
         // This test closes the peer for every kind of restart.
         boolean reopens = trial.between() != Trial.Between.NOTHING;
-        for (String peer : trial.present().stream().map(Trial::implementation).toList()) {
+        for (String peer : trial.contestants().stream().map(Trial::implementation).toList()) {
           String title = name + " " + trial.name() + " " + peer;
           boolean stock = workload.stockBrokers() && !peer.equals(Works.DISK_LIMIT);
           cases.putIfAbsent(
               List.of(trial.work(), reopens, peer, setting),
-              new Case(title, withGoalsOf(trial, peer), peer, setting, stock));
+              new Case(title, trial, peer, setting, stock));
         }
       }
     }
     return new ArrayList<>(cases.values());
-  }
-
-  /** Beside the embedded store, the plain file is the reference of only some goals. */
-  private static Trial withGoalsOf(Trial trial, String peer) {
-    if (!trial.work().equals("embedded-backlogs") || !peer.equals(Works.DISK_LIMIT)) {
-      return trial;
-    }
-    List<Goal> own = trial.goals().stream().filter(goal -> goal.peers().contains(peer)).toList();
-    return new Trial(
-        trial.name(), trial.work(), trial.choices(), trial.contestants(), trial.between(), own);
   }
 
   private static Map<String, Case> firstOfEachKind(List<Case> cases) {
@@ -104,17 +90,6 @@ class WorkloadsTest {
   }
 
   @Test
-  void aDrainOfSoManyMessagesTakesThemAllHoweverShortItsTurnIs() throws Exception {
-    Setting setting = new Setting(Map.of("waiting", 5_000L, "messages", 5_000L));
-    try (Work drain = Works.open("drains", "levee", directory, setting)) {
-      drain.prepare();
-      drain.ready();
-
-      assertThat(drain.turn(0).operations()).isEqualTo(5_000);
-    }
-  }
-
-  @Test
   void whatAStoreDoesAfterItsTurnLowersTheSettledRateAlone() {
     Turn turn = new Usage(0, 0, 0, 0).toTurn(Done.of(600, 2, 0), 1);
 
@@ -126,17 +101,15 @@ class WorkloadsTest {
   private static void work(Case each, Path place) throws Exception {
     if (each.stock()) {
       workRemotely(each.trial(), each.peer(), place, each.setting());
-    } else if (Participation.jvmOptions(each.peer()).isEmpty()) {
-      workHere(each.trial(), each.peer(), place, each.setting());
     } else {
-      workElsewhere(each.trial(), each.peer(), place, each.setting());
+      workHere(each.trial(), each.peer(), place, each.setting());
     }
   }
 
   /** The clients know only the address of the stock broker, which saves a JVM by running here. */
   private static void workRemotely(Trial trial, String peer, Path place, Setting setting)
       throws Exception {
-    try (BrokerPeer broker = BrokerPeers.open(peer, place, Transport.TCP, BrokerMode.STOCK);
+    try (BrokerPeer broker = BrokerPeers.open(peer, place, BrokerMode.STOCK, QueuePolicy.DEFAULT);
         Work work =
             Works.openRemote(trial.work(), peer, place, setting, broker.address(), "orders")) {
       work.prepare();
@@ -167,19 +140,6 @@ class WorkloadsTest {
     Usage before = Usage.now(ProcessHandle.current(), place);
     Done done = work.turn(SECONDS);
     return Usage.now(ProcessHandle.current(), place).since(before).toTurn(done, 0);
-  }
-
-  /** For peers that need JVM options. */
-  private static void workElsewhere(Trial trial, String contestant, Path place, Setting setting)
-      throws IOException {
-    Path log = place.resolveSibling(place.getFileName() + ".log");
-    PeerJvms jvms = PeerJvms.withOptions(ContestsTest.QUICK_START);
-    try (WorkerProcess process =
-        new WorkerProcess(trial.work(), contestant, place, setting, jvms, log)) {
-      process.prepare();
-      check(trial, process.turn(SECONDS));
-      check(trial, process.turn(SECONDS));
-    }
   }
 
   private static void check(Trial trial, Turn turn) {

@@ -42,7 +42,6 @@ final class BareJournalTest {
                 "bare",
                 new MemoryPersistenceAdapter(),
                 directory,
-                Transport.VM,
                 BrokerMode.DEFAULT,
                 QueuePolicy.DEFAULT,
                 List.of(next -> new BareJournal(next, ring)));

@@ -20,7 +20,7 @@ final class StockBrokerTest {
   @Test
   void hasJmxAndAdvisories(@TempDir Path directory) throws Exception {
     try (BrokerPeer broker =
-            BrokerPeers.open("memory", directory, Transport.TCP, BrokerMode.STOCK);
+            BrokerPeers.open("memory", directory, BrokerMode.STOCK, QueuePolicy.DEFAULT);
         BrokerPeer remote = BrokerPeers.connect("memory", broker.address());
         Connection connection = remote.clients().createConnection()) {
       connection.start();

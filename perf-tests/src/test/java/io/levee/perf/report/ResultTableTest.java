@@ -22,10 +22,9 @@ class ResultTableTest {
             verdict("Stored", ">= 1.6", false, ">= 2.0", false),
             verdict("XA", ">= 1.0", true, ">= 1.25", true));
 
-    String markdown =
-        Markdown.of(List.of(Runs.of("flow", "levee", "kahadb").explained("", verdicts)), "report");
+    String text = Runs.report(Runs.of("flow", "levee", "kahadb").explained("", verdicts));
 
-    assertThat(markdown.replaceAll(" +", " "))
+    assertThat(text.replaceAll(" +", " "))
         .containsSubsequence(
             "| Workload | Levee | KahaDB | Against | Ratio (range) | Required | Goal | Result |",
             "| Flow | 3,000 | 2,000 | KahaDB | 1.50× (1.40–1.70) | at least 1.3 | at least 2.0 |"

@@ -11,6 +11,7 @@ import io.levee.perf.result.Verdict;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Synthetic runs with known values. */
 final class Runs {
@@ -29,6 +30,19 @@ final class Runs {
         List.of(
             verdict(trial, first, second, ">= 0.4", true),
             verdict(trial, first, second, ">= 0.6", false)));
+  }
+
+  /** Returns the headings, paragraphs and tables of a run's report as plain text. */
+  static String report(Run run) {
+    return Contents.of(List.of(run)).stream()
+        .map(block ->
+            switch (block) {
+              case Block.Heading heading -> heading.text();
+              case Block.Text paragraph -> paragraph.text();
+              case Block.Grid grid -> grid.title() + "\n" + Tables.table(grid.rows());
+              case Block.Drawing _ -> "";
+            })
+        .collect(Collectors.joining("\n"));
   }
 
   private static Result result(String trial, long threads, String first, String second) {

@@ -123,7 +123,7 @@ class BrokerWorkTest {
     assertRejected("fan-outs", "artemis", Map.of("queues", 10L), "remove the peer 'artemis'");
     assertRejected("fan-outs", "levee", Map.of("queues", 0L), "queues=0");
     assertRejected("fan-outs", "levee", Map.of("queues", 1L, "composite", 2L), "composite=2");
-    assertRejected("moves", "qpid", Map.of("waiting", 1L), "remove the peer 'qpid'");
+    assertRejected("moves", "artemis", Map.of("waiting", 1L), "remove the peer 'artemis'");
     assertRejected("moves", "levee", Map.of("waiting", 0L), "at least 1");
   }
 

@@ -7,7 +7,6 @@ import io.levee.perf.peer.BrokerMode;
 import io.levee.perf.peer.BrokerPeer;
 import io.levee.perf.peer.BrokerPeers;
 import io.levee.perf.peer.QueuePolicy;
-import io.levee.perf.peer.Transport;
 import io.levee.perf.result.Setting;
 import jakarta.jms.Connection;
 import jakarta.jms.Message;
@@ -80,7 +79,7 @@ final class InterleavedBacklogTest {
   }
 
   private BrokerPeer open(String peer, QueuePolicy policy) throws Exception {
-    return BrokerPeers.open(peer, directory, Transport.VM, BrokerMode.DEFAULT, policy);
+    return BrokerPeers.open(peer, directory, BrokerMode.DEFAULT, policy);
   }
 
   private static void moveFirst(BrokerPeer broker, String from, String to) throws Exception {

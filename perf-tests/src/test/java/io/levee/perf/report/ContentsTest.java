@@ -2,25 +2,28 @@ package io.levee.perf.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.perf.result.Run;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 @Tag("harnesses")
-class MarkdownTest {
+class ContentsTest {
 
-  private final String markdown =
-      Markdown.of(List.of(Runs.of("store", "levee", "kahadb")), "levee perf report own.json");
+  private final Run run = Runs.of("store", "levee", "kahadb");
+  private final String text = Runs.report(run);
 
   @Test
-  void itsFirstLineSaysWhatWroteIt() {
-    assertThat(markdown).startsWith("<!-- Written by: levee perf report own.json -->\n");
+  void thePageSaysWhatWroteIt() throws IOException {
+    assertThat(Page.of(List.of(run), "levee perf report own.json"))
+        .contains("Written by <code>levee perf report own.json</code>");
   }
 
   @Test
   void goalsAreToldInPlainWordsWithWhatCameOfThem() {
-    assertThat(markdown)
+    assertThat(text)
         .contains("1 of 2 required figures met.")
         .contains("Throughput (ops/s), Levee against KahaDB; store, 16 threads, 1 KiB messages")
         .containsPattern("0\\.50× \\(0\\.45–0\\.60\\) *\\| *at least 0\\.4 *\\| *\\| *✓ met")
@@ -29,12 +32,12 @@ class MarkdownTest {
 
   @Test
   void aRunSaysUnderWhichConditionsItWasMade() {
-    assertThat(markdown).contains("measured on 2026-01-02 in 3 rounds. Nothing is forced.");
+    assertThat(text).contains("measured on 2026-01-02 in 3 rounds. Nothing is forced.");
   }
 
   @Test
   void onlyAGoalThatDoesNotHoldIsExplained() {
-    assertThat(markdown)
+    assertThat(text)
         .containsOnlyOnce("Not met: ")
         .containsOnlyOnce("1 KiB messages. The disk is slow.");
   }
@@ -51,7 +54,7 @@ class MarkdownTest {
 
   @Test
   void aFigureHasItsMedianAndItsSpread() {
-    assertThat(markdown)
+    assertThat(text)
         .contains("With 1 KiB messages.", "All metrics with 16 threads")
         .containsPattern("Throughput \\(ops/s\\) *\\| *1,600 \\(1,440–1,920\\) *\\| *3,200 ")
         .contains("start 10.0, end 20.0, peak 30.0");
@@ -59,7 +62,7 @@ class MarkdownTest {
 
   @Test
   void theLongestStallIsTheFirst() {
-    assertThat(markdown)
+    assertThat(text)
         .containsSubsequence("Stalls", "3,200", "16 threads, round 1, after 1.50 s", "1,920");
   }
 }
