@@ -203,8 +203,7 @@ class ModuleDirectionTest {
             "io.levee.faults.cluster..",
             "io.levee.faults.shared..",
             "io.levee.faults.embedded..",
-            "io.levee.faults.xa..",
-            "io.levee.faults.restart..")
+            "io.levee.faults.xa..")
         .and()
         .haveNameNotMatching(JMS_WRAPPERS) // they have a rule of their own
         .should()

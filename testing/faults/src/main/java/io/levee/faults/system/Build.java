@@ -3,7 +3,6 @@ package io.levee.faults.system;
 import io.levee.testkit.process.Launcher;
 import java.io.File;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.jar.JarEntry;
-import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -80,25 +78,11 @@ public final class Build {
     return new Build(directory, String.join(File.pathSeparator, jars), options);
   }
 
-  /** {@code levee perf} runs with {@code -jar}, and only the manifest names its libraries. */
-  private static List<Path> ownClassPath() throws IOException {
-    List<Path> entries = new ArrayList<>();
-    Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+  private static List<Path> ownClassPath() {
+    return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
         .filter(entry -> !entry.isEmpty())
-        .forEach(entry -> entries.add(Path.of(entry)));
-    if (entries.size() == 1 && Files.isRegularFile(entries.get(0))) {
-      try (JarFile jar = new JarFile(entries.get(0).toFile())) {
-        String libraries =
-            Optional.ofNullable(jar.getManifest())
-                .map(manifest -> manifest.getMainAttributes().getValue("Class-Path"))
-                .orElse("");
-        URI base = entries.get(0).toRealPath().toUri();
-        Stream.of(libraries.split(" ", -1))
-            .filter(library -> !library.isEmpty())
-            .forEach(library -> entries.add(Path.of(base.resolve(library))));
-      }
-    }
-    return entries;
+        .map(Path::of)
+        .toList();
   }
 
   /** Returns the build that this JVM runs, without a copy, for a child of {@link #launcher}. */

@@ -11,8 +11,7 @@ import java.util.Optional;
 
 /**
  * Where the process that works is halted, whether an operator then ends what the store has in
- * doubt, and where the first process that recovers is halted. {@code levee perf xa-crashes} prints
- * the names and selects by position, so both are fixed.
+ * doubt, and where the first process that recovers is halted.
  */
 enum CrashPoint implements Fault<Object> {
   BEFORE_PREPARE(before(Step.PREPARE)),

@@ -32,7 +32,7 @@ import org.apache.activemq.RedeliveryPolicy;
 import org.apache.activemq.broker.BrokerService;
 
 /** The role of Levee in a process that is halted. */
-public enum Rig {
+enum Rig {
   /** The embedded store, an {@code XAResource} by itself; halted at its writes. */
   STORE,
   /** An ActiveMQ broker on the store, with JMS clients; halted at the calls of its resources. */

@@ -31,9 +31,7 @@ public final class XaCampaigns {
 
   public static List<Campaign<?>> all() {
     return List.of(
-        XaCrashCampaign.row(XaCampaigns::crashPlan)
-            .plan((round, faults, random) -> List.of(faults.get(round / 2 % faults.size())))
-            .options(RIG),
+        crashes(),
         clusterXa(),
         workers("exactly-once", "long-lived XA clients through kills and timeouts", false)
             .faults(BrokerFault.KILL),
@@ -51,6 +49,21 @@ public final class XaCampaigns {
             .shuffled()
             .plan(ConsumerFault.plan(5, ConsumerFault.KILL))
             .options(SERVER));
+  }
+
+  /** Each round is a series. */
+  static Campaign<Database> crashes() {
+    return new Campaign<>(
+            "xa-crashes",
+            2000,
+            "halts a process at each step of two-phase commit and of recovery",
+            Database::inFile)
+        .workload((run, database) -> new HaltedOrders(run, database, crashPlan(run)))
+        .faults(CrashPoint.values())
+        .plan((round, faults, random) -> List.of(faults.get(round / 2 % faults.size())))
+        .checks(Delivery.CHECK, XaOrders.NOTHING_IN_DOUBT)
+        .series(1, 1, 1)
+        .options(RIG);
   }
 
   private static HaltedOrders.Plan crashPlan(Run run) {

@@ -24,6 +24,13 @@ class ShortBrokerCampaignsTest {
 
   @Test
   @Tag("harnesses")
+  void nothingIsLostWhileABrokerIsStoppedAndStarted() {
+    assertThat(ShortCampaign.run("broker-restarts --rounds=3 --clients=4"))
+        .contains("3 good rounds");
+  }
+
+  @Test
+  @Tag("harnesses")
   void eachCopyHasOneFate() throws Exception {
     assertThat(runScript("dead-letters --rounds 2 --only jmx-retry,park-dispatched"))
         .contains("2 good rounds", "interrupted: jmx-retry=1 park-dispatched=1")

@@ -124,11 +124,11 @@ class OrderChecksTest extends HistoryCase {
           return Fault.Heal.NONE;
         };
     Campaign<Database> campaign =
-        XaCrashCampaign.row(run -> new HaltedOrders.Plan(Rig.STORE, 0))
-            .plan((round, faults, random) -> List.of(leave));
+        XaCampaigns.crashes().plan((round, faults, random) -> List.of(leave));
     List<Entry> findings = new ArrayList<>();
+    Options options = new Options(campaign, List.of("--rounds=1", "--rig=store"));
 
-    new Runner<>(campaign, new Options(campaign, List.of("--rounds=1")), directory, System.out)
+    new Runner<>(campaign, options, directory, System.out)
         .run(result -> findings.addAll(result.findings()));
 
     assertThat(findings)

@@ -2,8 +2,9 @@ package io.levee.faults.xa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.levee.faults.Command;
+import io.levee.faults.ShortCampaign;
+import io.levee.faults.harness.Campaign;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
@@ -15,24 +16,32 @@ import org.junit.jupiter.api.Test;
  */
 class XaCrashesTest {
 
-  private static final Path TARGET = Path.of("target");
-
   @Test
   @Tag("slow")
-  void theStoreAndTheDatabaseAgreeWhereverAProcessDies() throws Exception {
-    assertThat(failedRounds(Rig.STORE, 9, 3)).isZero();
+  void theStoreAndTheDatabaseAgreeWhereverAProcessDies() {
+    run("store", 9, 3);
   }
 
   @Test
   @Tag("slow")
   @Tag("harnesses")
-  void theBrokerAndTheDatabaseAgreeWhereverAProcessDies() throws Exception {
-    assertThat(failedRounds(Rig.BROKER, 3, 9)).isZero();
+  void theBrokerAndTheDatabaseAgreeWhereverAProcessDies() {
+    run("broker", 3, 9);
   }
 
-  private static int failedRounds(Rig rig, int rounds, int stride) throws Exception {
-    Path work = Files.createTempDirectory(TARGET, "xa-crashes-");
-    return new XaCrashCampaign(List.of(rig), work, TARGET.resolve("bad-rounds"), System.out)
-        .run(new Random().nextInt(1_000_000), stride, rounds, 3);
+  private static void run(String rig, int rounds, int stride) {
+    int seed = new Random().nextInt(1_000_000);
+    Campaign<Database> campaign =
+        XaCampaigns.crashes()
+            .plan(
+                (round, points, _) -> List.of(points.get((seed + round * stride) % points.size())));
+
+    String output =
+        ShortCampaign.run(
+            List.of(campaign),
+            Command.GOOD,
+            "xa-crashes --rig=%s --rounds=%d --jobs=3 --seed=%d".formatted(rig, rounds, seed));
+
+    assertThat(output).contains(rounds + " good rounds");
   }
 }

@@ -1,4 +1,4 @@
-package io.levee.faults.restart;
+package io.levee.faults.cluster.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class CountsTest extends HistoryCase {
+class CompetingConsumersTest extends HistoryCase {
 
   @Test
-  void aCommitInDoubtIsNeitherALossNorAFirstDelivery() {
+  void onlyAConfirmedSendThatNoReceiverHadIsOutstanding() {
     history.consumed("receiver", items("early", "twice", "twice"));
     history.begin("receiver", Event.RECEIVE, items("applied", "rolled-back"));
     List<Item> sent = items("early", "twice", "applied", "rolled-back", "lost");
@@ -20,8 +20,7 @@ class CountsTest extends HistoryCase {
     history.begin("sender", Event.SEND, items("unconfirmed"));
     history.consumed("receiver", items("rolled-back"));
 
-    assertThat(Counts.of(history))
-        .hasToString("Counts[sent=5, received=3, inDoubt=1, receivedTwice=1, lost=1]");
+    assertThat(CompetingConsumers.outstanding(history)).hasSameElementsAs(items("lost"));
   }
 
   private static List<Item> items(String... names) {
