@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.Xid;
@@ -157,13 +158,18 @@ final class Execution {
 
   void loseReply(int index, Step request, boolean restart) throws Exception {
     Link link = client(index).link();
-    link.relay().dropReplies(true);
+    AtomicBoolean lost = new AtomicBoolean();
+    link.relay()
+        .loseRepliesWhile(() -> {
+          lost.set(true);
+          return true;
+        });
     Future<Void> call =
         Await.inBackground(() -> {
           apply(request);
           link.roundTrip(); // an asynchronous request has no reply of its own
         });
-    Await.until(link.relay()::hasDropped);
+    Await.until(lost::get);
     link.cut();
     if (restart) {
       stopBroker();

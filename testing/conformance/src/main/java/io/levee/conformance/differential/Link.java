@@ -2,6 +2,7 @@ package io.levee.conformance.differential;
 
 import io.levee.conformance.differential.Scenario.AckMode;
 import io.levee.conformance.differential.Scenario.ClientSpec;
+import io.levee.testkit.process.Relay;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -28,7 +29,13 @@ final class Link {
 
   private final String clientId;
   private final ScenarioBroker broker;
+
+  /**
+   * Keeps its port while the broker restarts, and admits the client only on request, so that
+   * clients reconnect in a defined order.
+   */
   private final Relay relay = new Relay();
+
   private final ActiveMQConnection connection;
   private final UnnumberedFlush failoverFlush; // null over tcp:
   private volatile boolean interrupted;
@@ -66,7 +73,7 @@ final class Link {
           }
         });
     activate();
-    relay.admit(broker.port());
+    relay.forwardTo(broker.port());
     connection.setClientID(clientId);
     connection.start();
   }
@@ -149,15 +156,20 @@ final class Link {
 
   /** Breaks the connection and waits until both ends have noticed. */
   void cut() throws Exception {
-    relay.cut();
+    cutOff();
     Await.until(() -> interrupted && !broker.probe().isConnected(clientId));
+  }
+
+  private void cutOff() throws IOException {
+    relay.suspend();
+    relay.recover();
   }
 
   /** Lets the failover transport reconnect and restore its state. */
   void resume() throws Exception {
     activate();
     interrupted = false;
-    relay.admit(broker.port());
+    relay.forwardTo(broker.port());
     awaitPrefetchDiscarded();
     roundTrip();
   }
@@ -182,7 +194,7 @@ final class Link {
 
   /** Closes without talking to the broker, which may be gone. */
   void abandon() throws Exception {
-    relay.cut();
+    cutOff();
     connection.getTransport().stop();
     close();
   }
