@@ -18,7 +18,7 @@
   <properties>
     <levee.module.name>io.levee.faults.spring</levee.module.name>
     <levee.test.skip>true</levee.test.skip>
-    <!-- At run time, the libraries are those in the example's jar. -->
+    <!-- The instances run on the libraries in the example's jar. -->
     <enforcer.skip>true</enforcer.skip>
   </properties>
 
@@ -44,8 +44,13 @@
     </dependency>
     <dependency>
       <groupId>io.levee</groupId>
-      <artifactId>levee-store-testkit</artifactId>
-      <scope>compile</scope>
+      <artifactId>levee-fault-tests</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.flywaydb</groupId>
@@ -60,13 +65,11 @@
   </dependencies>
 
   <build>
+    <finalName>spring-service-campaign</finalName>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <configuration>
-          <excludeTransitive>true</excludeTransitive>
-        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -57,8 +57,9 @@ public final class Command {
           "Usage: scripts/campaign NAME [OPTION...]. NAME --help lists the options.%n%n  %-22s rounds%n",
           "name");
       table.forEach(out::println);
-      // Its libraries are not on this module's class path, so its row is in testing/clients.
-      out.printf("%nThere is also client-matrix: real client stacks through broker faults.%n");
+      // Their libraries are not on this module's class path, so their rows are in other modules.
+      out.printf("%nThere are also client-matrix, for real client stacks through broker faults,%n");
+      out.println("and spring-service and spring-backlog, for the example Spring service.");
       return GOOD;
     }
     String name = words.get(0);

@@ -1,5 +1,7 @@
 package io.levee.faults.spring;
 
+import io.levee.faults.history.Finding;
+import io.levee.faults.history.History;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeoutException;
@@ -18,6 +20,13 @@ final class Await {
         throw new TimeoutException("Waited %d s for %s".formatted(LIMIT.toSeconds(), expectation));
       }
       Thread.sleep(100);
+    }
+  }
+
+  /** Reports work that took longer. */
+  static void expectWithinAMinute(History history, String work, Duration took) {
+    if (took.compareTo(Duration.ofMinutes(1)) > 0) {
+      history.report(Finding.STALLED, "%s took %d s".formatted(work, took.toSeconds()));
     }
   }
 

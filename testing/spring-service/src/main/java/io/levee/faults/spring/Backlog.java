@@ -1,18 +1,42 @@
 package io.levee.faults.spring;
 
+import io.levee.faults.harness.Fault;
+import io.levee.faults.harness.Option;
+import io.levee.faults.harness.Round;
+import io.levee.faults.harness.Run;
+import io.levee.faults.harness.Workload;
+import io.levee.faults.history.Finding;
 import io.levee.faults.spring.ServerStatistics.Load;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
 import io.levee.testkit.process.database.SqlServer;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 
 /** Measures what many delayed jobs cost the database: while idle, at a start and in a takeover. */
-final class Backlog {
+final class Backlog implements Workload {
+  static final Option JOBS =
+      new Option(
+          "--delayed",
+          "N",
+          "[1-9]\\d{1,4}000",
+          "1000000",
+          "delayed jobs; whole thousands, at least 10000");
+  static final Option STALE =
+      Option.flag("--stale-statistics", "keeps the planner's statistics of the empty table");
+
+  enum Takeover implements Fault<Database> {
+    KILL_OWNER;
+
+    @Override
+    public Heal inject(Round<? extends Database> round) throws Exception {
+      round.run().workload(Backlog.class).takeOver();
+      return Heal.NONE;
+    }
+  }
 
   private static final int JOBS_PER_TRANSACTION = 1_000;
 
@@ -27,46 +51,29 @@ final class Backlog {
   /** Tells this class's own scans from the service's, in the server's log. */
   private static final String OWN = "harness";
 
+  private final Run run;
+  private final Database database;
   private final SqlServer server;
   private final ServerStatistics statistics;
-  private final AdminSession session;
-  private final Findings findings;
+  private final Instance first;
+  private final Instance heir;
   private final int jobs;
   private long lastOrder;
 
-  private Backlog(
-      SqlServer server,
-      ServerStatistics statistics,
-      AdminSession session,
-      int jobs,
-      Findings findings) {
-    this.server = server;
-    this.statistics = statistics;
-    this.session = session;
-    this.jobs = jobs;
-    this.findings = findings;
+  Backlog(Run run, Database database) throws Exception {
+    this.run = run;
+    this.database = database;
+    server = database.server;
+    statistics = new ServerStatistics(database);
+    jobs = run.options().number(JOBS);
+    String source = "--spring.main.sources=" + DelayedOrders.class.getName();
+    first = new Instance(run, "first", server.url(Database.USER), source);
+    heir = new Instance(run, "heir", server.url(Database.USER), source);
   }
 
-  static void run(Database database, Path directory, int jobs, boolean stale, Findings findings)
-      throws Exception {
-    Path files = directory.resolve("database");
-    String source = "--spring.main.sources=" + DelayedOrders.class.getName();
-    try (SqlServer server = database.create(files, ServerStatistics.settings(database));
-        AdminSession session = new AdminSession(server);
-        Instance first =
-            new Instance(directory.resolve("first"), server.url(Database.USER), source);
-        Instance second =
-            new Instance(directory.resolve("second"), server.url(Database.USER), source)) {
-      ServerStatistics statistics = new ServerStatistics(database, server, files);
-      Backlog backlog = new Backlog(server, statistics, session, jobs, findings);
-      try {
-        backlog.compareIdleLoad(first, stale);
-        backlog.takeOver(first, second);
-      } catch (TimeoutException stall) {
-        findings.add(stall.getMessage());
-      }
-      backlog.checkPlans();
-    }
+  @Override
+  public void start() throws Exception {
+    compareIdleLoad(first, run.options().flag(STALE));
   }
 
   private void compareIdleLoad(Instance service, boolean stale) throws Exception {
@@ -80,7 +87,7 @@ final class Backlog {
       enqueue(
           service, -1L - done - JOBS_PER_TRANSACTION, JOBS_PER_TRANSACTION, Duration.ofDays(30));
     }
-    System.out.printf("Enqueued in %d s%n", Await.since(begin).toSeconds());
+    run.print("Enqueued in %d s".formatted(Await.since(begin).toSeconds()));
     statistics.awaitNewPlans(stale);
     statistics.logPlans();
     expectNoMore(none, measureIdle(service, "with the jobs"));
@@ -98,9 +105,14 @@ final class Backlog {
     Thread.sleep(TICK.toMillis() * TICKS);
     Load load = statistics.load().minus(before);
     service.requireAlive();
-    System.out.printf(
-        "Idle for %d s %s: %d statements, %d %s read%n",
-        TICK.toSeconds() * TICKS, state, load.statements(), load.reads(), statistics.unit());
+    run.print(
+        "Idle for %d s %s: %d statements, %d %s read"
+            .formatted(
+                TICK.toSeconds() * TICKS,
+                state,
+                load.statements(),
+                load.reads(),
+                statistics.unit()));
     return load;
   }
 
@@ -108,18 +120,19 @@ final class Backlog {
   private void expectNoMore(Load none, Load load) {
     if (load.statements() > none.statements() * TICKS / (TICKS - 1)
         || load.reads() > none.reads() + load.statements() * INDEX_LEVELS) {
-      findings.add("The idle load is %s, and %s without jobs".formatted(load, none));
+      run.history()
+          .report(Finding.FAILED, "The idle load is %s, and %s without jobs".formatted(load, none));
     }
   }
 
-  private void takeOver(Instance dying, Instance heir) throws Exception {
+  private void takeOver() throws Exception {
     heir.start();
     book(heir);
     String owner = server.sql("select owner from levee_jobs %s limit 1".formatted(OWN));
     // The last job to be enqueued becomes due before its owner's death is noticed.
     server.sql("insert into orders values (0, 1, 1)");
-    enqueue(dying, 0, 1, Duration.ofSeconds(10));
-    dying.kill();
+    enqueue(first, 0, 1, Duration.ofSeconds(10));
+    first.kill();
     long killed = System.nanoTime();
     Load before = statistics.load();
 
@@ -134,7 +147,7 @@ final class Backlog {
       }
       // Counting a million rows is expensive, so the pause grows with the rows.
       Thread.sleep(1_000 + left / 200);
-      long count = session.count("levee_jobs %s where owner = '%s'".formatted(OWN, owner));
+      long count = database.count("levee_jobs %s where owner = '%s'".formatted(OWN, owner));
       if (count < left) {
         left = count;
         progress = System.nanoTime();
@@ -145,41 +158,58 @@ final class Backlog {
       }
     }
     Load load = statistics.load().minus(before);
-    System.out.printf(
-        "The takeover ended %d s after the kill, with %d statements and %d %s read%n"
-            + "The dead instance's due job ran after %d s. A new order took at most %d ms.%n",
-        Duration.ofNanos(progress - killed).toSeconds(),
-        load.statements(),
-        load.reads(),
-        statistics.unit(),
-        dueJob.toSeconds(),
-        slowestOrder.toMillis());
-    findings.expectWithinAMinute("The dead instance's due job", dueJob);
-    findings.expectWithinAMinute("A new order during the takeover", slowestOrder);
+    run.print(
+        "The takeover ended %d s after the kill, with %d statements and %d %s read"
+            .formatted(
+                Duration.ofNanos(progress - killed).toSeconds(),
+                load.statements(),
+                load.reads(),
+                statistics.unit()));
+    run.print(
+        "The dead instance's due job ran after %d s. A new order took at most %d ms."
+            .formatted(dueJob.toSeconds(), slowestOrder.toMillis()));
+    Await.expectWithinAMinute(run.history(), "The dead instance's due job", dueJob);
+    Await.expectWithinAMinute(run.history(), "A new order during the takeover", slowestOrder);
 
     heir.stop();
     try (MessageStore store = heir.openStore()) {
       long stored = store.destinations().stream().mapToLong(DestinationInfo::delayedCount).sum();
-      long rows = session.count("levee_jobs " + OWN);
+      long rows = database.count("levee_jobs " + OWN);
       if (stored != jobs || rows != jobs) {
-        findings.add("%d jobs have %d rows and %d messages".formatted(jobs, rows, stored));
+        run.history()
+            .report(
+                Finding.INCONSISTENT,
+                "%d jobs have %d rows and %d messages".formatted(jobs, rows, stored));
       }
     }
   }
 
-  private void checkPlans() throws Exception {
+  @Override
+  public boolean finishesAfterFailure() {
+    return true;
+  }
+
+  /** Checks the plans of all statements so far. */
+  @Override
+  public void finish() throws Exception {
     List<String> scans = statistics.scans(OWN);
-    findings.expectNone("statements scanned the backlog", scans);
+    run.history().report(Finding.FAILED, "Statements that scanned the backlog", scans);
     // Otherwise a changed format of the log would hide every scan.
     server.sql("select count(*) from levee_jobs where attempts < 0");
     Await.until("the log to show a scan", () -> statistics.scans(OWN).size() > scans.size());
+  }
+
+  @Override
+  public void close() {
+    first.close();
+    heir.close();
   }
 
   private void bookMany(Instance service) throws Exception {
     for (int i = 0; i < 100; i++) {
       requireOk(service.order(++lastOrder, 1, 1));
     }
-    Await.until("100 bookings", () -> session.count("bookings") == lastOrder);
+    Await.until("100 bookings", () -> database.count("bookings") == lastOrder);
   }
 
   /** Returns how long it took from the request to the booking. */
@@ -193,16 +223,16 @@ final class Backlog {
   }
 
   private boolean isBooked(long order) throws Exception {
-    return session.count("bookings where order_id = " + order) > 0;
+    return database.count("bookings where order_id = " + order) > 0;
   }
 
-  private static void enqueue(Instance service, long first, int count, Duration delay)
+  private static void enqueue(Instance service, long firstId, int count, Duration delay)
       throws IOException {
     requireOk(
         service.post(
             "/delayed",
             "{\"first\":%s,\"count\":%s,\"seconds\":%s}"
-                .formatted(first, count, delay.toSeconds())));
+                .formatted(firstId, count, delay.toSeconds())));
   }
 
   private static void requireOk(int status) throws IOException {

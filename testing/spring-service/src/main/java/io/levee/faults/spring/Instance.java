@@ -1,5 +1,6 @@
 package io.levee.faults.spring;
 
+import io.levee.faults.harness.Run;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.MessageStore;
@@ -20,21 +21,19 @@ import java.util.stream.Stream;
 /** The example in a JVM of its own, with its directory and one log for each start. */
 final class Instance implements AutoCloseable {
 
-  private static final Path RUN = Path.of(System.getProperty("levee.run"));
-  private static final Path CLASS_ARCHIVE = RUN.resolve("classes.jsa");
-
   private final int port = Ports.free();
   private final List<Path> logs = new ArrayList<>();
+  private final Example example;
   private final Path home;
   private final List<String> arguments;
   private volatile ChildProcess process;
   private volatile boolean serving;
 
-  Instance(Path home, String url, String... arguments) throws IOException {
-    this.home = Files.createDirectories(home);
+  Instance(Run run, String name, String url, String... arguments) throws Exception {
+    example = run.shared(Example.class, Example::unpack);
+    home = Files.createDirectories(run.directory().resolve(name));
     this.arguments =
         Stream.concat(Stream.of("--spring.datasource.url=" + url), Stream.of(arguments)).toList();
-    Runtime.getRuntime().addShutdownHook(new Thread(this::close));
   }
 
   /** The example's {@code levee.directory}. */
@@ -45,13 +44,16 @@ final class Instance implements AutoCloseable {
   /** Returns at once. The first process archives its classes, so that the others start faster. */
   void launch() throws IOException {
     String sharing =
-        Files.exists(CLASS_ARCHIVE) ? "-XX:SharedArchiveFile=" : "-XX:ArchiveClassesAtExit=";
+        Files.exists(example.classArchive())
+            ? "-XX:SharedArchiveFile="
+            : "-XX:ArchiveClassesAtExit=";
     logs.add(home.resolve("start-%02d.log".formatted(logs.size())));
     process =
         Launcher.jdkTool("java")
             .arguments("-Xmx256m", "-Xms256m", "-XX:+ExitOnOutOfMemoryError", "-XX:+UseSerialGC")
-            .arguments("-XX:TieredStopAtLevel=1", sharing + CLASS_ARCHIVE, "-Xlog:cds*=off")
-            .arguments("-Djava.io.tmpdir=" + home, "-cp", RUN.resolve("service") + "/*")
+            .arguments(
+                "-XX:TieredStopAtLevel=1", sharing + example.classArchive(), "-Xlog:cds*=off")
+            .arguments("-Djava.io.tmpdir=" + home, "-cp", example.libraries() + "/*")
             .arguments("io.levee.examples.shop.ShopApplication")
             .arguments("--server.address=127.0.0.1", "--server.port=" + port)
             .arguments(arguments)

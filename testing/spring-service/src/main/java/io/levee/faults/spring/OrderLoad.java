@@ -1,6 +1,5 @@
 package io.levee.faults.spring;
 
-import io.levee.testkit.process.database.SqlServer;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -47,16 +46,16 @@ final class OrderLoad implements AutoCloseable {
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final List<Future<Void>> tasks = new ArrayList<>();
   private final AtomicLong ids = new AtomicLong();
-  private final AdminSession session;
+  private final Database database;
   private volatile boolean running = true;
 
-  OrderLoad(AdminSession session) {
-    this.session = session;
+  OrderLoad(Database database) {
+    this.database = database;
   }
 
   /** The index is not unique, so that a job can commit twice. */
-  static void prepare(Database database, SqlServer server) throws IOException {
-    server.sql(
+  void prepare() throws IOException {
+    database.server.sql(
         """
         create index bookings_by_order on bookings (order_id);
         insert into stock select 3 + seq, 1000 from %s;
@@ -79,7 +78,7 @@ final class OrderLoad implements AutoCloseable {
   }
 
   /** Returns the instance's backlog, and starts a new one. */
-  Set<Long> strand(Instance instance) throws SQLException {
+  Set<Long> strand(Instance instance) throws SQLException, InterruptedException {
     readBookings();
     Set<Long> stranded = backlog(instance);
     lastIdBeforeFault.put(instance, ids.get());
@@ -132,10 +131,10 @@ final class OrderLoad implements AutoCloseable {
     return null;
   }
 
-  private void readBookings() throws SQLException {
+  private void readBookings() throws SQLException, InterruptedException {
     String orders = waiting.keySet().stream().map(id -> "," + id).collect(Collectors.joining());
     for (long id :
-        session.numbers("select order_id from bookings where order_id in (0" + orders + ")")) {
+        database.numbers("select order_id from bookings where order_id in (0" + orders + ")")) {
       bookedAt.putIfAbsent(id, System.nanoTime());
       Instance instance = waiting.remove(id);
       if (instance != null) {

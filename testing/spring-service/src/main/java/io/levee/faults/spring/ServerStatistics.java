@@ -1,5 +1,6 @@
 package io.levee.faults.spring;
 
+import io.levee.faults.harness.Run;
 import io.levee.testkit.process.database.SqlServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,30 +38,33 @@ final class ServerStatistics {
   private final SqlServer server;
   private final Path directory;
 
-  ServerStatistics(Database database, SqlServer server, Path directory) throws IOException {
-    this.postgres = database == Database.POSTGRESQL;
-    this.server = server;
-    this.directory = directory;
+  ServerStatistics(Database database) throws IOException {
+    postgres = database.postgres;
+    server = database.server;
+    directory = database.directory;
     if (postgres) {
       server.sql("create schema statistics; create extension pg_stat_statements schema statistics");
     }
   }
 
-  static String[] settings(Database database) {
-    return database == Database.POSTGRESQL
-        ? new String[] {
-          "shared_preload_libraries='pg_stat_statements,auto_explain'",
-          "auto_explain.log_analyze=on",
-          "auto_explain.log_timing=off"
-        }
-        : new String[] {
-          "userstat=1",
-          "slow_query_log=1",
-          "slow_query_log_file=plans.log",
-          "log_slow_verbosity=explain",
-          "long_query_time=0",
-          "min_examined_row_limit=" + SCAN_ROWS
-        };
+  /** Returns a server that records the statistics. */
+  static Database database(Run run) throws IOException {
+    String[] settings =
+        Database.isPostgres(run.options())
+            ? new String[] {
+              "shared_preload_libraries='pg_stat_statements,auto_explain'",
+              "auto_explain.log_analyze=on",
+              "auto_explain.log_timing=off"
+            }
+            : new String[] {
+              "userstat=1",
+              "slow_query_log=1",
+              "slow_query_log_file=plans.log",
+              "log_slow_verbosity=explain",
+              "long_query_time=0",
+              "min_examined_row_limit=" + SCAN_ROWS
+            };
+    return new Database(run, settings);
   }
 
   /** Returns the totals since the server's start. */

@@ -1,2 +1,2 @@
-/** The parts of {@code scripts/spring-service}. */
+/** The campaigns {@code spring-service} and {@code spring-backlog}. */
 package io.levee.faults.spring;
