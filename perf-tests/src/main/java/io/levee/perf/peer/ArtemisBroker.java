@@ -23,6 +23,11 @@ final class ArtemisBroker implements BrokerPeer {
   private static final int BLOCKS = 50;
   private static final int TRIES = 5;
 
+  static {
+    // On Java 25, Netty avoids Unsafe by default. Artemis then cannot load an existing journal.
+    System.setProperty("io.netty.noUnsafe", "false");
+  }
+
   private final EmbeddedActiveMQ broker = new EmbeddedActiveMQ();
   private final RemoteBroker clientSide;
 
