@@ -101,7 +101,6 @@
     <jboss-logging.version>3.6.3.Final</jboss-logging.version>
     <jboss-transaction-spi.version>8.0.0.Final</jboss-transaction-spi.version>
     <jline.version>4.7.1</jline.version>
-    <jmh.version>1.37</jmh.version>
     <junit.version>6.1.3</junit.version>
     <leveldbjni.version>1.8</leveldbjni.version>
     <log4j.version>2.26.1</log4j.version>
@@ -314,11 +313,6 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.activemq</groupId>
@@ -870,7 +864,7 @@
         <module>testing/clients</module>
       </modules>
     </profile>
-    <!-- For scripts/spring-service. -->
+    <!-- For the campaigns spring-service and spring-backlog. -->
     <profile>
       <id>spring-service</id>
       <modules>

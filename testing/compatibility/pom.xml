@@ -104,11 +104,6 @@
     </dependency>
     <!-- Named in the signatures of the commands of levee perf. -->
     <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>me.tongfei</groupId>
       <artifactId>progressbar</artifactId>
       <scope>test</scope>

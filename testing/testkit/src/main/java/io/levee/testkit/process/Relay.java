@@ -30,14 +30,20 @@ public final class Relay implements AutoCloseable {
   }
 
   private interface Task {
-    void run() throws IOException;
+    void run() throws IOException, InterruptedException;
   }
 
   private final ServerSocket listener;
-  private final InetSocketAddress target;
   private final Set<Link> links = ConcurrentHashMap.newKeySet();
   private volatile BooleanSupplier losing = () -> false;
   private volatile Duration latency = Duration.ZERO;
+  private InetSocketAddress target; // null while suspended
+  private boolean holdsRequests;
+
+  /** Listens on a free port. Connections wait for {@link #forwardTo}. */
+  public Relay() throws IOException {
+    this(0, null);
+  }
 
   /** Listens on a free port, and forwards to {@code targetPort} of 127.0.0.1. */
   public Relay(int targetPort) throws IOException {
@@ -53,6 +59,23 @@ public final class Relay implements AutoCloseable {
 
   public int port() {
     return listener.getLocalPort();
+  }
+
+  /** Forwards waiting and new connections to {@code targetPort} of 127.0.0.1. */
+  public synchronized void forwardTo(int targetPort) {
+    target = new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort);
+    notifyAll();
+  }
+
+  /** Makes new connections wait for {@link #forwardTo}. The open ones go on. */
+  public synchronized void suspend() {
+    target = null;
+  }
+
+  /** Holds back what the clients send, or releases it. */
+  public synchronized void holdRequests(boolean hold) {
+    holdsRequests = hold;
+    notifyAll();
   }
 
   /** Holds back each reply, as a distant target would. */
@@ -83,14 +106,18 @@ public final class Relay implements AutoCloseable {
     losing = () -> false;
   }
 
-  private void accept() throws IOException {
+  private void accept() throws IOException, InterruptedException {
     while (true) {
       Link link = new Link(listener.accept());
-      links.add(link);
+      InetSocketAddress address = admit(link);
+      if (address == null) {
+        disconnect(link);
+        return;
+      }
       try {
-        link.server.connect(target);
+        link.server.connect(address);
       } catch (IOException e) {
-        log.log(Level.DEBUG, "No connection to " + target, e);
+        log.log(Level.DEBUG, "No connection to " + address, e);
         disconnect(link);
         continue;
       }
@@ -100,7 +127,23 @@ public final class Relay implements AutoCloseable {
     }
   }
 
-  private void copy(Link link, Socket from, Socket to, BooleanSupplier lost) throws IOException {
+  /** Waits for a target and returns it, or null if the relay was closed first. */
+  private synchronized InetSocketAddress admit(Link link) throws InterruptedException {
+    while (target == null && !listener.isClosed()) {
+      wait();
+    }
+    links.add(link);
+    return target;
+  }
+
+  private synchronized void awaitRelease(Link link) throws InterruptedException {
+    while (holdsRequests && links.contains(link)) {
+      wait();
+    }
+  }
+
+  private void copy(Link link, Socket from, Socket to, BooleanSupplier lost)
+      throws IOException, InterruptedException {
     try {
       to.setTcpNoDelay(true);
       InputStream in = from.getInputStream();
@@ -108,6 +151,8 @@ public final class Relay implements AutoCloseable {
       for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
         if (from.equals(link.server)) {
           LockSupport.parkNanos(latency.toNanos());
+        } else {
+          awaitRelease(link);
         }
         if (!link.hangs && !lost.getAsBoolean()) {
           to.getOutputStream().write(buffer, 0, count);
@@ -120,10 +165,11 @@ public final class Relay implements AutoCloseable {
     }
   }
 
-  private void disconnect(Link link) throws IOException {
+  private synchronized void disconnect(Link link) throws IOException {
     links.remove(link);
     link.client.close();
     link.server.close();
+    notifyAll();
   }
 
   private static void inBackground(Task task) {
@@ -131,7 +177,7 @@ public final class Relay implements AutoCloseable {
         () -> {
           try {
             task.run();
-          } catch (IOException e) {
+          } catch (IOException | InterruptedException e) {
             log.log(Level.DEBUG, "A socket of the relay was closed", e);
           }
         };
@@ -141,8 +187,9 @@ public final class Relay implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
+  public synchronized void close() throws IOException {
     listener.close();
+    notifyAll();
     recover();
   }
 }
