@@ -39,7 +39,9 @@ public record BackupManifest(
   private static final String MAGIC = "levee-backup ";
   private static final String VERSION = MAGIC + "1\n";
 
-  /** Has the line "rescue". An older release refuses it, and so cannot take it for complete. */
+  /**
+   * Has the line "rescue". A reader of version 1 refuses it, and so cannot take it for complete.
+   */
   private static final String RESCUE_VERSION = MAGIC + "2\n";
 
   private static final String UNKNOWN = "unknown";

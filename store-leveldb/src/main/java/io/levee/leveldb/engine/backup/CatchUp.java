@@ -1,11 +1,10 @@
 package io.levee.leveldb.engine.backup;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.levee.engine.EngineException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -32,15 +31,10 @@ public final class CatchUp {
 
   /** As {@link #await}, for the store that another process has open. */
   static Optional<String> await(Path store) {
-    SpoolClient client = new SpoolClient(store, Purpose.BACKUP, Spool.TIMEOUT, Spool.CATCH_UP);
+    SpoolClient client = new SpoolClient(store, Purpose.CATCH_UP, Spool.TIMEOUT, Set.of());
     try (client) {
-      byte[] answer = client.take(0);
-      if (answer.length == 0 || answer[0] != Spool.CAUGHT_UP) {
-        return Optional.of("The node runs a release that cannot ask its leader; upgrade it.");
-      }
-      return Optional.of(new String(answer, 1, answer.length - 1, UTF_8))
-          .filter(reason -> !reason.isEmpty());
-    } catch (IOException e) {
+      return Optional.of(client.answer(0, false).readUTF()).filter(reason -> !reason.isEmpty());
+    } catch (IOException | IllegalArgumentException e) {
       throw client.failure(e);
     } catch (EngineException e) {
       if (e.code() != EngineException.Code.CLOSED) {
@@ -48,9 +42,5 @@ public final class CatchUp {
       }
       return Optional.of(NOT_RUNNING);
     }
-  }
-
-  void answer(Spool spool) throws IOException {
-    spool.writePart(0, ((char) Spool.CAUGHT_UP + await().orElse("")).getBytes(UTF_8));
   }
 }

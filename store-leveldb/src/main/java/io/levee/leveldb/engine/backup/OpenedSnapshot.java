@@ -67,13 +67,12 @@ public record OpenedSnapshot(Engine engine, Instant takenAt, Optional<BackupMani
    * holds it until the engine is closed, or has read nothing for a minute.
    *
    * @param toEdit whether the caller will use the engine's service {@link RemoteSession}
-   * @return empty if the store runs a release that can only send a whole snapshot
    */
-  public static Optional<OpenedSnapshot> paged(Path store, boolean toEdit) {
+  public static OpenedSnapshot paged(Path store, boolean toEdit) {
     Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
-    return RemoteSession.open(store, toEdit ? Purpose.EDIT : Purpose.INSPECTION, Spool.TIMEOUT)
-        .map(session -> new GuardedEngine(new PagedEngine(session)))
-        .map(engine -> new OpenedSnapshot(engine, now, Optional.empty()));
+    Purpose purpose = toEdit ? Purpose.EDIT : Purpose.INSPECTION;
+    RemoteSession session = RemoteSession.open(store, purpose, Spool.TIMEOUT, Set.of());
+    return new OpenedSnapshot(new GuardedEngine(new PagedEngine(session)), now, Optional.empty());
   }
 
   private static void receive(Path store, TemporaryCopy copy) {

@@ -1,5 +1,7 @@
 package io.levee.leveldb.engine.backup;
 
+import static io.levee.leveldb.engine.backup.SessionFrame.ALL_KEYS;
+
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
 import io.levee.engine.KeyRange;
@@ -7,7 +9,6 @@ import io.levee.engine.RawEngine;
 import io.levee.engine.ScanVisitor;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,8 +28,6 @@ final class PagedEngine implements RawEngine {
   private static final long CACHE_BYTES = 24 << 20;
   private static final int MIN_PAGE_BYTES = 4 << 10;
   private static final int ENTRY_OVERHEAD_BYTES = 64;
-  private static final KeyRange ALL_KEYS =
-      KeyRange.closedOpen(new byte[0], HexFormat.of().parseHex("ff".repeat(256)));
 
   private static final class Page {
     private final KeyRange range;

@@ -4,9 +4,7 @@ import static io.levee.leveldb.engine.backup.SessionFrame.readBytes;
 import static io.levee.leveldb.engine.backup.SessionFrame.writeBytes;
 
 import io.levee.engine.EngineException;
-import io.levee.engine.EngineException.Code;
 import io.levee.engine.KeyRange;
-import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,13 +13,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 
 /**
  * The client of a {@linkplain SessionFrame session} with the process that has a store open. No call
  * is ever sent twice. Thread-safe.
  */
-public final class RemoteSession {
+public final class RemoteSession implements AutoCloseable {
 
   /** All entries from a page's first key up to {@code end}, which is exclusive. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -41,47 +39,80 @@ public final class RemoteSession {
     }
   }
 
+  private interface Exchange<T> {
+    T run() throws IOException;
+  }
+
   private interface Answer<T> {
     T read(DataInputStream in) throws IOException;
   }
 
+  /** The calls for pieces that wait at once, so that the store reads while the client writes. */
+  private static final int CALLS_AHEAD = 4;
+
   private final SpoolClient client;
+  private final Set<String> known;
+  private long reserveBytes;
   private long calls;
+  private long answers;
   private EngineException failure;
 
-  private RemoteSession(SpoolClient client) {
+  private RemoteSession(SpoolClient client, Set<String> known) {
     this.client = client;
+    this.known = known;
   }
 
-  /** Empty if that process runs a release without sessions. */
-  @SuppressWarnings("try") // only closed
-  static Optional<RemoteSession> open(Path directory, Purpose purpose, Duration timeout) {
-    SpoolClient client = new SpoolClient(directory, purpose, timeout, Spool.SESSION);
-    boolean opened = false;
+  /** {@code known} has the names of the pieces that {@link #readPieces} need not transfer. */
+  static RemoteSession open(Path directory, Purpose purpose, Duration timeout, Set<String> known) {
+    RemoteSession session =
+        new RemoteSession(new SpoolClient(directory, purpose, timeout, known), known);
     try {
-      try {
-        byte[] first = client.take(0);
-        requireNoFailure(first);
-        opened = first.length > 0 && first[0] == SessionFrame.SUCCESS;
-      } finally {
-        if (!opened) {
-          client.close();
-        }
+      session.reserveBytes = session.exchange(() -> session.client.answer(0, false).readLong());
+      return session;
+    } catch (RuntimeException | Error e) {
+      try (session) {
+        throw e;
       }
-    } catch (IOException | IllegalArgumentException e) {
-      throw client.failure(e);
     }
-    return opened ? Optional.of(new RemoteSession(client)) : Optional.empty();
   }
 
-  private static void requireNoFailure(byte[] answer) throws IOException {
-    DataInputStream in = new DataInputStream(new ByteArrayInputStream(answer));
-    if (in.read() == Spool.FAILURE) {
-      Code code = Code.valueOf(in.readUTF());
-      String message = in.readUTF();
-      throw in.available() > Integer.BYTES
-          ? EngineException.unreadableValue(readBytes(in), message, null)
-          : new EngineException(code, message);
+  /** Reports the whole snapshot. Call it once at most. */
+  synchronized void readPieces(Snapshot.Receiver receiver) {
+    receiver.reserve(reserveBytes);
+    receiver.begin(size(SessionFrame.ALL_KEYS));
+    exchange(() -> {
+      boolean ended = false;
+      // Also takes the empty answers after the end, or the store would write them after the close.
+      while (!ended || answers < calls) {
+        while (!ended && calls - answers < CALLS_AHEAD) {
+          client.call(++calls, SessionFrame.of(SessionFrame.NEXT_PIECES, out -> {}));
+        }
+        ended = receive(client.answer(++answers, false), receiver);
+      }
+      return null;
+    });
+  }
+
+  /** Returns whether the snapshot has ended. */
+  private boolean receive(DataInputStream in, Snapshot.Receiver receiver) throws IOException {
+    while (in.readBoolean()) {
+      PieceId id = new PieceId(in.readUTF(), in.readInt());
+      require(ContentAddressedPiece.NAME.matcher(id.name()).matches());
+      ContentAddressedPiece piece = new ContentAddressedPiece(id.name(), readBytes(in));
+      if (piece.bytes().length == 0) {
+        require(known.contains(id.name()));
+        receiver.unchanged(id);
+      } else {
+        require(piece.damage().isEmpty());
+        receiver.changed(piece);
+      }
+    }
+    return in.readBoolean();
+  }
+
+  private static void require(boolean intact) throws IOException {
+    if (!intact) {
+      throw new IOException("a part of its answer is damaged");
     }
   }
 
@@ -101,7 +132,7 @@ public final class RemoteSession {
             entries.add(Map.entry(readBytes(in), readBytes(in)));
           }
           Page page = new Page(entries, readBytes(in));
-          RemoteSnapshot.require(page.ascendsFrom(needed.first()));
+          require(page.ascendsFrom(needed.first()));
           return page;
         });
   }
@@ -127,15 +158,17 @@ public final class RemoteSession {
     return call(SessionFrame.EDIT, out -> writeBytes(out, edit), SessionFrame::readBytes);
   }
 
-  private synchronized <T> T call(byte kind, SessionFrame.Content content, Answer<T> reader) {
+  private <T> T call(byte kind, SessionFrame.Content content, Answer<T> reader) {
+    return exchange(() -> {
+      client.call(++calls, SessionFrame.of(kind, content));
+      return reader.read(client.answer(++answers, kind == SessionFrame.EDIT));
+    });
+  }
+
+  private synchronized <T> T exchange(Exchange<T> exchange) {
     if (failure == null) {
       try {
-        byte[] answer =
-            client.call(++calls, SessionFrame.of(kind, content), kind == SessionFrame.EDIT);
-        requireNoFailure(answer);
-        DataInputStream in = SessionFrame.open(answer);
-        in.readByte();
-        return reader.read(in);
+        return exchange.run();
       } catch (IOException | IllegalArgumentException e) {
         failure = client.failure(e);
       } catch (EngineException e) {
@@ -148,7 +181,8 @@ public final class RemoteSession {
     throw new EngineException(failure.code(), failure.detail(), failure);
   }
 
-  void close() {
+  @Override
+  public void close() {
     try {
       client.close();
     } catch (IOException e) {

@@ -15,8 +15,7 @@ final class SenderSlots {
 
   /** Throws {@code LOCKED} if no slot is free. */
   synchronized void acquire(Purpose purpose, Path directory) {
-    if (senders == MAX_SENDERS
-        || (purpose == Purpose.INSPECTION && inspections == MAX_INSPECTIONS)) {
+    if (senders == MAX_SENDERS || (purpose != Purpose.BACKUP && inspections == MAX_INSPECTIONS)) {
       throw new EngineException(
           Code.LOCKED,
           "Too many backups or inspections of " + directory + " are running. Try again later.");
@@ -30,6 +29,6 @@ final class SenderSlots {
 
   private void add(Purpose purpose, int count) {
     senders += count;
-    inspections += purpose == Purpose.INSPECTION ? count : 0;
+    inspections += purpose == Purpose.BACKUP ? 0 : count;
   }
 }

@@ -3,27 +3,30 @@ package io.levee.leveldb.engine.backup;
 import static io.levee.leveldb.engine.backup.SessionFrame.readBytes;
 import static io.levee.leveldb.engine.backup.SessionFrame.writeBytes;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +39,8 @@ final class SessionServer {
   private static final Logger log = LoggerFactory.getLogger(SnapshotServer.class);
 
   private static final int MAX_MESSAGE_CHARS = 4_000;
+  private static final int REQUEST_LINES = 2 + Spool.MAX_KNOWN_PIECES;
+  private static final int REQUEST_LINE_BYTES = 74;
 
   private final Path directory;
   private final Spool spool;
@@ -43,6 +48,8 @@ final class SessionServer {
   private final SessionSource source;
   private final Duration timeout;
   private final BooleanSupplier stopping;
+  private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+  private Purpose purpose; // null until the request is understood
   private long number; // of the part that the client waits for
   private boolean clientGone;
   private volatile boolean ended;
@@ -62,35 +69,24 @@ final class SessionServer {
     this.stopping = stopping;
   }
 
-  /** Whether the request asks for a session. A sender reports why it cannot be read. */
-  static boolean isRequested(Spool spool, String request) {
+  /** Serves the request until the client ends, or tells it why not. */
+  void run(SenderSlots slots, CatchUp catchUp) {
     try {
-      byte[] start = read(spool.request(), request.length() + 1);
-      return new String(start, ISO_8859_1).equals(request);
-    } catch (IOException e) {
-      log.debug("Cannot read {}", spool.request(), e);
-      return false;
-    }
-  }
-
-  private static byte[] read(Path file, int limit) throws IOException {
-    if (!Files.isRegularFile(file, NOFOLLOW_LINKS)) { // opening a pipe would block
-      throw new IOException(file.getFileName() + " is not a regular file");
-    }
-    try (InputStream in = Files.newInputStream(file, NOFOLLOW_LINKS)) {
-      return in.readNBytes(limit);
-    }
-  }
-
-  /** Returns whether the client may still read the last part. */
-  boolean run(SenderSlots slots) {
-    try {
-      slots.acquire(Purpose.INSPECTION, directory);
+      Set<String> known = readRequest();
+      if (purpose == Purpose.CATCH_UP) {
+        String obstacle = shortened(catchUp.await().orElse(""));
+        send(SessionFrame.of(SessionFrame.SUCCESS, out -> out.writeUTF(obstacle)));
+        return;
+      }
+      slots.acquire(purpose, directory);
       try (SessionSource.View view = source.views().get()) {
-        log.info("Another process is inspecting the store in {}.", directory);
-        serve(view);
+        log.info(
+            "Another process is {} the store in {}.",
+            purpose == Purpose.BACKUP ? "backing up" : "inspecting",
+            directory);
+        serve(view, new PieceCursor(view, known));
       } finally {
-        slots.release(Purpose.INSPECTION);
+        slots.release(purpose);
       }
     } catch (EngineException e) {
       fail(e.code(), e.detail());
@@ -99,23 +95,49 @@ final class SessionServer {
     } finally {
       ended = true;
     }
-    return !clientGone;
   }
 
-  private void serve(SessionSource.View view) throws IOException {
+  /** Sets the purpose, and returns the names of the pieces that the client has. */
+  private Set<String> readRequest() throws IOException {
+    byte[] request = Spool.read(spool.request(), REQUEST_LINES * REQUEST_LINE_BYTES);
+    List<String> lines = new String(request, ISO_8859_1).lines().limit(REQUEST_LINES).toList();
+    purpose =
+        Stream.of(Purpose.values())
+            .filter(it -> Collections.indexOfSubList(lines, it.requestLines()) == 0)
+            .findFirst()
+            .orElseThrow(() -> Spool.otherRelease(directory));
+    return new HashSet<>(lines.subList(2, lines.size()));
+  }
+
+  /** Call after {@link #run}. A client that is still there reads the last parts, and cleans up. */
+  void cleanUp() throws IOException {
+    for (long since = System.nanoTime(); !clientGone && !stopping.getAsBoolean(); ) {
+      spool.pause(since);
+      // The client of another release may hold no lock.
+      clientGone =
+          isLate(since)
+              || !(purpose == null
+                  ? Spool.exists(spool.request())
+                  : ClientLock.isHeld(spool.request()));
+    }
+    if (clientGone || !Spool.exists(spool.request())) {
+      spool.delete();
+    }
+  }
+
+  private void serve(SessionSource.View view, PieceCursor pieces) throws IOException {
     long usableAtStart = disk.usableBytes().getAsLong();
-    send(SessionFrame.of(SessionFrame.SUCCESS, out -> {}));
+    send(SessionFrame.of(SessionFrame.SUCCESS, out -> out.writeLong(disk.reserveBytes())));
     while (awaitCall(usableAtStart)) {
       byte[] answer;
       try {
-        answer = answer(claimCall(), view);
+        answer = answer(claimCall(), view, pieces);
       } catch (EngineException e) { // one unreadable value leaves the others readable
         answer = failure(e.code(), e.detail(), Optional.of(e.key().orElseThrow(() -> e)));
       } catch (IOException | IllegalArgumentException e) {
         throw new EngineException(
             Code.MISUSE,
-            ("The store in %s has refused a malformed request: %s. Use the levee command of the"
-                    + " release that runs the store.")
+            "The store in %s has refused a malformed request: %s."
                 .formatted(directory, e.getMessage() == null ? "it is cut short" : e.getMessage()),
             e);
       }
@@ -135,7 +157,7 @@ final class SessionServer {
         clientGone = true;
         return false;
       }
-      if (System.nanoTime() - since > timeout.toNanos()) {
+      if (isLate(since)) {
         clientGone = true;
         throw new EngineException(
             Code.FAILED, "The other process has read nothing for " + timeout.toSeconds() + " s.");
@@ -143,16 +165,35 @@ final class SessionServer {
     }
   }
 
+  private boolean isLate(long sinceNanos) {
+    return System.nanoTime() - sinceNanos > timeout.toNanos();
+  }
+
   private void requireRunning() {
     if (stopping.getAsBoolean()) {
       throw new EngineException(
-          Code.CLOSED, "The store in " + directory + " was closed. Run the command again.");
+          Code.CLOSED,
+          "The store in %s was closed during the %s. Run the command again."
+              .formatted(directory, purpose.word()));
+    }
+  }
+
+  /** Below its floor the engine would stop. */
+  private void requireSpoolRoom(int bytes) {
+    long usable = disk.usableBytes().getAsLong();
+    if (usable - bytes - SessionFrame.MAX_PAGE_BYTES < disk.floorBytes()) {
+      throw new EngineException(
+          Code.DISK_FULL,
+          ("Only %d bytes are free on the disk of %s, too few to pass the backup to another"
+                  + " process. Free some space, or back up through JMX.")
+              .formatted(usable, directory));
     }
   }
 
   private DataInputStream claimCall() throws IOException {
-    byte[] call = read(spool.call(number), SessionFrame.MAX_CALL_BYTES + 1);
+    byte[] call;
     try {
+      call = Spool.read(spool.call(number), SessionFrame.MAX_CALL_BYTES + 1);
       Files.delete(spool.call(number));
     } catch (NoSuchFileException e) {
       throw new EngineException(Code.FAILED, "The other process has withdrawn its request.", e);
@@ -163,13 +204,19 @@ final class SessionServer {
     return SessionFrame.open(call);
   }
 
-  private byte[] answer(DataInputStream call, SessionSource.View view) throws IOException {
+  private byte[] answer(DataInputStream call, SessionSource.View view, PieceCursor pieces)
+      throws IOException {
     byte kind = call.readByte();
     return SessionFrame.of(
+        buffer,
         SessionFrame.SUCCESS,
         out -> {
           switch (kind) {
             case SessionFrame.PAGE -> writePage(call, view, out);
+            case SessionFrame.NEXT_PIECES -> {
+              pieces.writeNext(out);
+              requireSpoolRoom(out.size());
+            }
             case SessionFrame.SIZE ->
                 out.writeLong(
                     source
@@ -278,7 +325,7 @@ final class SessionServer {
   private static byte[] failure(Code code, String message, Optional<byte[]> key)
       throws IOException {
     return SessionFrame.of(
-        Spool.FAILURE,
+        SessionFrame.FAILURE,
         out -> {
           out.writeUTF(code.name());
           out.writeUTF(shortened(message));

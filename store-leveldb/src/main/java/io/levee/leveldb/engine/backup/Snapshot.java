@@ -8,7 +8,7 @@ public interface Snapshot {
   /** Receives the pieces in key order. */
   interface Receiver {
 
-    /** Tells an inspection the store's disk reserve, before {@link #begin}. */
+    /** Tells a running store's disk reserve, before {@link #begin}. */
     default void reserve(long reserveBytes) {}
 
     /** Called before the pieces, with an estimate of the bytes of all pieces. */

@@ -9,14 +9,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Watches an open store's directory for {@link Spool} requests, and starts a sender for each. */
+/**
+ * Watches an open store's directory for {@link Spool} requests, and serves each on its own thread.
+ */
 public final class SnapshotServer {
 
   private static final Logger log = LoggerFactory.getLogger(SnapshotServer.class);
@@ -25,8 +26,8 @@ public final class SnapshotServer {
 
   private final Path directory;
   private final Path fencedPath;
-  private final LocalSnapshot snapshot;
-  private final Optional<SessionSource> sessions;
+  private final LocalSnapshot disk;
+  private final SessionSource sessions;
   private final Duration timeout;
   private final Thread thread = new Thread(this::run, "levee-backup");
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -40,22 +41,22 @@ public final class SnapshotServer {
    *
    * @param fencedPath the name of {@code directory} that stops working when another process takes
    *     the store over, so that a former owner never answers
-   * @param sessions if empty, a request for a session gets the whole snapshot, as from 1.0.0
+   * @param disk tells the free space that a session must leave
    */
   public SnapshotServer(
-      Path directory, Path fencedPath, LocalSnapshot snapshot, Optional<SessionSource> sessions) {
-    this(directory, fencedPath, snapshot, sessions, Spool.TIMEOUT);
+      Path directory, Path fencedPath, LocalSnapshot disk, SessionSource sessions) {
+    this(directory, fencedPath, disk, sessions, Spool.TIMEOUT);
   }
 
   SnapshotServer(
       Path directory,
       Path fencedPath,
-      LocalSnapshot snapshot,
-      Optional<SessionSource> sessions,
+      LocalSnapshot disk,
+      SessionSource sessions,
       Duration timeout) {
     this.directory = directory;
     this.fencedPath = fencedPath;
-    this.snapshot = snapshot;
+    this.disk = disk;
     this.sessions = sessions;
     this.timeout = timeout;
     thread.setDaemon(true);
@@ -130,38 +131,12 @@ public final class SnapshotServer {
 
   private void answer(Spool spool) {
     try {
-      if (SessionServer.isRequested(spool, Spool.CATCH_UP)) {
-        catchUp.answer(spool);
-        cleanUp(spool, true, () -> false);
-      } else if (sessions.isPresent() && SessionServer.isRequested(spool, Spool.SESSION)) {
-        SessionServer session =
-            new SessionServer(directory, spool, snapshot, sessions.get(), timeout, () -> stopping);
-        cleanUp(spool, session.run(slots), () -> !ClientLock.isHeld(spool.request()));
-      } else {
-        SnapshotSender sender =
-            new SnapshotSender(directory, spool, snapshot, timeout, () -> stopping);
-        cleanUp(spool, sender.run(slots), sender::isKilled);
-      }
+      SessionServer session =
+          new SessionServer(directory, spool, disk, sessions, timeout, () -> stopping);
+      session.run(slots, catchUp);
+      session.cleanUp();
     } catch (IOException | EngineException e) {
       log.warn("Cannot delete the files of a backup request in {}: {}", directory, e.toString());
-    }
-  }
-
-  private interface ClientProbe {
-    boolean isKilled() throws IOException;
-  }
-
-  /** A client that is still there needs the last parts, and deletes them itself. */
-  private void cleanUp(Spool spool, boolean clientReads, ClientProbe client) throws IOException {
-    boolean gone = !clientReads;
-    for (long since = System.nanoTime(); !gone && !stopping; spool.pause(since)) {
-      gone =
-          !Spool.exists(spool.request())
-              || client.isKilled()
-              || System.nanoTime() - since > timeout.toNanos();
-    }
-    if (gone || !Spool.exists(spool.request())) {
-      spool.delete();
     }
   }
 

@@ -8,10 +8,12 @@ import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.leveldb.engine.directory.FileSystemSupport;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,46 +26,29 @@ import java.util.regex.Pattern;
  *
  * <pre>
  *   levee.backup        empty; tells the server to look for requests
- *   levee.backup.ID     the request: the pieces that the client has, one name per line.
- *                       An inspection has the line "inspection" instead, and locks the file.
- *                       A session adds the line "session". A {@link CatchUp} has only "catch-up".
- *                       Either side ends the transfer by deleting it.
- *   levee.backup.ID.N   part N of the answer, from 0; the client deletes it when it has read it
- *   levee.backup.ID.call.N   a session's {@linkplain SessionFrame call} that part N answers
- *
- *   part  = frame*
- *   frame = 'B', expected bytes u64 | 'C', name, length u32, piece | 'U', name, length u32
- *         | 'E', pieces u64         | 'F', error code, message
- *         | 'R', disk reserve u64 (only to an inspection)
- *         | 'K', why it failed, in UTF-8, or nothing (the whole answer to a catch-up)
+ *   levee.backup.ID     the request for a session, which the client locks. Its lines are the
+ *                       {@link #PROTOCOL}, the {@link Purpose}, and the names of the pieces that
+ *                       the client has. Either side ends the session by deleting it.
+ *   levee.backup.ID.call.N   {@linkplain SessionFrame call} N, from 1
+ *   levee.backup.ID.N        part N, which answers call N; part 0 answers the request
  * </pre>
  *
- * <p>Each file is written under another name and renamed. None is synced or contains a path.
+ * <p>Each file is written under another name and renamed. A call or part is deleted by its reader.
+ * None is synced or contains a path.
  */
 record Spool(Path directory, String id) {
 
   static final String BELL = "levee.backup";
   static final Pattern REQUEST = Pattern.compile("levee\\.backup\\.([0-9a-f]{16})");
 
-  /** The request for a session. A release without sessions takes it for an inspection. */
-  static final String SESSION = Purpose.INSPECTION.word() + "\nsession";
-
-  /** The request for a {@link CatchUp}. A release without it starts to send a backup. */
-  static final String CATCH_UP = "catch-up";
+  /** Change it with any {@link SessionFrame} or edit, so that other releases are refused. */
+  static final String PROTOCOL = "levee-session 2";
 
   /** Bounds the server's heap. Pieces beyond it are sent although the client has them. */
   static final int MAX_KNOWN_PIECES = 200_000;
 
   /** How long one side waits for the next step of the other. */
   static final Duration TIMEOUT = Duration.ofSeconds(60);
-
-  static final byte RESERVE = 'R';
-  static final byte BEGIN = 'B';
-  static final byte CHANGED = 'C';
-  static final byte UNCHANGED = 'U';
-  static final byte END = 'E';
-  static final byte FAILURE = 'F';
-  static final byte CAUGHT_UP = 'K';
 
   private static final long MIN_PAUSE_NANOS = 100_000;
   private static final long MAX_PAUSE_NANOS = 3_000_000;
@@ -83,6 +68,26 @@ record Spool(Path directory, String id) {
   void writePart(long number, byte[] bytes) throws IOException {
     Files.write(unfinished(part(number)), bytes, CREATE_NEW);
     Files.move(unfinished(part(number)), part(number), ATOMIC_MOVE);
+  }
+
+  /** Reads up to {@code limit} bytes of a client's file. */
+  static byte[] read(Path file, int limit) throws IOException {
+    // Opening a pipe would block.
+    if (!Files.readAttributes(file, BasicFileAttributes.class, NOFOLLOW_LINKS).isRegularFile()) {
+      throw new IOException(file.getFileName() + " is not a regular file");
+    }
+    try (InputStream in = Files.newInputStream(file, NOFOLLOW_LINKS)) {
+      return in.readNBytes(limit);
+    }
+  }
+
+  /** The error for a client and a store that do not share the {@link #PROTOCOL}. */
+  static EngineException otherRelease(Path store) {
+    return new EngineException(
+        Code.LOCKED,
+        ("The process that has %s open runs another release of Levee. Use the levee command of"
+                + " that release, or stop that process first.")
+            .formatted(store));
   }
 
   static Path unfinished(Path file) {

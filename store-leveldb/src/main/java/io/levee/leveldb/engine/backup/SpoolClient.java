@@ -9,7 +9,9 @@ import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.leveldb.engine.directory.DirectoryLock;
 import io.levee.leveldb.engine.directory.FileSystemSupport;
+import java.io.ByteArrayInputStream;
 import java.io.Closeable;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -21,7 +23,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The client's side of one {@link Spool} request. Closing it withdraws the request. */
 final class SpoolClient implements Closeable {
@@ -39,11 +44,14 @@ final class SpoolClient implements Closeable {
   private Closeable lock = () -> {};
   private int requests;
 
-  SpoolClient(Path directory, Purpose purpose, Duration timeout, String request) {
+  /** {@code known} has the names of the pieces that the store need not send. */
+  SpoolClient(Path directory, Purpose purpose, Duration timeout, Set<String> known) {
     this.directory = directory;
     this.purpose = purpose;
     this.timeout = timeout;
-    this.request = request;
+    this.request =
+        Stream.concat(purpose.requestLines().stream(), known.stream().limit(Spool.MAX_KNOWN_PIECES))
+            .collect(Collectors.joining("\n"));
     this.spool =
         new Spool(directory, HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong()));
   }
@@ -52,25 +60,44 @@ final class SpoolClient implements Closeable {
     return spool;
   }
 
-  /** Waits for a part of the answer and deletes it. The wait for part 0 sends the request. */
-  byte[] take(long number) throws IOException {
-    return take(number, false);
+  /** Sends a call, without waiting for its answer. */
+  void call(long number, byte[] call) throws IOException {
+    Path unfinished = Spool.unfinished(spool.call(number));
+    try {
+      write(unfinished, call);
+      Files.move(unfinished, spool.call(number), ATOMIC_MOVE);
+    } catch (NoSuchFileException e) {
+      // The server has dropped this client, which the wait for the answer reports.
+    }
   }
 
   /**
-   * Sends a session's call and returns its answer.
+   * Waits for an answer and returns its content, or throws its failure. The wait for answer 0 sends
+   * the request.
    *
-   * @param changes whether the call changes the store. The client then gives up only if it can
+   * @param mustWithdraw whether the call changes the store. The client then gives up only if it can
    *     still withdraw the call, so that it never reports a failure of a call that runs later.
    */
-  byte[] call(long number, byte[] call, boolean changes) throws IOException {
-    Path unfinished = Spool.unfinished(spool.call(number));
-    write(unfinished, call);
-    Files.move(unfinished, spool.call(number), ATOMIC_MOVE);
-    return take(number, changes);
+  DataInputStream answer(long number, boolean mustWithdraw) throws IOException {
+    byte[] part = take(number, mustWithdraw);
+    DataInputStream in = new DataInputStream(new ByteArrayInputStream(part));
+    int kind = in.read();
+    if (kind == SessionFrame.FAILURE) {
+      Code code = Code.valueOf(in.readUTF());
+      String message = in.readUTF();
+      throw in.available() > Integer.BYTES
+          ? EngineException.unreadableValue(SessionFrame.readBytes(in), message, null)
+          : new EngineException(code, message);
+    }
+    if (number == 0 && kind != SessionFrame.SUCCESS) {
+      throw Spool.otherRelease(directory);
+    }
+    DataInputStream verified = SessionFrame.open(part);
+    verified.readByte();
+    return verified;
   }
 
-  byte[] take(long number, boolean mustWithdraw) throws IOException {
+  private byte[] take(long number, boolean mustWithdraw) throws IOException {
     long since = System.nanoTime();
     for (long probed = since; ; spool.pause(since)) {
       boolean requested = Spool.exists(spool.request());
@@ -95,8 +122,8 @@ final class SpoolClient implements Closeable {
           && (!mustWithdraw || Files.deleteIfExists(spool.call(number)))) {
         throw new EngineException(
             Code.LOCKED,
-            ("The process that has %s open has not answered for %d s. It may be paused, or run a"
-                    + " release without online backup; stop it and run the %s again.")
+            ("The process that has %s open has not answered for %d s. It may be paused; stop it"
+                    + " and run the %s again.")
                 .formatted(directory, timeout.toSeconds(), purpose.word()));
       }
       if (!requested && requests++ < MAX_REQUESTS) {
@@ -121,10 +148,8 @@ final class SpoolClient implements Closeable {
   private void request() throws IOException {
     Path unfinished = Spool.unfinished(spool.request());
     write(unfinished, request.getBytes(ISO_8859_1));
-    if (purpose != Purpose.BACKUP) {
-      lock.close();
-      lock = ClientLock.take(unfinished);
-    }
+    lock.close();
+    lock = ClientLock.take(unfinished);
     Files.move(unfinished, spool.request(), ATOMIC_MOVE);
     ring();
   }

@@ -51,7 +51,7 @@ final class TemporaryCopy implements Snapshot.Receiver, BlockSource {
     storeSpace = new DiskSpace(store, 0);
     try {
       onStoresDisk = Files.getFileStore(directory).equals(Files.getFileStore(store));
-      reserve(0); // an older release sends none
+      reserve(0); // until the store has told its own
       space = new DiskSpace(directory, MARGIN_BYTES);
       Path name = Files.createTempFile(directory, "levee-snapshot", null);
       file = PositionalFile.open(name, READ, WRITE, DELETE_ON_CLOSE);

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
@@ -11,7 +12,6 @@ import io.levee.engine.EngineException.Code;
 import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
 import io.levee.leveldb.engine.directory.DirectoryLock;
-import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,7 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
@@ -69,11 +69,10 @@ final class SessionTest {
     assertThat(openViews).hasValue(0);
   }
 
-  private void serve(boolean sessions) {
+  private void serve() {
     LocalSnapshot disk = new LocalSnapshot(visitor -> {}, () -> 0, () -> 1L << 40, 0);
     SessionSource source = new SessionSource(EvenNumbers::new, range -> 0, edits);
-    server =
-        new SnapshotServer(directory, directory, disk, Optional.of(source).filter(any -> sessions));
+    server = new SnapshotServer(directory, directory, disk, source);
     server.start();
   }
 
@@ -117,12 +116,12 @@ final class SessionTest {
   }
 
   private Engine open() {
-    return OpenedSnapshot.paged(directory, false).orElseThrow().engine();
+    return OpenedSnapshot.paged(directory, false).engine();
   }
 
   @Test
   void scatteredReadsTransferLittleAndAScanNeedsFewCalls() {
-    serve(true);
+    serve();
     try (Engine engine = open()) {
       for (int n = 0; n < 100_000; n += 5_000) {
         assertThat(engine.get(key(n))).isPresent();
@@ -142,7 +141,7 @@ final class SessionTest {
 
   @Test
   void damageFailsOnlyTheReadThatNeedsIt() {
-    serve(true);
+    serve();
     try (Engine engine = open()) {
       assertThat(engine.get(key(DAMAGED - 2))).isPresent();
       assertThat(engine.get(key(DAMAGED - 1))).isEmpty();
@@ -151,15 +150,24 @@ final class SessionTest {
   }
 
   @Test
-  void aReleaseWithoutSessionsIsRecognised() {
-    serve(false);
+  void theClientOfAnotherReleaseIsToldSo() throws IOException {
+    serve();
+    Spool spool = new Spool(directory, "0123456789abcdef");
+    Files.writeString(spool.request(), "inspection\nsession");
+    Files.createFile(directory.resolve(Spool.BELL));
 
-    assertThat(OpenedSnapshot.paged(directory, true)).isEmpty();
+    await().until(() -> Spool.exists(spool.part(0)));
+
+    DataInputStream answer = SessionFrame.open(Files.readAllBytes(spool.part(0)));
+    assertThat(answer.readByte()).isEqualTo((byte) 'F');
+    assertThat(answer.readUTF()).isEqualTo("LOCKED");
+    assertThat(answer.readUTF()).contains("runs another release");
+    Files.delete(spool.request());
   }
 
   @Test
   void aMalformedOrOversizedCallIsRefusedAndTheNextSessionWorks() throws IOException {
-    serve(true);
+    serve();
     byte[] flipped = SessionFrame.of(SessionFrame.EDIT, out -> SessionFrame.writeBytes(out, EDIT));
     flipped[5] ^= 1;
 
@@ -176,13 +184,12 @@ final class SessionTest {
   }
 
   private String refusalOf(byte[] call) throws IOException {
-    try (SpoolClient client = new SpoolClient(directory, Purpose.EDIT, NEVER, Spool.SESSION)) {
-      client.take(0);
-      DataInputStream answer =
-          new DataInputStream(new ByteArrayInputStream(client.call(1, call, true)));
-      assertThat(answer.readByte()).isEqualTo(Spool.FAILURE);
-      assertThat(answer.readUTF()).isEqualTo("MISUSE");
-      return answer.readUTF();
+    try (SpoolClient client = new SpoolClient(directory, Purpose.EDIT, NEVER, Set.of())) {
+      client.answer(0, false);
+      client.call(1, call);
+      EngineException refusal = assertThrows(EngineException.class, () -> client.answer(1, true));
+      assertThat(refusal.code()).isEqualTo(Code.MISUSE);
+      return refusal.detail();
     }
   }
 
@@ -191,22 +198,22 @@ final class SessionTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aClientGivesUpOnAnEditOnlyIfItCanWithdrawIt(boolean claimed) throws Exception {
-    serve(true);
+    serve();
     server.stop();
     Duration timeout = Duration.ofSeconds(1);
-    try (SpoolClient client = new SpoolClient(directory, Purpose.EDIT, timeout, Spool.SESSION)) {
+    try (SpoolClient client = new SpoolClient(directory, Purpose.EDIT, timeout, Set.of())) {
       Spool spool = client.spool();
       Files.createFile(spool.request());
       if (claimed) {
-        FutureTask<byte[]> answer = new FutureTask<>(() -> client.take(1, true));
+        FutureTask<byte[]> answer = new FutureTask<>(() -> client.answer(1, true).readAllBytes());
         new Thread(answer).start();
         assertThatThrownBy(() -> answer.get(1500, MILLISECONDS))
             .isInstanceOf(TimeoutException.class);
-        spool.writePart(1, EDIT);
+        spool.writePart(1, SessionFrame.of(SessionFrame.SUCCESS, out -> out.write(EDIT)));
         assertThat(answer.get()).isEqualTo(EDIT);
       } else {
-        assertThatThrownBy(() -> client.call(1, EDIT, true))
-            .hasMessageContaining("has not answered");
+        client.call(1, EDIT);
+        assertThatThrownBy(() -> client.answer(1, true)).hasMessageContaining("has not answered");
         assertThat(spool.call(1)).doesNotExist();
       }
     }
@@ -221,8 +228,8 @@ final class SessionTest {
       finish.join();
       return edit;
     });
-    serve(true);
-    RemoteSession session = RemoteSession.open(directory, Purpose.EDIT, NEVER).orElseThrow();
+    serve();
+    RemoteSession session = RemoteSession.open(directory, Purpose.EDIT, NEVER, Set.of());
     CompletableFuture<byte[]> result = CompletableFuture.supplyAsync(() -> session.edit(EDIT));
     assertThat(begun.join().getAsBoolean()).isTrue();
 

@@ -25,15 +25,17 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Fuzzes what a client reads from a {@link Spool}. The first byte selects a part of a snapshot, a
- * piece in such a part, or a session's page; the rest is its content. The last two get correct
- * checksums. The client must read it, or throw an {@link EngineException}.
+ * Fuzzes what a client reads from a {@link Spool}. The first byte selects the answer to a request,
+ * the next pieces, one such piece, or a page; the rest is its content. All but the first get
+ * correct checksums. The client must read it, or throw an {@link EngineException}.
  */
 public final class SpoolAnswerFuzzer {
 
   private static final byte PART = 0;
-  private static final byte PIECE = 1;
-  private static final byte PAGE = 2;
+  private static final byte PIECES = 1;
+  private static final byte PIECE = 2;
+  private static final byte PAGE = 3;
+  private static final byte[] ZERO = frame(SessionFrame.SUCCESS, out -> out.writeLong(0));
   private static final Duration NEVER = Duration.ofHours(1);
 
   private SpoolAnswerFuzzer() {}
@@ -45,8 +47,9 @@ public final class SpoolAnswerFuzzer {
     byte[] content = Arrays.copyOfRange(input, 1, input.length);
     Outcomes.allowNoError(() -> {
       switch ((input[0] & 0xFF) % (PAGE + 1)) {
-        case PART -> readSnapshot(content);
-        case PIECE -> readSnapshot(partWith(Spool.CHANGED, content));
+        case PART -> open(content);
+        case PIECES -> readSnapshot(frame(SessionFrame.SUCCESS, out -> out.write(content)));
+        case PIECE -> readSnapshot(partWith(content, true));
         default ->
             check(
                 scan(content).filter(e -> e.code() == Code.CLOSED).isEmpty(),
@@ -55,21 +58,26 @@ public final class SpoolAnswerFuzzer {
     });
   }
 
+  static Optional<EngineException> open(byte[] part) throws IOException {
+    return answer(List.of(part), store -> session(store).close());
+  }
+
+  private static RemoteSession session(Path store) {
+    return RemoteSession.open(store, Purpose.INSPECTION, NEVER, Set.of());
+  }
+
   /** Returns a whole snapshot of one piece. */
-  static byte[] partWith(byte kind, byte[] piece) {
-    byte[] part =
-        frame(
-            Spool.BEGIN,
-            out -> {
-              out.writeLong(piece.length);
-              out.writeByte(kind);
-              out.writeUTF(ContentAddressedPiece.of(piece).name());
-              out.writeInt(piece.length);
-              out.write(piece, 0, kind == Spool.CHANGED ? piece.length : 0);
-              out.writeByte(Spool.END);
-              out.writeLong(1);
-            });
-    return Arrays.copyOf(part, part.length - Integer.BYTES);
+  static byte[] partWith(byte[] piece, boolean changed) {
+    return frame(
+        SessionFrame.SUCCESS,
+        out -> {
+          out.writeBoolean(true);
+          out.writeUTF(ContentAddressedPiece.of(piece).name());
+          out.writeInt(piece.length);
+          writeBytes(out, changed ? piece : new byte[0]);
+          out.writeBoolean(false);
+          out.writeBoolean(true);
+        });
   }
 
   static Optional<EngineException> readSnapshot(byte[] part) throws IOException {
@@ -90,7 +98,7 @@ public final class SpoolAnswerFuzzer {
           }
         };
     return answer(
-        List.of(part),
+        List.of(ZERO, ZERO, part, part, part, part), // the client has four calls under way
         store -> new RemoteSnapshot(store, Purpose.BACKUP, NEVER).read(Set.of(), receiver));
   }
 
@@ -98,10 +106,9 @@ public final class SpoolAnswerFuzzer {
   static Optional<EngineException> scan(byte[] page) throws IOException {
     byte[] answer = frame(SessionFrame.SUCCESS, out -> out.write(page));
     return answer(
-        List.of(frame(SessionFrame.SUCCESS, out -> {}), answer, answer),
+        List.of(ZERO, answer, answer),
         store -> {
-          PagedEngine engine =
-              new PagedEngine(RemoteSession.open(store, Purpose.INSPECTION, NEVER).orElseThrow());
+          PagedEngine engine = new PagedEngine(session(store));
           try {
             engine.scan(KeyRange.closedOpen(new byte[] {1}, new byte[] {9}), (key, value) -> true);
           } finally {
@@ -164,19 +171,21 @@ public final class SpoolAnswerFuzzer {
     return Arrays.copyOfRange(page, 1, page.length - Integer.BYTES);
   }
 
-  /** A snapshot, its piece, a failure and a page. */
+  /** An admission, a failure, a snapshot, its piece and a page. */
   public static List<byte[]> seeds() {
     byte[] piece = SpoolRequestFuzzer.firstPiece().bytes();
+    byte[] pieces = partWith(piece, true);
     byte[] failure =
         frame(
-            Spool.FAILURE,
+            SessionFrame.FAILURE,
             out -> {
               out.writeUTF(Code.LOCKED.name());
               out.writeUTF("busy");
             });
     return List.of(
-        seed(PART, partWith(Spool.CHANGED, piece), 0),
-        seed(PART, failure, Integer.BYTES),
+        seed(PART, ZERO, 0),
+        seed(PART, failure, 0),
+        seed(PIECES, Arrays.copyOfRange(pieces, 1, pieces.length), Integer.BYTES),
         seed(PIECE, piece, 0),
         seed(PAGE, page(9, 1, 2, 3), 0));
   }

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.engine.EngineException;
 import io.levee.leveldb.fuzz.Mutations;
-import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -30,26 +30,35 @@ class SpoolFuzzTest {
   void aStoreKeepsOnlyALimitedNumberOfARequestsLines() throws IOException {
     String name = SpoolRequestFuzzer.firstPiece().name();
 
-    assertThat(pieceFrameFor("\n".repeat(Spool.MAX_KNOWN_PIECES - 1) + name))
-        .isEqualTo(Spool.UNCHANGED);
-    assertThat(pieceFrameFor("\n".repeat(Spool.MAX_KNOWN_PIECES) + name)).isEqualTo(Spool.CHANGED);
+    assertThat(firstPieceFor("\n".repeat(Spool.MAX_KNOWN_PIECES - 1) + name)).isEmpty();
+    assertThat(firstPieceFor("\n".repeat(Spool.MAX_KNOWN_PIECES) + name)).isNotEmpty();
   }
 
-  /** Returns the kind of the frame that follows the first one. */
-  private static byte pieceFrameFor(String request) throws IOException {
-    ByteArrayOutputStream frames = new ByteArrayOutputStream();
-    SpoolRequestFuzzer.answerTo(request.getBytes(ISO_8859_1)).forEach(frames::writeBytes);
-    return frames.toByteArray()[1 + Long.BYTES];
+  /** Returns the bytes that a store sends of its first piece. */
+  private static byte[] firstPieceFor(String known) throws IOException {
+    byte[] request = (SpoolRequestFuzzer.BACKUP + known).getBytes(ISO_8859_1);
+    DataInputStream in = SpoolRequestFuzzer.lastAnswerTo(request, SpoolRequestFuzzer.NEXT_PIECES);
+    in.skipNBytes(2);
+    assertThat(new PieceId(in.readUTF(), in.readInt()))
+        .isEqualTo(SpoolRequestFuzzer.firstPiece().id());
+    return SessionFrame.readBytes(in);
   }
 
   @Test
   void aClientRejectsAMalformedOrWithheldPiece() throws IOException {
     byte[] piece = SpoolRequestFuzzer.firstPiece().bytes();
 
-    assertThat(SpoolAnswerFuzzer.readSnapshot(partWith(Spool.CHANGED, piece))).isEmpty();
-    assertDamaged(SpoolAnswerFuzzer.readSnapshot(partWith(Spool.UNCHANGED, piece)));
-    assertDamaged(
-        SpoolAnswerFuzzer.readSnapshot(partWith(Spool.CHANGED, new byte[] {-1, -1, -1, -4})));
+    assertThat(SpoolAnswerFuzzer.readSnapshot(partWith(piece, true))).isEmpty();
+    assertDamaged(SpoolAnswerFuzzer.readSnapshot(partWith(piece, false)));
+    assertDamaged(SpoolAnswerFuzzer.readSnapshot(partWith(new byte[] {-1, -1, -1, -4}, true)));
+  }
+
+  @Test
+  void aClientRecognisesTheStoreOfAnotherRelease() throws IOException {
+    byte[] beginOfABackup = {'B', 0, 0, 0, 0, 0, 0, 0, 0};
+
+    assertThat(SpoolAnswerFuzzer.open(beginOfABackup).orElseThrow())
+        .hasMessageContaining("runs another release");
   }
 
   @Test

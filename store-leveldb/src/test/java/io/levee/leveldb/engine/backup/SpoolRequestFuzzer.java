@@ -23,7 +23,7 @@ import java.util.List;
 /**
  * Fuzzes what a running store reads from a {@link Spool}. The first byte selects a request, a call,
  * or a call with a corrected checksum; the rest is that file. The store must serve it, or refuse a
- * call as malformed.
+ * request as that of another release and a call as malformed.
  */
 public final class SpoolRequestFuzzer {
 
@@ -33,10 +33,13 @@ public final class SpoolRequestFuzzer {
   private static final Duration NEVER = Duration.ofHours(1);
   private static final List<byte[]> KEYS = List.of(new byte[] {1}, new byte[] {2}, new byte[] {3});
 
-  /** Has only {@link #firstPiece}, so a sender never waits for a client to read a part. */
-  private static final LocalSnapshot SNAPSHOT =
-      new LocalSnapshot(
-          visitor -> visitor.visit(KEYS.get(0), KEYS.get(0)), () -> 0, () -> 1L << 40, 0);
+  private static final LocalSnapshot DISK =
+      new LocalSnapshot(visitor -> {}, () -> 0, () -> 1L << 40, 0);
+
+  /** The start of a request, before the names of pieces. */
+  static final String BACKUP = String.join("\n", Purpose.BACKUP.requestLines()) + "\n";
+
+  static final byte[] NEXT_PIECES = frame(SessionFrame.NEXT_PIECES, out -> {});
 
   private SpoolRequestFuzzer() {}
 
@@ -47,30 +50,28 @@ public final class SpoolRequestFuzzer {
     byte[] file = Arrays.copyOfRange(input, 1, input.length);
     Outcomes.allowNoError(() -> {
       switch ((input[0] & 0xFF) % (CHECKED_CALL + 1)) {
-        case REQUEST -> check(answerTo(file).get(0)[0] != Spool.FAILURE, "a refused request");
+        case REQUEST -> checkAnswer(lastAnswerTo(file, NEXT_PIECES), "LOCKED", "another release");
         case CALL -> call(file);
         default -> call(SessionFrame.of(file[0], out -> out.write(file, 1, file.length - 1)));
       }
     });
   }
 
-  /** Returns the parts that answer a request for a snapshot. */
-  static List<byte[]> answerTo(byte[] request) throws IOException {
-    try (Scratch scratch = Scratch.create()) {
-      Spool spool = new Spool(scratch.directory(), "0");
-      Files.write(spool.request(), request);
-      new SnapshotSender(spool.directory(), spool, SNAPSHOT, NEVER, () -> false)
-          .run(new SenderSlots());
-      List<byte[]> parts = new ArrayList<>();
-      while (Spool.exists(spool.part(parts.size()))) {
-        parts.add(Files.readAllBytes(spool.part(parts.size())));
-      }
-      return parts;
+  private static void call(byte[] call) throws IOException {
+    checkAnswer(lastAnswerTo(BACKUP.getBytes(ISO_8859_1), call), "MISUSE", "malformed request");
+  }
+
+  private static void checkAnswer(DataInputStream answer, String code, String refusal)
+      throws IOException {
+    if (answer.readByte() != SessionFrame.SUCCESS) {
+      String error = answer.readUTF() + ": " + answer.readUTF();
+      check(error.startsWith(code) && error.contains(refusal), error);
     }
   }
 
+  /** Returns the answer to the call, or to the request if that has ended the session. */
   @SuppressWarnings("try") // the lock is only held
-  private static void call(byte[] call) throws IOException {
+  static DataInputStream lastAnswerTo(byte[] request, byte[] call) throws IOException {
     try (Scratch scratch = Scratch.create()) {
       Path directory = scratch.directory();
       Spool spool = new Spool(directory, "0");
@@ -78,16 +79,11 @@ public final class SpoolRequestFuzzer {
       EditEndpoint edits = new EditEndpoint(directory);
       edits.attach((edit, wanted) -> edit);
       SessionSource source = new SessionSource(ThreeKeys::new, range -> 0, edits);
-      try (Closeable lock = ClientLock.take(Files.createFile(spool.request()))) {
-        new SessionServer(
-                directory, spool, SNAPSHOT, source, NEVER, () -> Spool.exists(spool.part(1)))
-            .run(new SenderSlots());
+      try (Closeable lock = ClientLock.take(Files.write(spool.request(), request))) {
+        new SessionServer(directory, spool, DISK, source, NEVER, () -> Spool.exists(spool.part(1)))
+            .run(new SenderSlots(), new CatchUp());
       }
-      DataInputStream answer = SessionFrame.open(Files.readAllBytes(spool.part(1)));
-      if (answer.readByte() != SessionFrame.SUCCESS) {
-        String error = answer.readUTF() + ": " + answer.readUTF();
-        check(error.startsWith("MISUSE") && error.contains("malformed request"), error);
-      }
+      return SessionFrame.open(Files.readAllBytes(spool.part(Spool.exists(spool.part(1)) ? 1 : 0)));
     }
   }
 
@@ -101,13 +97,16 @@ public final class SpoolRequestFuzzer {
     public void close() {}
   }
 
-  /** Both kinds of request, and each kind of call with and without its checksum. */
+  /** Each kind of request, and each kind of call with and without its checksum. */
   public static List<byte[]> seeds() {
     List<byte[]> seeds = new ArrayList<>();
-    for (String request : List.of(Purpose.INSPECTION.word(), firstPiece().name() + "\n")) {
+    for (Purpose purpose : Purpose.values()) {
+      String request = String.join("\n", purpose.requestLines()) + "\n" + firstPiece().name();
       seeds.add(seed(REQUEST, request.getBytes(ISO_8859_1), 0));
     }
-    for (byte kind : List.of(SessionFrame.PAGE, SessionFrame.SIZE, SessionFrame.EDIT)) {
+    for (byte kind :
+        List.of(
+            SessionFrame.PAGE, SessionFrame.NEXT_PIECES, SessionFrame.SIZE, SessionFrame.EDIT)) {
       byte[] call =
           frame(
               kind,

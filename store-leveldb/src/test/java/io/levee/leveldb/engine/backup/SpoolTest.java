@@ -3,6 +3,7 @@ package io.levee.leveldb.engine.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
 import io.levee.leveldb.engine.directory.DirectoryLock;
 import io.levee.leveldb.engine.directory.Epoch;
@@ -14,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** How the transfer of an endless snapshot ends when either side stops. */
 @Timeout(120)
@@ -35,8 +37,8 @@ final class SpoolTest {
 
   private final AtomicLong usableBytes = new AtomicLong(1L << 40);
   private final CompletableFuture<Void> released = new CompletableFuture<>();
-  private final LocalSnapshot endless =
-      new LocalSnapshot(this::scan, () -> 0, usableBytes::get, FLOOR_BYTES);
+  private final LocalSnapshot disk =
+      new LocalSnapshot(visitor -> {}, () -> 0, usableBytes::get, FLOOR_BYTES);
 
   @TempDir private Path directory;
   private DirectoryLock lock;
@@ -59,18 +61,26 @@ final class SpoolTest {
     assertThat(Spool.list(directory, "levee.backup*")).isEmpty();
   }
 
-  private void scan(ScanVisitor visitor) {
-    try {
-      for (long number = 0; ; number++) {
-        visitor.visit(ByteBuffer.allocate(8).putLong(number).array(), new byte[50_000]);
+  private final class Endless implements SessionSource.View {
+    private long number;
+
+    @Override
+    public boolean scan(KeyRange range, ScanVisitor visitor) {
+      while (visitor.visit(ByteBuffer.allocate(8).putLong(number).array(), new byte[50_000])) {
+        number++;
       }
-    } finally {
+      return false;
+    }
+
+    @Override
+    public void close() {
       released.complete(null);
     }
   }
 
   private void serve(Duration timeout) {
-    server = new SnapshotServer(directory, epoch.fencedPath(), endless, Optional.empty(), timeout);
+    SessionSource source = new SessionSource(Endless::new, range -> 0, new EditEndpoint(directory));
+    server = new SnapshotServer(directory, epoch.fencedPath(), disk, source, timeout);
     server.start();
   }
 
@@ -174,25 +184,28 @@ final class SpoolTest {
     throw new IllegalStateException("admitted");
   }
 
-  /** Begins an inspection and then stops reading. */
-  static final class StalledInspection {
+  /** Begins a transfer and then stops reading. */
+  static final class StalledClient {
     public static void main(String[] args) {
       Runnable stall =
           () -> {
             System.out.println("begun");
             new Semaphore(0).acquireUninterruptibly();
           };
-      new RemoteSnapshot(Path.of(args[0]), Purpose.INSPECTION, Spool.TIMEOUT)
+      new RemoteSnapshot(Path.of(args[0]), Purpose.valueOf(args[1]), Spool.TIMEOUT)
           .read(Set.of(), receiver(stall));
     }
   }
 
-  @Test
+  @ParameterizedTest
+  @EnumSource(names = {"INSPECTION", "BACKUP"})
   @Tag("slow")
-  void aKilledInspectionIsDroppedWithoutATimeout() throws Exception {
+  void aKilledInspectionIsDroppedWithoutATimeout(Purpose purpose) throws Exception {
     serve(Duration.ofHours(1));
     try (ChildProcess client =
-        Launcher.java(List.of(), StalledInspection.class).arguments(directory.toString()).start()) {
+        Launcher.java(List.of(), StalledClient.class)
+            .arguments(directory.toString(), purpose.name())
+            .start()) {
       while (!client.readLine().equals("begun")) {
         assertThat(client.isAlive()).isTrue();
       }
