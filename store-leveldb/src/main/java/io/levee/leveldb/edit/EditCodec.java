@@ -2,7 +2,6 @@ package io.levee.leveldb.edit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.levee.leveldb.key.EditMark;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.DelayedJob;
@@ -23,27 +22,23 @@ import java.util.Optional;
  * The bytes of a request for edits, and of its result.
  *
  * <pre>
- *   request   = version u8, from version 2 a label u64, count u32, operation*
+ *   request   = label u64, 1 if it takes dispatched messages u8, count u32, operation*
  *   operation = action, subject's tag u8, subject's fields, target?
- *   result    = error?, 1 if its outcome is unknown u8, count u32, (changed u64, reason?)*,
- *               (dispatched u64, not persistent u64)*, last commit u64, URL?,
- *               (counted u32, their broker sequence limit u64)*,
- *               (count u32, disconnected consumer*)*
+ *   result    = error?, 1 if its outcome is unknown u8, count u32, outcome*, last commit u64, URL?
+ *   outcome   = changed u64, reason?, dispatched u64, not persistent u64,
+ *               counted u32, their broker sequence limit u64, count u32, disconnected consumer*
  * </pre>
  *
- * <p>A text is its length, a u32, and UTF-8. An optional field starts with 1, or is only 0. Release
- * 1.1 knows only version 1, and neither writes nor reads the second line of a result. Release 1.2
- * has no third line, and its purges, with the tags W and L, have no end and are refused. Version 3,
- * which release 1.2 refuses, lets a broker disconnect consumers.
+ * <p>A text is its length, a u32, and UTF-8. An optional field starts with 1, or is only 0. There
+ * is no version, because a session admits only a client with the store's own protocol.
  */
 public final class EditCodec {
 
   /** The most operations in one request. */
   public static final int MAX_OPERATIONS = 1_000;
 
-  private static final int VERSION = 1;
-  private static final int LABELLED_VERSION = 2;
-  private static final int DISPATCHED_VERSION = 3;
+  /** A request that the store has read. */
+  record Request(long label, boolean takesDispatched, List<Edit> edits) {}
 
   /** The process that has answered: its last commit, and its URL if it is a broker. */
   public record Owner(long commit, Optional<String> url) {
@@ -52,26 +47,13 @@ public final class EditCodec {
 
   private EditCodec() {}
 
-  public static byte[] request(List<Edit> edits) throws IOException {
-    return request(edits, EditMark.NO_LABEL);
-  }
-
-  /** Only a store that has named its {@link Owner} accepts a label. */
-  public static byte[] request(List<Edit> edits, long label) throws IOException {
-    return request(edits, label, false);
-  }
-
   /** For {@code dispatched}, see {@link Editor.Client#takesDispatched}. */
   public static byte[] request(List<Edit> edits, long label, boolean dispatched)
       throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     DataOutputStream out = new DataOutputStream(bytes);
-    if (label == EditMark.NO_LABEL && !dispatched) {
-      out.writeByte(VERSION);
-    } else {
-      out.writeByte(dispatched ? DISPATCHED_VERSION : LABELLED_VERSION);
-      out.writeLong(label);
-    }
+    out.writeLong(label);
+    out.writeBoolean(dispatched);
     out.writeInt(edits.size());
     for (Edit edit : edits) {
       write(out, edit.operation().action().name());
@@ -86,9 +68,10 @@ public final class EditCodec {
   }
 
   /** Throws {@link IOException} or {@link IllegalArgumentException} if it is malformed. */
-  static List<Edit> readRequest(byte[] request) throws IOException {
+  static Request readRequest(byte[] request) throws IOException {
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(request));
-    label(in);
+    long label = in.readLong();
+    boolean dispatched = in.readBoolean();
     int count = in.readInt();
     if (count < 0 || count > MAX_OPERATIONS) {
       throw new IOException("it has " + count + " operations, and the limit is " + MAX_OPERATIONS);
@@ -105,35 +88,7 @@ public final class EditCodec {
     if (in.available() > 0) {
       throw new IOException("it has " + in.available() + " bytes after its last operation");
     }
-    return edits;
-  }
-
-  static long labelOf(byte[] request) throws IOException {
-    return label(new DataInputStream(new ByteArrayInputStream(request)));
-  }
-
-  /** Call after {@link #readRequest}. */
-  static boolean takesDispatched(byte[] request) {
-    return request[0] == DISPATCHED_VERSION;
-  }
-
-  /** Whether {@code error} is that of a release which cannot take dispatched messages. */
-  public static boolean refusesDispatched(IOException error) {
-    return String.valueOf(error.getMessage())
-        .contains("its version is " + DISPATCHED_VERSION + ",");
-  }
-
-  private static long label(DataInputStream in) throws IOException {
-    int version = in.readUnsignedByte();
-    if (version < VERSION || version > DISPATCHED_VERSION) {
-      throw new IOException("its version is " + version + ", and not 1, 2 or 3");
-    }
-    return version == VERSION ? EditMark.NO_LABEL : in.readLong();
-  }
-
-  static byte[] result(List<Edit> edits, Optional<String> error, boolean unknown)
-      throws IOException {
-    return result(edits, error, unknown, Owner.UNKNOWN);
+    return new Request(label, dispatched, edits);
   }
 
   static byte[] result(List<Edit> edits, Optional<String> error, boolean unknown, Owner owner)
@@ -146,35 +101,28 @@ public final class EditCodec {
     for (Edit edit : edits) {
       out.writeLong(edit.changed());
       write(out, edit.reasonLeft().map(Bytes::utf8));
-    }
-    for (Edit edit : edits) {
       out.writeLong(edit.dispatched());
       out.writeLong(edit.unstored());
-    }
-    out.writeLong(owner.commit());
-    write(out, owner.url().map(Bytes::utf8));
-    for (Edit edit : edits) {
       write(out, edit.counted());
-    }
-    for (Edit edit : edits) {
       out.writeInt(edit.disconnected().size());
       for (String consumer : edit.disconnected()) {
         write(out, consumer);
       }
     }
+    out.writeLong(owner.commit());
+    write(out, owner.url().map(Bytes::utf8));
     return bytes.toByteArray();
   }
 
   /**
    * Records the outcomes in the {@code edits} that were requested.
    *
-   * @return empty if the store runs release 1.1
    * @throws IOException with the store's error, after the outcomes before it were recorded
    */
-  public static Optional<Owner> readResult(byte[] result, List<Edit> edits) throws IOException {
+  public static Owner readResult(byte[] result, List<Edit> edits) throws IOException {
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(result));
     Optional<String> error;
-    Optional<Owner> owner = Optional.empty();
+    Owner owner;
     boolean unknown;
     try {
       error = optional(in).map(Bytes::toUtf8);
@@ -186,29 +134,17 @@ public final class EditCodec {
       for (Edit edit : edits.subList(0, count)) {
         edit.count(in.readLong());
         optional(in).map(Bytes::toUtf8).ifPresent(edit::leave);
-      }
-      if (in.available() > 0) {
-        for (Edit edit : edits.subList(0, count)) {
-          edit.countDispatched(in.readLong());
-          edit.countUnstored(in.readLong());
-        }
-        owner = Optional.of(new Owner(in.readLong(), optional(in).map(Bytes::toUtf8)));
-      }
-      if (in.available() > 0) {
-        for (Edit edit : edits.subList(0, count)) {
-          edit.found(unstored(in));
+        edit.countDispatched(in.readLong());
+        edit.countUnstored(in.readLong());
+        edit.found(unstored(in));
+        for (int consumers = in.readInt(); consumers > 0; consumers--) {
+          edit.disconnect(text(in));
         }
       }
-      if (in.available() > 0) {
-        for (Edit edit : edits.subList(0, count)) {
-          for (int consumers = in.readInt(); consumers > 0; consumers--) {
-            edit.disconnect(text(in));
-          }
-        }
-      }
+      owner = new Owner(in.readLong(), optional(in).map(Bytes::toUtf8));
     } catch (IOException e) {
       throw new UnknownOutcomeException(
-          "The store's answer is malformed: %s. Use the levee command of the release that runs the store."
+          "The store's answer is malformed: %s."
               .formatted(Objects.requireNonNullElse(e.getMessage(), "it is cut short")));
     }
     if (error.isPresent()) {

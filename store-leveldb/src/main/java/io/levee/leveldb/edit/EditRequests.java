@@ -29,43 +29,36 @@ public final class EditRequests {
 
   private EditRequests() {}
 
-  /** Returns the {@linkplain EditCodec result}, which also carries any error. */
-  public static byte[] answer(Editor editor, byte[] request, BooleanSupplier wanted) {
-    return answer(editor, request, wanted, () -> 0);
-  }
-
   /**
-   * Also answers the empty request that ends a labelled edit, with the result of {@code
-   * lastCommit}.
+   * Returns the {@linkplain EditCodec result}, which also carries any error. That of the empty
+   * request that ends a labelled edit has the result of {@code lastCommit}.
    */
   public static byte[] answer(
-      Editor editor, byte[] request, BooleanSupplier wanted, LongSupplier lastCommit) {
-    List<Edit> edits;
-    long label;
+      Editor editor, byte[] bytes, BooleanSupplier wanted, LongSupplier lastCommit) {
+    EditCodec.Request request;
     try {
-      edits = EditCodec.readRequest(request);
-      label = EditCodec.labelOf(request);
+      request = EditCodec.readRequest(bytes);
     } catch (IOException | IllegalArgumentException e) {
       String detail = Objects.requireNonNullElse(e.getMessage(), "it is cut short");
       return failure(
           List.of(),
-          ("The store has refused a malformed edit and changed nothing: %s. Use the levee command"
-                  + " of the release that runs the store.")
+          "The store has refused a malformed edit and changed nothing: %s."
               .formatted(detail.substring(0, Math.min(detail.length(), MAX_DETAIL_CHARS))),
           false);
     }
+    List<Edit> edits = request.edits();
     AtomicBoolean committing = new AtomicBoolean();
     try {
       editor.apply(
           edits,
           new Editor.LabelledClient(
-              label,
-              EditCodec.takesDispatched(request),
+              request.label(),
+              request.takesDispatched(),
               () -> {
                 requireWanted(wanted);
                 committing.set(true);
               }));
-      boolean ends = edits.isEmpty() && label != EditMark.NO_LABEL;
+      boolean ends = edits.isEmpty() && request.label() != EditMark.NO_LABEL;
       Owner owner = ends ? new Owner(lastCommit.getAsLong(), editor.url()) : Owner.UNKNOWN;
       return EditCodec.result(edits, Optional.empty(), false, owner);
     } catch (IOException | RuntimeException e) {
@@ -97,7 +90,7 @@ public final class EditRequests {
   private static byte[] failure(List<Edit> edits, String error, boolean unknown) {
     log.warn("An operator's edit was not completed: {}", PlainText.of(error));
     try {
-      return EditCodec.result(edits, Optional.of(error), unknown);
+      return EditCodec.result(edits, Optional.of(error), unknown, Owner.UNKNOWN);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -39,7 +39,7 @@ public final class EditFuzzer {
   public static void fuzzerTestOneInput(byte[] input) {
     List<Edit> received = new ArrayList<>();
     byte[] result =
-        EditRequests.answer((edits, client) -> received.addAll(edits), input, () -> true);
+        EditRequests.answer((edits, client) -> received.addAll(edits), input, () -> true, () -> 0);
     errorOf(result, received)
         .ifPresent(
             error -> check(received.isEmpty() && error.contains("malformed edit"), "got " + error));
@@ -66,11 +66,11 @@ public final class EditFuzzer {
     try {
       List<byte[]> seeds = new ArrayList<>();
       for (Operation operation : OPERATIONS) {
-        seeds.add(EditCodec.request(List.of(new Edit(operation))));
+        seeds.add(EditCodec.request(List.of(new Edit(operation)), 7, false));
       }
       List<Edit> edits = twoEdits();
       edits.get(1).leave("gone");
-      seeds.add(EditCodec.result(edits, Optional.of("failed"), true));
+      seeds.add(EditCodec.result(edits, Optional.of("failed"), true, EditCodec.Owner.UNKNOWN));
       return seeds;
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.edit.Operation.Action;
+import io.levee.leveldb.key.EditMark;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.DelayedJob;
@@ -53,21 +54,24 @@ final class EditRequestsTest {
   }
 
   private static void send(Editor editor, List<Edit> edits, boolean wanted) throws IOException {
-    EditCodec.readResult(
-        EditRequests.answer(editor, EditCodec.request(edits), () -> wanted), edits);
+    EditCodec.readResult(EditRequests.answer(editor, request(edits), () -> wanted, () -> 0), edits);
+  }
+
+  private static byte[] request(List<Edit> edits) throws IOException {
+    return EditCodec.request(edits, EditMark.NO_LABEL, false);
   }
 
   @Test
   void everySubjectArrivesUnchanged() throws IOException {
-    assertThat(EditCodec.readRequest(EditCodec.request(edits(EVERY_SUBJECT))))
+    assertThat(EditCodec.readRequest(request(edits(EVERY_SUBJECT))).edits())
         .extracting(Edit::operation)
         .isEqualTo(EVERY_SUBJECT);
   }
 
   @Test
   void aCutExtendedOrOversizedRequestReachesNoEditor() throws IOException {
-    byte[] whole = EditCodec.request(edits(EVERY_SUBJECT));
-    byte[] oversized = EditCodec.request(edits(Collections.nCopies(1_001, EVERY_SUBJECT.get(0))));
+    byte[] whole = request(edits(EVERY_SUBJECT));
+    byte[] oversized = request(edits(Collections.nCopies(1_001, EVERY_SUBJECT.get(0))));
     Editor unused =
         (edits, client) -> {
           throw new AssertionError("applied");
@@ -76,7 +80,7 @@ final class EditRequestsTest {
     Stream.concat(
             Stream.iterate(0, n -> n < whole.length, n -> n + 7).map(n -> Arrays.copyOf(whole, n)),
             Stream.of(Arrays.copyOf(whole, whole.length + 1), oversized))
-        .map(request -> EditRequests.answer(unused, request, () -> true))
+        .map(request -> EditRequests.answer(unused, request, () -> true, () -> 0))
         .forEach(result ->
             assertThatThrownBy(() -> EditCodec.readResult(result, List.of()))
                 .hasMessageContaining("refused a malformed edit and changed nothing"));
@@ -135,12 +139,5 @@ final class EditRequestsTest {
     StoreTransaction send = store.begin();
     send.enqueue(ORDERS, Message.of(Bytes.EMPTY, Bytes.utf8("order")));
     return send.commit().outcomes().get(0).position().orElseThrow();
-  }
-
-  @Test
-  void aResultOfThePreviousReleaseOffersNoLabels() throws IOException {
-    byte[] emptyResult = new byte[6];
-    assertThat(EditCodec.request(List.of())).containsExactly(1, 0, 0, 0, 0);
-    assertThat(EditCodec.readResult(emptyResult, List.of())).isEmpty();
   }
 }
