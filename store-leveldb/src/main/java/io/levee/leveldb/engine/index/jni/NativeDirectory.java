@@ -100,13 +100,7 @@ final class NativeDirectory {
                   + " set -D%s to an ASCII path")
               .formatted(directory, PROPERTY));
     }
-    try {
-      provider.loadLibrary(directory);
-    } catch (EngineException e) {
-      throw e.getCause() instanceof UnsatisfiedLinkError
-          ? LoadFailure.explain(e, provider.type(), Mount.of(directory))
-          : e;
-    }
+    provider.loadLibrary(directory);
   }
 
   /** On Windows the JVM passes a library's path in the system's code page. */

@@ -38,6 +38,9 @@ final class NativeLibrary {
   private static final List<String> FILE_NAMES =
       List.of("libleveldbjni.so", "libleveldbjni.jnilib", "leveldbjni.dll");
 
+  /** A place that names no architecture, such as linux64, has a build for these. */
+  private static final List<String> X86 = List.of("x86", "i386", "amd64", "x86_64");
+
   private final String platform;
   private final String fileName;
   private final ClassLoader source;
@@ -111,9 +114,13 @@ final class NativeLibrary {
 
   private byte[] suitable() throws IOException {
     String architecture = System.getProperty("os.arch");
-    for (String place : List.of(platform + "/" + architecture, platform, withoutWordSize())) {
+    List<String> places =
+        X86.contains(architecture)
+            ? List.of(platform + "/" + architecture, platform, withoutWordSize())
+            : List.of(platform + "/" + architecture);
+    for (String place : places) {
       Optional<byte[]> library = read(place);
-      if (library.isPresent() && ElfMachine.suits(library.get(), architecture)) {
+      if (library.isPresent()) {
         return library.get();
       }
     }
