@@ -3,6 +3,7 @@ package io.levee.monitor;
 import io.levee.activemq.monitor.MonitorServer;
 import io.levee.activemq.monitor.MonitoredBroker;
 import io.levee.activemq.monitor.MonitoredBroker.Phase;
+import io.levee.monitor.HttpListener.Page;
 import io.levee.store.StoreException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -19,6 +20,7 @@ final class Endpoint implements MonitorServer {
   private static final Duration STATUS_INTERVAL = Duration.ofMillis(250);
   private static final Duration BACKLOG_INTERVAL = Duration.ofSeconds(5);
   private static final Duration MAX_BACKLOG_DELAY = Duration.ofMinutes(1);
+  private static final Duration REQUEST_TIME = Duration.ofSeconds(10);
 
   private final ProblemLog problems = new ProblemLog();
   private final MetricsPage metrics = new MetricsPage(this::failures, this::sampledBroker);
@@ -37,7 +39,7 @@ final class Endpoint implements MonitorServer {
     try {
       // Loads their classes now, so that a request does not read a jar from a disk that hangs.
       Stream.of("/ready", "/metrics").forEach(this::page);
-      listener = new HttpListener(address, this::page, problems, System::nanoTime);
+      listener = new HttpListener(address, this::page, problems, REQUEST_TIME);
     } catch (IOException | RuntimeException e) {
       closeSamplers();
       throw e;
@@ -96,13 +98,13 @@ final class Endpoint implements MonitorServer {
         Collections.max(List.of(store.overdue(), node.overdue())));
   }
 
-  private Response page(String path) {
+  private Page page(String path) {
     return switch (path) {
       case "/live" -> probe(Health::notLive);
       case "/ready" -> probe(Health::notReady);
       case "/active" -> probe(Health::notActive);
       case "/metrics" -> metrics.render(health(), recentBacklogs());
-      default -> Response.text("404 Not Found", "Use /live, /ready, /active or /metrics.");
+      default -> Page.text(404, "Use /live, /ready, /active or /metrics.");
     };
   }
 
@@ -110,12 +112,12 @@ final class Endpoint implements MonitorServer {
     return backlogs.overdue().compareTo(MAX_BACKLOG_DELAY) < 0 ? backlogs.latest() : Backlogs.NONE;
   }
 
-  private Response probe(Function<Health, Optional<String>> failure) {
+  private Page probe(Function<Health, Optional<String>> failure) {
     Health health = health();
     return failure
         .apply(health)
-        .map(reason -> Response.text("503 Service Unavailable", reason))
-        .orElseGet(() -> Response.text("200 OK", health.describe()));
+        .map(reason -> Page.text(503, reason))
+        .orElseGet(() -> Page.text(200, health.describe()));
   }
 
   @Override

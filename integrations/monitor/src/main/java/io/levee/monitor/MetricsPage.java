@@ -11,6 +11,7 @@ import io.levee.micrometer.PauseMeters;
 import io.levee.micrometer.QuotaMeters;
 import io.levee.micrometer.ReplicaMeters;
 import io.levee.micrometer.StoreMeters;
+import io.levee.monitor.HttpListener.Page;
 import io.levee.store.ArchiveStatus;
 import io.levee.store.MessageStore;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -25,7 +26,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** Renders the samples in Prometheus's text format. For one thread. */
+/** Renders the samples in Prometheus's text format. Thread-safe. */
 final class MetricsPage {
 
   private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
@@ -45,7 +46,7 @@ final class MetricsPage {
   private boolean archived;
   private Map<String, Long> quotaLimits = Map.of();
   private Map<String, Long> quotaUsage = Map.of();
-  private Response page;
+  private Page page;
   private long renderedNanos;
 
   MetricsPage(Supplier<Long> failures, Function<NodeSample, Optional<MonitoredBroker>> brokerOf) {
@@ -111,7 +112,7 @@ final class MetricsPage {
     return broker.flatMap(MonitoredBroker::store).flatMap(MessageStore::archiveStatus);
   }
 
-  Response render(Health currentHealth, Backlogs currentBacklogs) {
+  synchronized Page render(Health currentHealth, Backlogs currentBacklogs) {
     if (page != null && System.nanoTime() - renderedNanos < REUSE_TIME.toNanos()) {
       return page;
     }
@@ -128,7 +129,7 @@ final class MetricsPage {
       new ArchiveMeters(this::archiveStatus, Tags.empty()).bindTo(registry);
       archived = true;
     }
-    page = new Response("200 OK", CONTENT_TYPE, registry.scrape().getBytes(UTF_8));
+    page = new Page(200, CONTENT_TYPE, registry.scrape().getBytes(UTF_8));
     renderedNanos = System.nanoTime();
     return page;
   }

@@ -15,6 +15,7 @@ final class DependencyTest {
         .onlyDependOnClassesThat()
         .resideInAnyPackage(
             "java..",
+            "com.sun.net.httpserver",
             "io.levee.monitor",
             "io.levee.activemq.monitor",
             "io.levee.store..",

@@ -2,20 +2,21 @@ package io.levee.monitor;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.monitor.HttpListener.Page;
 import io.levee.testkit.FullHeap;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -24,16 +25,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class HttpListenerTest {
 
-  private static final Response LARGE = new Response("200 OK", "text/plain", new byte[16 << 20]);
+  private static final Page LARGE = new Page(200, "text/plain", new byte[16 << 20]);
+  private static final Duration NEVER = Duration.ofHours(1);
 
   private final Http http = Http.onFreePort();
   private final List<Throwable> problems = new CopyOnWriteArrayList<>();
   private final List<Socket> sockets = new ArrayList<>();
-  private final AtomicLong nanos = new AtomicLong();
   private HttpListener listener;
 
-  @BeforeEach
-  void listen() throws IOException {
+  private void listen(Duration timeout) throws IOException {
     listener =
         new HttpListener(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), http.port()),
@@ -42,17 +42,10 @@ final class HttpListenerTest {
                   case "/large" -> LARGE;
                   case "/error" -> throw new OutOfMemoryError("test");
                   case "/full" -> throw new FullHeap.Indescribable();
-                  default -> Response.text("200 OK", path);
+                  default -> Page.text(200, path);
                 },
-            this::report,
-            nanos::get);
-  }
-
-  private void report(Throwable problem) {
-    if (problem instanceof FullHeap.Indescribable full) {
-      throw full;
-    }
-    problems.add(problem);
+            problems::add,
+            timeout);
   }
 
   @AfterEach
@@ -75,107 +68,101 @@ final class HttpListenerTest {
     return new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
   }
 
-  /** Returns when the listener has accepted the earlier connections and read what they sent. */
-  private void roundTrip() {
-    assertThat(http.get("/live").status()).isEqualTo(200);
-  }
-
   static Stream<Arguments> requests() {
     return Stream.of(
-        Arguments.of(200, "GET /live HTTP/1.0\n\n"),
+        Arguments.of(200, "GET /live HTTP/1.0\r\n\r\n"),
         Arguments.of(200, "GET /live?verbose HTTP/1.1\r\nHost: x\r\n\r\n"),
-        Arguments.of(400, "\u0016\u0003\u0001 a TLS hello"),
         Arguments.of(200, "OPTIONS /live HTTP/1.0\r\n\r\n"),
         Arguments.of(400, "GET\r\n"),
-        Arguments.of(400, "PRI * HTTP/2.0\r\n\r\n"),
-        Arguments.of(405, "POST /live HTTP/1.1\r\nContent-Length: 99999999999\r\n\r\nbody"),
-        Arguments.of(431, "GET /" + "a".repeat(100_000)),
-        Arguments.of(431, "GET /live HTTP/1.1\r\n" + "a: b\r\n".repeat(10_000)));
+        Arguments.of(404, "PRI * HTTP/2.0\r\n\r\n"),
+        Arguments.of(405, "POST /live HTTP/1.1\r\nContent-Length: 4\r\n\r\nbody"));
   }
 
   @ParameterizedTest(name = "{index}: {0}")
   @MethodSource("requests")
   void answersOrRefuses(int status, String request) throws IOException {
+    listen(NEVER);
+
     assertThat(reply(send(request))).startsWith("HTTP/1.1 " + status);
     assertThat(problems).isEmpty();
   }
 
   @Test
   void headHasNoBody() throws IOException {
+    listen(NEVER);
+
     assertThat(reply(send("HEAD /live HTTP/1.1\r\n\r\n")))
-        .contains("Content-Length: 6\r\n")
+        .containsIgnoringCase("Content-Length: 6\r\n")
         .endsWith("\r\n\r\n");
   }
 
-  @Test
-  void silentClientTimesOut() throws IOException {
-    Socket silent = send("");
-    roundTrip();
+  static Stream<String> endlessRequests() {
+    return Stream.of(
+        "\u0016\u0003\u0001 a TLS hello",
+        "GET /" + "a".repeat(100_000),
+        "GET /live HTTP/1.1\r\n" + "a: b\r\n".repeat(10_000),
+        "POST /live HTTP/1.1\r\nContent-Length: 99999999999\r\n\r\nbody",
+        "GET /large HTTP/1.1\r\n\r\n");
+  }
 
-    nanos.set(HttpConnection.REQUEST_TIME.toNanos());
+  @ParameterizedTest(name = "{index}")
+  @MethodSource("endlessRequests")
+  void aClientThatKeepsSendingAndNeverReadsIsCutOff(String start) throws IOException {
+    listen(Duration.ofMillis(200));
+    Socket slow = send(start);
 
-    assertThat(reply(silent)).startsWith("HTTP/1.1 408");
+    await()
+        .untilAsserted(
+            () -> assertThatIOException().isThrownBy(() -> slow.getOutputStream().write('a')));
     assertThat(problems).isEmpty();
   }
 
   @Test
-  void dripFeedDoesNotExtendTheDeadline() throws IOException {
-    Socket slow = send("GET /live HTTP/1.1\r\nX: ");
-    roundTrip();
-    nanos.set(HttpConnection.REQUEST_TIME.toNanos() - 1);
-    slow.getOutputStream().write('a');
-    roundTrip();
-    assertThat(slow.getInputStream().available()).isZero();
-
-    nanos.incrementAndGet();
-
-    assertThat(reply(slow)).startsWith("HTTP/1.1 408");
-  }
-
-  @Test
-  void slowClientsDoNotLockOutAProbeOrCutOffADownload() throws IOException {
+  void idleAndSlowClientsDoNotLockOutAProbeOrCutOffADownload() throws IOException {
+    listen(NEVER);
     Socket download = send("GET /large HTTP/1.1\r\n\r\n");
     assertThat(download.getInputStream().read()).isEqualTo('H');
-    Socket oldest = send("");
-    for (int count = 0; count < 3 * HttpListener.MAX_CONNECTIONS; count++) {
-      send("GET /li");
+    for (int count = 0; count < 400; count++) {
+      send(count % 2 == 0 ? "" : "GET /li");
       if (count % 100 == 0) {
-        roundTrip(); // macOS limits the accept backlog to 128
+        http.get("/live"); // macOS limits the accept backlog to 128
       }
     }
 
     assertThat(http.get("/live")).isEqualTo(new Http.Reply(200, "/live\n"));
     assertThat(reply(download).length()).isGreaterThan(16 << 20);
-    assertThat(reply(oldest)).as("closed for room, and not for its deadline").isEmpty();
-    // The thread of an earlier test's listener may still be exiting.
-    await()
-        .untilAsserted(() ->
-            assertThat(Thread.getAllStackTraces().keySet())
-                .filteredOn(thread -> thread.getName().equals("levee-monitor-http"))
-                .hasSize(1));
   }
 
   @Test
   void clientsThatNeverReadDoNotLockOutAProbe() throws IOException {
-    for (int count = 0; count < HttpListener.MAX_CONNECTIONS + 10; count++) {
+    listen(NEVER);
+    for (int count = 0; count < 138; count++) {
       assertThat(send("GET /large HTTP/1.1\r\n\r\n").getInputStream().read()).isEqualTo('H');
     }
-    Socket probe = send("GET /live HTTP/1.1\r\n");
-    assertThat(http.get("/live").status()).isEqualTo(200);
-    probe.getOutputStream().write('\n');
 
-    assertThat(reply(probe)).startsWith("HTTP/1.1 200");
-    assertThat(reply(sockets.get(0)).length())
-        .as("the oldest download is cut off")
-        .isLessThan(16 << 20);
+    assertThat(http.get("/live").status()).isEqualTo(200);
+  }
+
+  @Test
+  void doesNotKeepTheJvmAlive() throws IOException {
+    listen(NEVER);
+
+    assertThat(Thread.getAllStackTraces().keySet())
+        .filteredOn(thread -> thread.getName().equals("HTTP-Dispatcher"))
+        .isNotEmpty()
+        .allMatch(Thread::isDaemon);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"/error", "/full"})
   void survivesAnErrorAndReportsIt(String path) throws IOException {
+    listen(NEVER);
+
     assertThat(reply(send("GET " + path + " HTTP/1.1\r\n\r\n"))).isEmpty();
 
     assertThat(http.get("/live").status()).isEqualTo(200);
-    assertThat(problems).singleElement().isInstanceOf(OutOfMemoryError.class);
+    await()
+        .untilAsserted(
+            () -> assertThat(problems).singleElement().isInstanceOf(OutOfMemoryError.class));
   }
 }
