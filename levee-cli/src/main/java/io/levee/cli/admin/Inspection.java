@@ -61,15 +61,15 @@ public final class Inspection implements AutoCloseable {
       throws IOException {
     Optional<Inspection> found = ifStopped(place);
     if (found.isEmpty() && !place.isBackup()) {
-      found = OpenedSnapshot.paged(place.path(), false).map(opened -> shown(place, opened));
+      found = Optional.of(shown(place, OpenedSnapshot.paged(place.path(), false)));
     }
     return found.isPresent() ? found.get() : ofSnapshot(place, false, bars);
   }
 
-  /** Opens a running store; empty if its release has no online edits. */
-  static Optional<Inspection> toEdit(StorePlace place) {
-    return OpenedSnapshot.paged(place.path(), true)
-        .map(opened -> new Inspection(place, opened.engine(), Optional.of(opened)));
+  /** Opens a running store. */
+  static Inspection toEdit(StorePlace place) {
+    OpenedSnapshot opened = OpenedSnapshot.paged(place.path(), true);
+    return new Inspection(place, opened.engine(), Optional.of(opened));
   }
 
   /** As {@link #open}, but empty for a running store. */

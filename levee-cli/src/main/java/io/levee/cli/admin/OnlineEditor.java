@@ -9,7 +9,6 @@ import io.levee.leveldb.engine.backup.RemoteSession;
 import io.levee.leveldb.key.EditMark;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 
 /** Sends edits to the process that has a store open. */
 public final class OnlineEditor {
@@ -37,11 +36,10 @@ public final class OnlineEditor {
   /**
    * Throws unless that process accepts edits now. A standby names the leader. With a label, it also
    * ends the edit.
-   *
-   * @return empty if the process runs a release without labels
    */
-  public Optional<EditCodec.Owner> requireAccepting() throws IOException {
-    return EditCodec.readResult(session.edit(EditCodec.request(List.of(), label)), List.of());
+  public EditCodec.Owner requireAccepting() throws IOException {
+    return EditCodec.readResult(
+        session.edit(EditCodec.request(List.of(), label, false)), List.of());
   }
 
   /** Waits until they are applied, and records each outcome. */
@@ -55,14 +53,6 @@ public final class OnlineEditor {
         default -> throw new UnknownOutcomeException(ErrorLine.of(e));
       }
     }
-    try {
-      EditCodec.readResult(result, edits);
-    } catch (IOException e) {
-      throw EditCodec.refusesDispatched(e)
-          ? new IOException(
-              "The broker runs a release before 2.0, which has no --dispatched. Upgrade it, or close"
-                  + " the consumer and run the command without that option.")
-          : e;
-    }
+    EditCodec.readResult(result, edits);
   }
 }

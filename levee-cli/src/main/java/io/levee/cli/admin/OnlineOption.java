@@ -35,13 +35,8 @@ public final class OnlineOption {
   }
 
   /** Opens a snapshot of a running store for an {@link OnlineEditor}. */
-  public static Inspection openRunning(StorePlace place) throws IOException {
-    return Inspection.toEdit(place)
-        .orElseThrow(() ->
-            new IOException(
-                ("The process that has %s open runs a release before 1.1, which has no online"
-                        + " edits. Upgrade it, or stop it first.")
-                    .formatted(place.path())));
+  public static Inspection openRunning(StorePlace place) {
+    return Inspection.toEdit(place);
   }
 
   /** Names the option if {@code opening} finds the store in use. */

@@ -153,8 +153,9 @@ abstract class EditCommand implements Callable<Integer> {
     try (Inspection inspection = open(place);
         LevelDbMessageStore store = inspection.openStore()) {
       running = inspection.isRunning();
-      boolean labels =
-          !dryRun && (!running || new OnlineEditor(inspection).requireAccepting().isPresent());
+      if (running && !dryRun) {
+        new OnlineEditor(inspection).requireAccepting();
+      }
       inspect(inspection.engine());
       if (takesDispatched() && running && inspection.isBrokers()) {
         consumerSearch = Optional.of(new OnlineEditor(inspection, EditMark.NO_LABEL, true));
@@ -171,7 +172,7 @@ abstract class EditCommand implements Callable<Integer> {
         output.warn(STOPPED_SERVICE);
       }
       isFinal = verb.equals(Verb.DELETE) && store.archiveStatus().isEmpty();
-      if (labels && verb.equals(Verb.DELETE) && store.archiveStatus().isPresent()) {
+      if (!dryRun && verb.equals(Verb.DELETE) && store.archiveStatus().isPresent()) {
         undo =
             Optional.of(
                 new Undo(
@@ -285,7 +286,7 @@ abstract class EditCommand implements Callable<Integer> {
       EditReport done = run(store, selection, Optional.of(new EditWriter.Online(editor)));
       try {
         if (undo.isPresent()) {
-          editor.requireAccepting().ifPresent(undo.get()::end);
+          undo.get().end(editor.requireAccepting());
         }
       } catch (IOException | EngineException e) {
         output.warn("The edit is complete, but the store no longer answers: " + ErrorLine.of(e));

@@ -16,10 +16,13 @@ import io.levee.cli.console.Exit;
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
 import io.levee.engine.Engine;
+import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.engine.backup.EditEndpoint;
 import io.levee.leveldb.engine.backup.LocalSnapshot;
+import io.levee.leveldb.engine.backup.SessionSource;
 import io.levee.leveldb.engine.backup.SnapshotServer;
 import io.levee.leveldb.engine.directory.DirectoryLock;
 import io.levee.leveldb.engine.directory.DurableFiles;
@@ -38,12 +41,10 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -267,18 +268,30 @@ final class InspectionTest extends InspectionCase {
     Path temporary = Files.createDirectory(root.resolve("tmp"));
     List<String> options = List.of("-Djava.io.tmpdir=" + temporary, "-XX:TieredStopAtLevel=1");
     CountDownLatch underWay = new CountDownLatch(1);
-    Consumer<ScanVisitor> endless =
-        visitor -> {
-          for (long number = 0; ; number++) {
-            visitor.visit(ByteBuffer.allocate(8).putLong(number).array(), new byte[100_000]);
-            if (number == 100) { // more than the store sends ahead
-              underWay.countDown();
-            }
+    SessionSource.View endless =
+        new SessionSource.View() {
+          private long number;
+
+          @Override
+          public boolean scan(KeyRange range, ScanVisitor visitor) {
+            do {
+              if (++number == 200) { // more than the store sends ahead
+                underWay.countDown();
+              }
+            } while (visitor.visit(
+                ByteBuffer.allocate(8).putLong(number).array(), new byte[100_000]));
+            return false;
           }
+
+          @Override
+          public void close() {}
         };
     SnapshotServer server =
         new SnapshotServer(
-            store, store, new LocalSnapshot(endless, () -> 0, () -> 1L << 40, 0), Optional.empty());
+            store,
+            store,
+            new LocalSnapshot(visitor -> {}, () -> 0, () -> 1L << 40, 0),
+            new SessionSource(() -> endless, range -> 0, new EditEndpoint(store)));
     server.start();
     try (DirectoryLock running = DirectoryLock.take(store);
         ChildProcess export =

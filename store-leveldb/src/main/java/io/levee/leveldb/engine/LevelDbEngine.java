@@ -147,8 +147,7 @@ public final class LevelDbEngine implements RawEngine {
             options.floorBytes());
     edits = new EditEndpoint(directory);
     SessionSource sessions = new SessionSource(reads::snapshot, this::approximateSizeBytes, edits);
-    backups =
-        new SnapshotServer(directory, epoch().fencedDirectory(), snapshot, Optional.of(sessions));
+    backups = new SnapshotServer(directory, epoch().fencedDirectory(), snapshot, sessions);
     created = state.log().segments().isEmpty();
     scrubber =
         new BackgroundScrubber(

@@ -81,13 +81,13 @@ final class IndexChoiceTest {
     Map<String, ByteBuffer> before = StoreFiles.read(old);
     Path fresh = temporary.resolve("fresh");
     Path tmp = Files.createDirectory(temporary.resolve("tmp"));
-    List<String> classPath = new ArrayList<>(List.of(foreignLevelDb()));
-    classPath.addAll(classPathWithout("no such entry"));
+    // LevelDB's loader takes arm64 for ARM, and RocksDB's takes it for x86_64.
+    List<String> arm = List.of("-Dos.arch=arm64");
 
     try (ForkedJvm jvm =
         start(
-            classPath, tmp, "open", fresh, "open", old, "read", old, "wait", old, "rocksdb", old,
-            "open", old, "wait", old)) {
+            arm, tmp, "open", fresh, "open", old, "read", old, "wait", old, "rocksdb", old, "open",
+            old, "wait", old)) {
       assertThat(jvm.awaitLine("open: ")).isEqualTo("ROCKSDB []");
       assertThat(jvm.awaitLine("open: "))
           .startsWith("NATIVE_LIBRARY: the store in " + old + " has a LevelDB index")
@@ -111,7 +111,7 @@ final class IndexChoiceTest {
 
     try (ForkedJvm jvm =
         start(
-            classPathWithout("rocksdb"),
+            options(classPathWithout("rocksdb")),
             temporary,
             "open",
             store,
@@ -140,9 +140,12 @@ final class IndexChoiceTest {
     List<String> classPath = new ArrayList<>(List.of(foreignLevelDb()));
     classPath.addAll(classPathWithout("rocksdbjni"));
 
-    try (ForkedJvm jvm = start(classPath, temporary, "open", store)) {
+    try (ForkedJvm jvm = start(options(classPath), temporary, "open", store)) {
       assertThat(jvm.awaitLine("open: "))
-          .contains("LevelDB: no native library for", "add org.rocksdb:rocksdbjni");
+          .contains(
+              "LevelDB: the native library in",
+              "cannot be loaded on",
+              "add org.rocksdb:rocksdbjni");
     }
     assertThat(StoreFiles.read(store)).isEmpty();
   }
@@ -162,14 +165,15 @@ final class IndexChoiceTest {
         .toList();
   }
 
-  private static ForkedJvm start(List<String> classPath, Path tmp, Object... steps)
+  private static List<String> options(List<String> classPath) {
+    return List.of("-cp", String.join(File.pathSeparator, classPath));
+  }
+
+  private static ForkedJvm start(List<String> options, Path tmp, Object... steps)
       throws IOException {
     return ForkedJvm.start(
-        List.of(
-            "-cp",
-            String.join(File.pathSeparator, classPath),
-            "-Dlevee.index=",
-            "-Djava.io.tmpdir=" + tmp),
+        Stream.concat(options.stream(), Stream.of("-Dlevee.index=", "-Djava.io.tmpdir=" + tmp))
+            .toList(),
         Steps.class,
         Stream.of(steps).map(Object::toString).toArray(String[]::new));
   }

@@ -16,7 +16,7 @@ final class PagedSnapshotTest {
   @TempDir private Path directory;
 
   private Engine snapshot() {
-    return OpenedSnapshot.paged(directory, false).orElseThrow().engine();
+    return OpenedSnapshot.paged(directory, false).engine();
   }
 
   @Test

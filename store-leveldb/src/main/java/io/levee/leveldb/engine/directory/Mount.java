@@ -146,11 +146,6 @@ public record Mount(String type, List<String> options) {
     return type.equals("cifs") || type.equals("smb3");
   }
 
-  /** Whether programs and libraries on it can be run, as far as the options tell. */
-  public boolean allowsExecution() {
-    return !options.contains("noexec");
-  }
-
   /**
    * Refuses the options with which the store in {@code directory} can lose commits unnoticed,
    * unless {@link #ALLOW_PROPERTY} lists them. A timeout stops the store, so it is not among them.

@@ -38,7 +38,6 @@ final class MountTest {
 
     assertThat(mount.type()).isEqualTo(type);
     assertThat(mount.isNetwork()).isEqualTo(network);
-    assertThat(mount.allowsExecution()).isEqualTo(!type.equals("tmpfs"));
     assertThat(mount.warnings(Path.of("store"))).as("default options").isEmpty();
   }
 

@@ -173,8 +173,7 @@ public final class Edits extends QueueClients {
   }
 
   private static Map<String, Long> storedCounts(TestBroker broker) {
-    OpenedSnapshot snapshot =
-        OpenedSnapshot.paged(broker.directory().resolve("store"), false).orElseThrow();
+    OpenedSnapshot snapshot = OpenedSnapshot.paged(broker.directory().resolve("store"), false);
     Map<String, Long> counts = new TreeMap<>();
     try (MessageStore store =
         LevelDbMessageStore.openReadOnly(snapshot.engine(), StoreOptions.DEFAULT)) {
