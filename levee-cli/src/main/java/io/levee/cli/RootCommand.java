@@ -1,5 +1,6 @@
 package io.levee.cli;
 
+import io.levee.cli.admin.RootGuard;
 import io.levee.cli.client.Target;
 import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
@@ -96,6 +97,9 @@ class RootCommand implements Callable<Integer> {
       line += " To log in, set LEVEE_BROKER_USER and LEVEE_BROKER_PASSWORD.";
     }
     command.getErr().printf("%s: %s%n", name, Target.withoutPasswords(line));
+    if (e instanceof RootGuard.WrongUserException wrongUser) {
+      command.getErr().println("  " + wrongUser.sudoLine(parsed.originalArgs()));
+    }
     SkipCommand.advice(e, command.getCommandSpec()).ifPresent(command.getErr()::println);
     if (verbose) {
       PlainText.trace(e).printStackTrace(command.getErr());

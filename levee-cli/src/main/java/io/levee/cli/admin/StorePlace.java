@@ -28,8 +28,7 @@ import java.util.function.Consumer;
 
 /**
  * The directory of a store. It can be opened here only while it is not in use; {@link Inspection}
- * also reads a running store and a backup. What root creates in it through this class is given to
- * the store's owner when the store is closed (see {@link Ownership}).
+ * also reads a running store and a backup.
  *
  * @param path the directory of the store itself
  * @param warnings receives the warnings of each opening
@@ -57,10 +56,7 @@ public record StorePlace(Path path, Consumer<String> warnings) {
     return StoreDirectory.holdsBackup(path);
   }
 
-  /**
-   * Refuses a backup, an archive, and a new store inside an archive. Call it before {@link
-   * Ownership} can touch their files.
-   */
+  /** Refuses a backup, an archive, and a new store inside an archive. */
   public StorePlace requireNoBackup() throws IOException {
     StoreDirectory.refuseBackup(path);
     if (!StoreDirectory.holdsStore(path)) {
@@ -129,14 +125,16 @@ public record StorePlace(Path path, Consumer<String> warnings) {
   }
 
   /**
-   * Refuses a backup, and the store of a cluster's node, running or not. Every opening for writing
-   * does so too; call this to fail before a question or other work.
+   * Refuses a backup, the store of a cluster's node, running or not, and for root the store of
+   * another user. Every opening for writing does so too; call this to fail before a question or
+   * other work.
    */
-  public void requireSingleStore() throws IOException {
+  public void requireWritable() throws IOException {
     requireNoBackup();
     if (isOfNode()) {
       throw replicaRefused();
     }
+    RootGuard.requireOwn(path);
   }
 
   /** Whether the store is in the directory of a cluster's node. */
@@ -163,18 +161,11 @@ public record StorePlace(Path path, Consumer<String> warnings) {
 
   /** Like {@link #open()}, and gives {@code opened} the delayed jobs before the first commit. */
   public MessageStore open(Consumer<DelayedJobs> opened) throws IOException {
-    requireNoBackup();
     StoreOptions options =
         StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0);
-    return writable(
-        Ownership.of(path)
-            .open(
-                MessageStore.class,
-                () -> {
-                  LevelDbMessageStore store = LevelDbMessageStore.open(openExisting(), options);
-                  opened.accept(store.delayedJobs());
-                  return store;
-                }));
+    LevelDbMessageStore store = LevelDbMessageStore.open(openEngine(), options);
+    opened.accept(store.delayedJobs());
+    return writable(store);
   }
 
   /**
@@ -182,19 +173,15 @@ public record StorePlace(Path path, Consumer<String> warnings) {
    * declares to expire does so meanwhile.
    */
   public MessageStore openOrMake() throws IOException {
-    requireSingleStore();
+    requireWritable();
     boolean toMake = isVacant();
     if (toMake) {
       TargetChecks.requireOutsideStores(path);
     }
     return writable(
-        Ownership.of(path)
-            .open(
-                MessageStore.class,
-                () ->
-                    toMake
-                        ? LevelDbMessageStore.open(path, StoreOptions.DEFAULT)
-                        : LevelDbMessageStore.open(openExisting(), StoreOptions.DEFAULT)));
+        toMake
+            ? LevelDbMessageStore.open(path, StoreOptions.DEFAULT)
+            : LevelDbMessageStore.open(openEngine(), StoreOptions.DEFAULT));
   }
 
   /** Whether {@link #openOrMake} would make a store. */
@@ -207,11 +194,7 @@ public record StorePlace(Path path, Consumer<String> warnings) {
    * that would end the process.
    */
   public Engine openEngine() throws IOException {
-    return Ownership.of(path).open(Engine.class, this::openExisting);
-  }
-
-  private Engine openExisting() throws IOException {
-    requireSingleStore();
+    requireWritable();
     if (Files.exists(path)) {
       requireRoom(Files.getFileStore(path).getUsableSpace());
     }
@@ -235,8 +218,7 @@ public record StorePlace(Path path, Consumer<String> warnings) {
 
   private Engine reported(OpenedEngine opened) {
     if (opened.report().migrated()) {
-      warnings.accept(
-          "Migrated the store in " + path + " to storage format 2. Older releases cannot open it.");
+      warnings.accept("Migrated the store in " + path + " to storage format 2.");
     }
     opened.report().warnings(path).forEach(warnings);
     return opened.engine();

@@ -1,6 +1,6 @@
 package io.levee.cli.backup;
 
-import io.levee.cli.admin.Ownership;
+import io.levee.cli.admin.RootGuard;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.ProgressBar;
@@ -79,7 +79,6 @@ public final class BackupCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Override
-  @SuppressWarnings("try") // acts when it is closed
   public Integer call() throws IOException {
     if (verified == null ? destination == null : directory != null || rescue) {
       throw new ParameterException(spec.commandLine(), "Give either DIR DEST or --verify BACKUP");
@@ -94,18 +93,19 @@ public final class BackupCommand implements Callable<Integer> {
           "The backup in " + verified + " is complete and intact.",
           progress -> BackupReport.of(verified, StoreBackup.verify(verified, progress)));
     }
-    try (Ownership owner = Ownership.ofCopy(directory, destination)) {
-      return BackupReport.run(
-          spec.qualifiedName(),
-          output,
-          "Backed up " + directory + " to " + destination + ".",
-          progress ->
-              BackupReport.of(
-                  destination,
-                  rescue
-                      ? StoreBackup.rescue(directory, destination, progress)
-                      : StoreBackup.create(directory, destination, progress)));
+    if (Files.exists(destination)) { // a new backup can be root's, wherever it is
+      RootGuard.requireOwn(destination);
     }
+    return BackupReport.run(
+        spec.qualifiedName(),
+        output,
+        "Backed up " + directory + " to " + destination + ".",
+        progress ->
+            BackupReport.of(
+                destination,
+                rescue
+                    ? StoreBackup.rescue(directory, destination, progress)
+                    : StoreBackup.create(directory, destination, progress)));
   }
 
   private int verifyArchive() {

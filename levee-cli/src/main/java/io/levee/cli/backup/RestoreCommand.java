@@ -3,7 +3,7 @@ package io.levee.cli.backup;
 import io.levee.activemq.schema.BranchParts;
 import io.levee.cli.admin.ArchiveEnd;
 import io.levee.cli.admin.BranchPages;
-import io.levee.cli.admin.Ownership;
+import io.levee.cli.admin.RootGuard;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Output;
@@ -73,7 +73,6 @@ public final class RestoreCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Override
-  @SuppressWarnings("try") // acts when it is closed
   public Integer call() throws IOException {
     StoreOptions options =
         index == null ? StoreOptions.DEFAULT : StoreOptions.DEFAULT.withIndex(index);
@@ -82,13 +81,12 @@ public final class RestoreCommand implements Callable<Integer> {
           spec.commandLine(), "--until and --timeline need an archive; a backup holds one state");
     }
     end.announce(output::warn);
-    try (Ownership owner = Ownership.of(directory, backup)) {
-      return BackupReport.run(
-          spec.qualifiedName(),
-          output,
-          "Restored " + backup + " to " + directory + ".",
-          progress -> restore(options, progress).withInDoubt(inDoubt()));
-    }
+    RootGuard.requireOwn(directory);
+    return BackupReport.run(
+        spec.qualifiedName(),
+        output,
+        "Restored " + backup + " to " + directory + ".",
+        progress -> restore(options, progress).withInDoubt(inDoubt()));
   }
 
   private BackupReport restore(StoreOptions options, ProgressListener progress) {
@@ -98,10 +96,7 @@ public final class RestoreCommand implements Callable<Integer> {
         : BackupReport.of(backup, StoreBackup.restore(backup, directory, options, progress));
   }
 
-  /**
-   * Null if the new store cannot be read. The opening also warns of an incomplete migration, which
-   * earlier releases backed up.
-   */
+  /** Null if the new store cannot be read. The opening also warns of an incomplete migration. */
   private List<String> inDoubt() {
     List<String> branches = new ArrayList<>();
     try (MessageStore store = StorePlace.in(directory, output::warn).openReadOnly()) {

@@ -2,7 +2,7 @@ package io.levee.cli.broker;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.levee.cli.admin.Ownership;
+import io.levee.cli.admin.RootGuard;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.broker.StoreBroker.Settings;
 import io.levee.cli.console.ErrorLine;
@@ -18,10 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -53,7 +49,6 @@ import picocli.CommandLine.Spec;
 public final class BrokerCommand implements Callable<Integer> {
 
   private static final int MAX_PORT = 65_535;
-  private static final long ARCHIVE_WAIT_SECONDS = 5;
 
   @Option(
       names = "--directory",
@@ -147,41 +142,14 @@ public final class BrokerCommand implements Callable<Integer> {
     Settings settings = settings();
     requireSensible(settings);
     StorePlace.in(directory, output::warn).requireNoBackup();
-    try (Ownership ownership = Ownership.of(directory)) {
-      if (archive.options().isPresent()) {
-        include(ownership, archive.options().get().directory());
-      }
-      return run(settings, ownership);
-    }
-  }
-
-  /**
-   * The store's owner must be able to continue the archive, but a hung one must not block the
-   * start.
-   */
-  private void include(Ownership ownership, Path archived) throws InterruptedException {
-    FutureTask<Ownership> look = new FutureTask<>(() -> ownership.includeRemote(archived));
-    Thread thread = new Thread(look, "levee-archive-owner");
-    thread.setDaemon(true);
-    thread.start();
-    try {
-      look.get(ARCHIVE_WAIT_SECONDS, TimeUnit.SECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-      output.warn(
-          "Cannot read %s (%s). Check the owner of its files after the broker has stopped."
-              .formatted(archived, e.getCause() == null ? "no answer" : e.getCause()));
-    }
-  }
-
-  private int run(Settings settings, Ownership ownership) throws Exception {
+    RootGuard.requireOwn(directory);
     Consumer<String> whenLocked = noWait ? null : this::announceStandby;
     RunnableBroker broker =
         settings.replica().isPresent()
             ? new ReplicatedBroker(settings, this::announceStandby)
             : new StoreBroker(settings, whenLocked);
-    Thread hook = new Thread(() -> stopAtExit(broker, ownership), "levee-stop");
+    Thread hook = new Thread(() -> stopAtExit(broker), "levee-stop");
     Runtime.getRuntime().addShutdownHook(hook);
-    ownership.stopOnTermination(() -> stop(broker));
     if (stopWithStdin) {
       stopWithStdin(broker);
     }
@@ -249,14 +217,9 @@ public final class BrokerCommand implements Callable<Integer> {
   }
 
   /** Only a halt replaces the signal's exit status. It ends the other shutdown hooks too. */
-  private void stopAtExit(RunnableBroker broker, Ownership ownership) {
+  private void stopAtExit(RunnableBroker broker) {
     stop(broker);
     if (hasStopFailed()) {
-      try {
-        ownership.close();
-      } catch (IOException e) {
-        spec.commandLine().getErr().println("levee broker: " + ErrorLine.of(e));
-      }
       Runtime.getRuntime().halt(Exit.FAILED);
     }
   }

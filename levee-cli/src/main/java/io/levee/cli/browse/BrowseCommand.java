@@ -2,7 +2,6 @@ package io.levee.cli.browse;
 
 import io.levee.cli.admin.ArchiveSelection;
 import io.levee.cli.admin.Inspection;
-import io.levee.cli.admin.Ownership;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.HeldOutput;
@@ -220,7 +219,6 @@ public final class BrowseCommand implements Callable<Integer> {
     return false;
   }
 
-  @SuppressWarnings("try") // the ownership acts when it is closed
   private void saveBody(MessageSource source, Bookmark start) throws IOException {
     if (Files.exists(bodyFile, LinkOption.NOFOLLOW_LINKS)) {
       throw new IOException(bodyFile + " already exists. Name a new file for --save-body.");
@@ -243,8 +241,6 @@ public final class BrowseCommand implements Callable<Integer> {
           "--save-body needs one message, but %s selected. Choose one with --id."
               .formatted(found.isEmpty() ? "none is" : "several are"));
     }
-    try (Ownership owner = Ownership.of(bodyFile)) {
-      BodyFile.write(found.get(0), bodyFile);
-    }
+    BodyFile.write(found.get(0), bodyFile);
   }
 }

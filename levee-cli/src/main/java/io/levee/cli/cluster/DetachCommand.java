@@ -1,6 +1,6 @@
 package io.levee.cli.cluster;
 
-import io.levee.cli.admin.Ownership;
+import io.levee.cli.admin.RootGuard;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
@@ -52,13 +52,10 @@ final class DetachCommand implements Callable<Integer> {
   @Mixin private Output output;
 
   @Override
-  @SuppressWarnings("try") // the ownership is applied when it is closed
   public Integer call() throws IOException {
     StorePlace.in(directory, output::warn).requireNoBackup();
-    long applied;
-    try (Ownership owner = Ownership.of(directory)) {
-      applied = Cluster.detach(directory, StoreOptions.DEFAULT);
-    }
+    RootGuard.requireOwn(directory);
+    long applied = Cluster.detach(directory, StoreOptions.DEFAULT);
     String text =
         hasStore()
             ? "Applied %s of the Raft log. %s is now the directory of a single store."

@@ -1,6 +1,6 @@
 package io.levee.cli.convert;
 
-import io.levee.cli.admin.Ownership;
+import io.levee.cli.admin.RootGuard;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
@@ -65,10 +65,7 @@ public final class ConvertCommand implements Callable<Integer> {
     result.warnings().forEach(output::warn);
     new StorePlace(store, output::warn).warnOfIncompleteMigration();
     if (result.migrated()) {
-      output.warn(
-          "Migrated the store in "
-              + store
-              + " to storage format 2. Older releases cannot open it.");
+      output.warn("Migrated the store in " + store + " to storage format 2.");
     }
     boolean converted = result.from() != target;
     String text =
@@ -87,10 +84,9 @@ public final class ConvertCommand implements Callable<Integer> {
     return Exit.DONE;
   }
 
-  @SuppressWarnings("try") // the ownership is applied when it is closed
   private IndexConversion.Result convert(Path store) throws IOException {
-    try (Ownership owner = Ownership.of(store);
-        ProgressBar progress = output.progressBar()) {
+    RootGuard.requireOwn(store);
+    try (ProgressBar progress = output.progressBar()) {
       return IndexConversion.run(store, target, EngineOptions.defaults(), progress);
     }
   }

@@ -219,7 +219,7 @@ abstract class EditCommand implements Callable<Integer> {
       return running.get();
     }
     if (!dryRun) {
-      place.requireSingleStore();
+      place.requireWritable();
     }
     return OnlineOption.whileStopped(() -> Inspection.ofStopped(place));
   }

@@ -133,7 +133,7 @@ public final class SkipCommand implements Callable<Integer> {
   }
 
   private long skip(StorePlace place, Bytes key) throws IOException {
-    place.requireSingleStore();
+    place.requireWritable();
     try (Inspection stopped = OnlineOption.whileStopped(() -> Inspection.ofStopped(place))) {
       requireBroker(stopped);
     }

@@ -1,7 +1,7 @@
 package io.levee.cli.repair;
 
 import io.levee.activemq.offline.OfflineStore;
-import io.levee.cli.admin.Ownership;
+import io.levee.cli.admin.RootGuard;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
@@ -119,14 +119,13 @@ public final class RepairCommand implements Callable<Integer> {
     return report.lossless() ? Exit.DONE : Exit.BAD;
   }
 
-  @SuppressWarnings("try") // the ownership is applied when it is closed
   private RepairReport repair(Path source) throws IOException {
     StoreOptions options = StoreOptions.DEFAULT.withDiskReserveBytes(RESERVE_BYTES);
     if (index != null) {
       options = options.withIndex(index);
     }
-    try (Ownership owner = Ownership.ofCopy(directory, newDirectory);
-        RepairLayout layout = RepairLayout.of(directory, source, newDirectory);
+    RootGuard.requireOwn(newDirectory);
+    try (RepairLayout layout = RepairLayout.of(directory, source, newDirectory);
         ProgressBar progress = output.progressBar()) {
       RepairReport report =
           StoreRepair.repair(

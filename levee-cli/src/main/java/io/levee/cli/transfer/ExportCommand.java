@@ -2,7 +2,7 @@ package io.levee.cli.transfer;
 
 import io.levee.cli.admin.ArchiveSelection;
 import io.levee.cli.admin.Inspection;
-import io.levee.cli.admin.Ownership;
+import io.levee.cli.admin.RootGuard;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.admin.WriteBack;
 import io.levee.cli.console.Exit;
@@ -190,6 +190,9 @@ public final class ExportCommand implements Callable<Integer> {
           file
               + " already exists, so this edit may have been undone, and another export would duplicate its messages. Run only the printed resend or import, which repeats nothing that it has done.");
     }
+    if (kahaDb != null) {
+      RootGuard.requireOwn(kahaDb);
+    }
     Path target;
     List<String> leftOut;
     Optional<Retirement> retirement;
@@ -334,9 +337,7 @@ public final class ExportCommand implements Callable<Integer> {
               + " is the KahaDB directory from before the migration, and its messages are outdated. Choose a new directory.");
     }
     StagedTarget staged = StagedTarget.at(json ? file : kahaDb).copyOf(inspection.place().path());
-    try (Ownership owner = Ownership.ofCopy(inspection.place().path(), staged.path());
-        staged) {
-      owner.include(staged.partial());
+    try (staged) {
       staged.stageBeside(!json);
       if (json) {
         try (OutputStream out =

@@ -1,7 +1,7 @@
 package io.levee.cli.transfer;
 
 import io.levee.cli.admin.CreateOption;
-import io.levee.cli.admin.Ownership;
+import io.levee.cli.admin.RootGuard;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
@@ -103,17 +103,15 @@ public final class ImportCommand implements Callable<Integer> {
     return Exit.DONE;
   }
 
-  @SuppressWarnings("try") // the owner is applied when it is closed
   private void load() throws IOException {
     Totals totals = new Totals();
-    StorePlace.in(directory, output::warn).requireNoBackup();
+    StorePlace.in(directory, output::warn).requireWritable();
     boolean vacant = JsonImport.createsStore(directory);
     if (vacant) {
       create.confirm(directory);
     }
     Path store;
-    try (Ownership owner = Ownership.of(directory, file);
-        ProgressBar progress = output.progressBar();
+    try (ProgressBar progress = output.progressBar();
         ImportInput input = ImportInput.open(file, progress)) {
       store =
           new JsonImport(directory, totals, progress)
@@ -136,13 +134,12 @@ public final class ImportCommand implements Callable<Integer> {
         });
   }
 
-  @SuppressWarnings("try") // the owner is applied when it is closed
   private void undo() throws IOException {
     Totals totals = new Totals();
     StorePlace.in(undo, output::warn).requireNoBackup();
+    RootGuard.requireOwn(undo);
     boolean undone;
-    try (Ownership owner = Ownership.of(undo);
-        ProgressBar progress = output.progressBar()) {
+    try (ProgressBar progress = output.progressBar()) {
       undone = new JsonImport(undo, totals, progress).undo();
     }
     totals.warnings().forEach(output::warn);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.levee.cli.FileTree;
 import io.levee.cli.Levee;
 import io.levee.cli.Main;
 import io.levee.cli.console.Exit;
@@ -144,7 +145,7 @@ final class OtherUsersTest {
   }
 
   @Test
-  void rootsCopiesOfAnOpenStoreArePrivateAndBelongToItsOwner() throws Exception {
+  void rootsCopiesOfAnOpenStoreArePrivateAndItsOwnerCanRestoreTheBackup() throws Exception {
     Path store = directory("open", BROKER.id(), 0755);
     LevelDbMessageStore.open(store, StoreOptions.DEFAULT).close();
     Files.setAttribute(chmod(store.resolve("levee.lock"), 0644), "unix:uid", BROKER.id());
@@ -154,8 +155,9 @@ final class OtherUsersTest {
     assertThat(Levee.run("backup", store, copies.resolve("backup")).status()).isZero();
     assertThat(Levee.run("export", store, copies.resolve("export.jsonl")).status()).isZero();
 
-    assertThat(BROKER.readableFiles("roots"))
-        .contains("roots/export.jsonl", "roots/backup/backup.manifest");
+    assertThat(BROKER.readableFiles("roots")).contains("roots/backup/backup.manifest");
+    directory("again", BROKER.id(), 0755);
+    BROKER.does("restore roots/backup again/levee");
     assertThat(STRANGER.readableFiles("roots")).isEmpty();
   }
 
@@ -164,8 +166,10 @@ final class OtherUsersTest {
     Path store = root.resolve("small");
     LevelDbMessageStore.open(store, StoreOptions.DEFAULT).close();
     directory("volume", 0, 0777);
-    directory("backups", BROKER.id(), 0700);
     assertThat(Levee.run("backup", store, root.resolve("backups")).status()).isZero();
+    for (Path path : FileTree.paths(root.resolve("backups"))) {
+      Files.setAttribute(path, "unix:uid", BROKER.id());
+    }
 
     Result refused = BROKER.run(levee("restore backups volume"));
 

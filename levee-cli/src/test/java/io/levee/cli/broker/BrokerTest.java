@@ -13,7 +13,6 @@ import io.levee.leveldb.StoreOptions;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.testkit.ForkedJvm;
-import io.levee.testkit.process.Platform;
 import jakarta.jms.Connection;
 import jakarta.jms.Message;
 import jakarta.jms.Queue;
@@ -22,11 +21,9 @@ import jakarta.jms.TextMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -150,18 +147,11 @@ final class BrokerTest {
   }
 
   @Test
-  void anArchiveBelongsToTheStoresOwnerAndHindersNoTool(@TempDir Path other) throws IOException {
+  void anArchiveHindersNoTool(@TempDir Path other) throws IOException {
     Path archive = other.resolve("archive");
-    if (Platform.isRoot()) {
-      Files.setAttribute(directory, "unix:uid", 12_345);
-    }
     try (ForkedJvm broker = start("--archive", archive.toString())) {
       assertDone(Levee.run("send", "--url", url(broker), "--queue", "q", "--count", 3), "sent 3");
       terminate(broker);
-    }
-    try (Stream<Path> files = Files.walk(archive)) {
-      UserPrincipal owner = Files.getOwner(directory);
-      assertThat(files).allSatisfy(file -> assertThat(Files.getOwner(file)).isEqualTo(owner));
     }
 
     Files.move(archive, directory.resolve("data-archive"));

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.levee.activemq.offline.OfflineStore;
 import io.levee.activemq.schema.BrokerDestinations;
 import io.levee.activemq.schema.codec.JmsMessages;
-import io.levee.cli.FileTree;
 import io.levee.cli.Levee;
 import io.levee.cli.Main;
 import io.levee.cli.console.Exit;
@@ -21,7 +20,6 @@ import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -41,17 +39,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class InterruptedMoveTest {
 
   private static final int MESSAGES = 20_000;
-  private static final int OTHER_USER = 12_345;
   private static final long SOME_BATCHES_BYTES = 1 << 20;
   private static final Destination PARKED = Destination.queue("parked");
   private static final StoreOptions OPTIONS = StoreOptions.DEFAULT.withDiskReserveBytes(0);
-  private static final boolean ROOT = System.getProperty("user.name").equals("root");
 
   @TempDir private Path directory;
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void leavesEachMessageInOnePlaceAndTheStoreWithItsOwner(boolean kill) throws Exception {
+  void leavesEachMessageInOnePlace(boolean kill) throws Exception {
     fill();
     Set<File> before = Set.of(directory.toFile().listFiles());
     try (ChildProcess move = startMove()) {
@@ -66,16 +62,12 @@ final class InterruptedMoveTest {
         move.waitFor();
       }
     }
-    if (!kill) {
-      assertOneOwner();
-    }
 
     assertThat(Levee.run("check", directory).status()).isEqualTo(Exit.DONE);
     assertThat(sequences(PARKED)).isNotEmpty();
     assertThat(sequences(PARKED, ORDERS)).isEqualTo(all());
     Levee.run("move", directory, "orders", "--to", "parked", "--all", "--yes");
     assertThat(sequences(PARKED)).isEqualTo(all());
-    assertOneOwner();
   }
 
   private static List<Long> all() {
@@ -94,9 +86,6 @@ final class InterruptedMoveTest {
         sends.enqueue(ORDERS, codec.toStored(message, 1));
       }
       sends.commit();
-    }
-    for (Path path : ROOT ? FileTree.paths(directory) : List.<Path>of()) {
-      Files.setAttribute(path, "unix:uid", OTHER_USER);
     }
   }
 
@@ -122,12 +111,6 @@ final class InterruptedMoveTest {
           .flatMap(page -> page.items().stream())
           .map(message -> message.identity().orElseThrow().sequence())
           .toList();
-    }
-  }
-
-  private void assertOneOwner() throws IOException {
-    for (Path path : FileTree.paths(directory)) {
-      assertThat(Files.getOwner(path)).as("%s", path).isEqualTo(Files.getOwner(directory));
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.levee.cli.transfer.kahadb;
 
-import io.levee.cli.admin.Ownership;
+import io.levee.cli.admin.RootGuard;
 import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import java.io.IOException;
@@ -22,6 +22,7 @@ public record Retirement(Path marker) {
 
   /** For a broker's {@code store}. Fails before the export's work if it could not be retired. */
   public static Retirement of(Path store) throws IOException {
+    RootGuard.requireOwn(store);
     // The store may be a link to another disk, and the path may be a link to the store.
     Path named = store.endsWith(BrokerLayout.STORE) ? store : store.toRealPath();
     Path directory = named.toAbsolutePath().getParent().toRealPath();
@@ -44,24 +45,21 @@ public record Retirement(Path marker) {
    * Retires the store and then commits, so that no crash leaves two stores that deliver the same
    * messages. A failure restores the earlier state.
    */
-  @SuppressWarnings("try") // the owner is applied when it is closed
   public void before(Commit commit, Path kahaDb) throws IOException {
     Optional<String> earlier = earlier();
-    try (Ownership owner = Ownership.of(marker)) {
+    try {
+      write(Optional.of(kahaDb.toString()));
+      commit.run();
+    } catch (IOException | RuntimeException e) {
       try {
-        write(Optional.of(kahaDb.toString()));
-        commit.run();
-      } catch (IOException | RuntimeException e) {
-        try {
-          write(earlier);
-        } catch (IOException again) {
-          throw new IOException(
-              "%s. The store may have stayed retired. %s"
-                  .formatted(e.getMessage(), again.getMessage()),
-              again);
-        }
-        throw e;
+        write(earlier);
+      } catch (IOException again) {
+        throw new IOException(
+            "%s. The store may have stayed retired. %s"
+                .formatted(e.getMessage(), again.getMessage()),
+            again);
       }
+      throw e;
     }
   }
 

@@ -73,7 +73,6 @@ public final class JsonImport {
    * @param again whether to accept an input that the store has imported before
    */
   public Path run(ImportInput input, Optional<Layout> layout, boolean again) throws IOException {
-    StorePlace.in(directory, totals::warn).requireSingleStore();
     if (Files.exists(directory) && !Files.isDirectory(directory)) {
       throw new IOException(
           directory + " is not a directory. The arguments are FILE DIR, in this order.");
