@@ -1,9 +1,11 @@
 package io.levee.cli.browse;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.levee.cli.message.BodyStream;
+import io.levee.cli.message.BodyType;
 import io.levee.cli.message.FoundMessage;
+import io.levee.cli.message.OpenWireValues;
 import io.levee.leveldb.engine.directory.TargetChecks;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -16,7 +18,7 @@ import java.nio.file.Path;
 /** Writes a whole body to a new file, which gets its name only when it is complete. */
 final class BodyFile {
 
-  private static final int UNLIMITED = Integer.MAX_VALUE - 8;
+  private static final int CHUNK_BYTES = 64 << 10;
 
   private BodyFile() {}
 
@@ -25,9 +27,9 @@ final class BodyFile {
     TargetChecks.requireOutsideStores(file);
     Path partial = Files.createTempFile(file.toAbsolutePath().getParent(), ".levee", ".partial");
     try {
-      try (InputStream in = BodyStream.open(message);
+      try (InputStream in = new BufferedInputStream(message.openBody());
           OutputStream out = Files.newOutputStream(partial)) {
-        copy(BodyStream.type(message), in, out);
+        copy(message.bodyType(), in, out);
       }
       Files.move(partial, file);
     } finally {
@@ -35,17 +37,21 @@ final class BodyFile {
     }
   }
 
-  private static void copy(BodyStream.Type type, InputStream in, OutputStream out)
-      throws IOException {
+  private static void copy(BodyType type, InputStream in, OutputStream out) throws IOException {
     switch (type) {
       case TEXT -> {
         try (Writer text = new OutputStreamWriter(out, StandardCharsets.UTF_8)) {
-          new OpenWireStringReader(in).transferTo(text);
+          String chunk = OpenWireValues.readText(in, CHUNK_BYTES);
+          while (!chunk.isEmpty()) {
+            text.write(chunk);
+            chunk = OpenWireValues.readText(in, CHUNK_BYTES);
+          }
         }
       }
-      case MAP -> new ObjectMapper().writeValue(out, PrimitiveValues.map(in, UNLIMITED).value());
+      case MAP -> new ObjectMapper().writeValue(out, PrintableValues.whole(in));
       case STREAM ->
-          new ObjectMapper().writeValue(out, PrimitiveValues.list(in, UNLIMITED).value());
+          new ObjectMapper()
+              .writeValue(out, PrintableValues.listView(in, PrintableValues.UNLIMITED).value());
       default -> in.transferTo(out);
     }
   }

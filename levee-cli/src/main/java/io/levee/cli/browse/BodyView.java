@@ -1,15 +1,17 @@
 package io.levee.cli.browse;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.levee.cli.message.BodyStream;
+import io.levee.cli.message.AmqpBody;
+import io.levee.cli.message.BodyType;
 import io.levee.cli.message.FoundMessage;
+import io.levee.cli.message.OpenWireValues;
 import io.levee.cli.message.RawBody;
+import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.Reader;
-import java.io.UTFDataFormatException;
+import java.io.StreamCorruptedException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CoderResult;
@@ -28,32 +30,31 @@ import java.util.zip.ZipException;
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record BodyView(String format, Object value, boolean truncated, String error) {
 
-  private static final int BUFFER_CHARS = 2_048;
-
   BodyView(String format, Object value, boolean truncated) {
     this(format, value, truncated, null);
   }
 
   /** Empty if the message has no body. At most about {@code limit} bytes are shown. */
   static Optional<BodyView> of(FoundMessage message, int limit, boolean hex) throws IOException {
-    Optional<RawBody> stored = BodyStream.stored(message);
+    Optional<RawBody> stored = message.content();
     if (stored.isEmpty()) {
       return Optional.empty();
     }
-    Optional<byte[]> payload = hex ? Optional.empty() : BodyStream.amqpPayload(message, limit + 1);
+    Optional<byte[]> payload = hex ? Optional.empty() : AmqpBody.payload(message, limit + 1);
     if (payload.isPresent()) {
       return Optional.of(bytes(new ByteArrayInputStream(payload.get()), limit, false));
     }
-    try (InputStream in = BodyStream.open(message)) {
+    try (InputStream in = message.openBody()) {
       return Optional.of(
-          switch (hex ? BodyStream.Type.OBJECT : BodyStream.type(message)) {
-            case TEXT -> text(new OpenWireStringReader(in), limit);
-            case MAP -> PrimitiveValues.map(in, limit);
-            case STREAM -> PrimitiveValues.list(in, limit);
+          switch (hex ? BodyType.OBJECT : message.bodyType()) {
+            case TEXT ->
+                text(OpenWireValues.readText(new BufferedInputStream(in), bytesFor(limit)), limit);
+            case MAP -> PrintableValues.mapView(in, limit);
+            case STREAM -> PrintableValues.listView(in, limit);
             case OBJECT -> bytes(in, limit, true);
             default -> bytes(in, limit, false);
           });
-    } catch (ZipException | EOFException | UTFDataFormatException e) {
+    } catch (ZipException | EOFException | StreamCorruptedException e) {
       // The broker stores what a client sends without decoding it.
       try (InputStream in = stored.get().open()) {
         BodyView raw = bytes(in, limit, true);
@@ -63,20 +64,17 @@ record BodyView(String format, Object value, boolean truncated, String error) {
     }
   }
 
-  static BodyView text(Reader in, int limit) throws IOException {
-    StringBuilder text = new StringBuilder();
-    char[] buffer = new char[BUFFER_CHARS];
-    int read = 0;
-    while (text.length() <= limit && read >= 0) {
-      text.append(buffer, 0, read);
-      read = in.read(buffer);
+  /** So many bytes of UTF-8 have more than {@code chars} characters. */
+  static int bytesFor(int chars) {
+    return (int) Math.min(3 * (chars + 1L), PrintableValues.UNLIMITED);
+  }
+
+  static BodyView text(String text, int limit) {
+    if (text.length() <= limit) {
+      return new BodyView("text", text, false);
     }
-    boolean truncated = text.length() > limit;
-    if (truncated) {
-      boolean splitsPair = limit > 0 && Character.isHighSurrogate(text.charAt(limit - 1));
-      text.setLength(splitsPair ? limit - 1 : limit);
-    }
-    return new BodyView("text", text.toString(), truncated);
+    boolean splitsPair = limit > 0 && Character.isHighSurrogate(text.charAt(limit - 1));
+    return new BodyView("text", text.substring(0, splitsPair ? limit - 1 : limit), true);
   }
 
   /** As text if the bytes are UTF-8 without unusual control characters, otherwise in hex. */

@@ -2,9 +2,10 @@ package io.levee.cli.browse;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.levee.cli.console.Plural;
-import io.levee.cli.message.BodyStream;
+import io.levee.cli.message.BodyType;
 import io.levee.cli.message.FoundMessage;
 import io.levee.cli.message.JmsMessage;
+import io.levee.cli.message.OpenWireValues;
 import io.levee.cli.message.RawBody;
 import io.levee.store.Bytes;
 import io.levee.store.PlainText;
@@ -12,13 +13,13 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import org.apache.activemq.command.ActiveMQBlobMessage;
 import org.apache.activemq.command.Message;
+import org.apache.activemq.util.ByteSequence;
 
 /**
  * A message as {@code levee browse} prints it. Null components are left out.
@@ -52,13 +53,17 @@ record MessageView(
     return new MessageView(
         found.position().toString(),
         found.id().orElse(null),
-        BodyStream.type(found).label(),
+        jms == null ? "raw" : label(found.bodyType()),
         found.heldBy().map(Object::toString).orElse(null),
         fields,
         jms == null ? null : headers(jms),
         jms == null ? null : properties(jms),
-        BodyStream.stored(found).map(RawBody::size).orElse(0L),
+        found.content().map(RawBody::size).orElse(0L),
         BodyView.of(found, limit, hex).orElse(null));
+  }
+
+  private static String label(BodyType type) {
+    return type == BodyType.NONE ? "message" : type.name().toLowerCase(Locale.ROOT);
   }
 
   private static Map<String, Object> headers(Message message) {
@@ -95,18 +100,13 @@ record MessageView(
     return value instanceof Number || value instanceof Boolean ? value : value.toString();
   }
 
-  private static Map<String, Object> properties(Message message) throws IOException {
-    Map<String, Object> stored;
+  private static Map<String, Object> properties(Message message) {
+    ByteSequence stored = message.getMarshalledProperties();
     try {
-      stored = message.getProperties();
-    } catch (IOException | RuntimeException e) {
+      return stored == null ? Map.of() : PrintableValues.whole(OpenWireValues.open(stored));
+    } catch (IOException e) {
       return Map.of("(error)", "the properties cannot be decoded: " + e);
     }
-    Map<String, Object> properties = new TreeMap<>();
-    for (Map.Entry<String, Object> property : stored.entrySet()) {
-      properties.put(property.getKey(), PrimitiveValues.printable(property.getValue()));
-    }
-    return Collections.unmodifiableMap(properties);
   }
 
   boolean hasTruncatedBody() {

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.levee.store.Bytes;
 import io.levee.store.StoredMessage;
-import java.io.EOFException;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
@@ -19,12 +19,13 @@ import picocli.CommandLine.TypeConversionException;
  * Finds texts in bodies by comparing bytes, through a window of fixed size. Nothing is decoded or
  * deserialized, except for the framing of structured values. Not thread-safe.
  */
-final class BodySearch implements BodyValues.Sink {
+final class BodySearch implements AmqpBody.Sink {
 
   /** Java's modified UTF-8, apart from NUL, which no argument can hold. */
   private static final Charset MODIFIED_UTF_8 = Charset.forName("CESU-8");
 
   private static final int CHUNK_BYTES = 64 << 10;
+  private static final int BUFFER_BYTES = 512;
 
   /** Reads a text from the command line. */
   static final class Converter implements ITypeConverter<String> {
@@ -79,21 +80,21 @@ final class BodySearch implements BodyValues.Sink {
    * @throws IOException if it cannot be read far enough to tell
    */
   boolean matches(FoundMessage message) throws IOException {
-    BodyStream.Type type = BodyStream.type(message);
-    if (type == BodyStream.Type.BLOB) {
+    BodyType type = message.bodyType();
+    if (type == BodyType.BLOB) {
       throw new IOException("its body is a blob outside the store");
     }
-    if (BodyStream.stored(message).map(RawBody::size).orElse(0L) == 0) {
+    if (message.content().map(RawBody::size).orElse(0L) == 0) {
       return false;
     }
     absent.set(0, patterns.size());
-    try (InputStream in = BodyStream.open(message)) {
-      if (type == BodyStream.Type.MAP) {
-        new BodyValues(in, this).map();
-      } else if (type == BodyStream.Type.STREAM) {
-        new BodyValues(in, this).stream();
-      } else if (BodyValues.isAmqp(message)) {
-        new BodyValues(in, this).amqp();
+    try (InputStream in = message.openBody()) {
+      if (type == BodyType.MAP) {
+        new Values(in).map();
+      } else if (type == BodyType.STREAM) {
+        new Values(in).stream();
+      } else if (AmqpBody.isAmqp(message)) {
+        new AmqpBody(in, this).values();
       } else {
         scan(in, Long.MAX_VALUE);
       }
@@ -147,7 +148,48 @@ final class BodySearch implements BodyValues.Sink {
   @Override
   public void bytes(InputStream in, long length) throws IOException {
     if (scan(in, length) > 0 && !isDone()) {
-      throw new EOFException("a value does not have the " + length + " bytes that it declares");
+      throw OpenWireValues.cutShort(length);
     }
+  }
+
+  /** Searches the values of a map or a stream, and keeps none. */
+  private final class Values extends OpenWireValues {
+    Values(InputStream body) {
+      super(new BufferedInputStream(body, BUFFER_BYTES));
+    }
+
+    @Override
+    protected boolean wantsNext() {
+      return !isDone();
+    }
+
+    @Override
+    protected Object scalar(Object value) {
+      if (value != null) {
+        BodySearch.this.scalar(value);
+      }
+      return null;
+    }
+
+    /** All messages of a kind share the names, so they are not searched. */
+    @Override
+    protected String name(int length) throws IOException {
+      in.skipNBytes(length);
+      return "";
+    }
+
+    @Override
+    protected String text(long length) throws IOException {
+      BodySearch.this.bytes(in, length);
+      return "";
+    }
+
+    @Override
+    protected Object bytes(long length) throws IOException {
+      return text(length);
+    }
+
+    @Override
+    protected void add(List<Object> list, Object value) {}
   }
 }

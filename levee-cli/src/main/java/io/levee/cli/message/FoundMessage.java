@@ -4,6 +4,8 @@ import io.levee.leveldb.edit.Subject;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.StoredMessage;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -88,6 +90,25 @@ public record FoundMessage(
   /** The same waiting retry, whose deletion does nothing once the wait has ended. */
   FoundMessage removedOnlyWhileWaiting() {
     return new FoundMessage(position, id, fields, body, jms, stored, heldBy, delay, delay);
+  }
+
+  /** The type of its body. What the broker did not store is bytes. */
+  public BodyType bodyType() {
+    return jms.map(message -> BodyType.of(message.headers())).orElse(BodyType.BYTES);
+  }
+
+  /** The body as it is stored; empty if a JMS message has none. */
+  public Optional<RawBody> content() {
+    return jms.map(JmsMessage::content).orElse(Optional.of(body));
+  }
+
+  /** Opens the body, decompressed and without OpenWire's framing. A missing body is empty. */
+  public InputStream openBody() throws IOException {
+    Optional<RawBody> content = content().filter(bytes -> bytes.size() > 0);
+    boolean compressed = jms.filter(message -> message.headers().isCompressed()).isPresent();
+    return content.isEmpty()
+        ? InputStream.nullInputStream()
+        : bodyType().open(content.get(), compressed);
   }
 
   /** An estimate of what the store writes to give a delayed message another place. */

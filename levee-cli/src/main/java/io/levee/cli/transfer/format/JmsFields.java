@@ -1,10 +1,11 @@
 package io.levee.cli.transfer.format;
 
+import io.levee.cli.message.BodyType;
 import io.levee.cli.message.JmsMessage;
+import io.levee.cli.message.OpenWireValues;
 import io.levee.cli.message.RawBody;
 import io.levee.store.Bytes;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -93,8 +94,7 @@ public final class JmsFields {
               marshalled.getData(),
               marshalled.getOffset(),
               marshalled.getOffset() + marshalled.getLength());
-      BodyType.MAP
-          .toJson(bytes, false)
+      TypedValues.bodyToJson(BodyType.MAP, bytes, false)
           .ifPresentOrElse(
               json -> out.put("properties", json), () -> out.put("rawProperties", bytes));
     }
@@ -114,7 +114,7 @@ public final class JmsFields {
       Optional<Object> body =
           content.size() > RawBody.INLINE_BYTES
               ? Optional.empty()
-              : type.toJson(content.readAll(), message.isCompressed());
+              : TypedValues.bodyToJson(type, content.readAll(), message.isCompressed());
       body.ifPresentOrElse(
           json -> out.put("body", json), () -> out.put(RecordReader.STREAMED, content));
     }
@@ -163,7 +163,9 @@ public final class JmsFields {
         body.isEmpty()
             ? raw
             : Optional.of(
-                RawBody.of(Bytes.wrap(type.fromJson(body.get(), message.isCompressed())))));
+                RawBody.of(
+                    Bytes.wrap(
+                        TypedValues.bodyFromJson(type, body.get(), message.isCompressed())))));
   }
 
   private static BodyType typeOf(Value body) {
@@ -234,7 +236,7 @@ public final class JmsFields {
     Optional<Value> properties = in.optional("properties");
     if (properties.isPresent()) {
       message.setMarshalledProperties(
-          new ByteSequence(BodyType.MAP.fromJson(properties.get(), false)));
+          new ByteSequence(TypedValues.bodyFromJson(BodyType.MAP, properties.get(), false)));
     }
   }
 
@@ -249,14 +251,13 @@ public final class JmsFields {
     Map<String, Object> properties = new LinkedHashMap<>();
     if (stored != null) {
       try {
-        ByteBuffer in = ByteBuffer.wrap(stored.getData(), stored.getOffset(), stored.getLength());
-        properties = TypedValues.decodeMap(in, 0);
-      } catch (IOException | RuntimeException e) {
+        properties = new OpenWireValues(OpenWireValues.open(stored)).map();
+      } catch (IOException e) {
         throw new IllegalArgumentException(
             "The properties cannot be decoded. Remove \"rawProperties\" or the whole line.", e);
       }
     }
     edit.accept(properties);
-    message.setMarshalledProperties(new ByteSequence(BodyType.encode(properties)));
+    message.setMarshalledProperties(new ByteSequence(TypedValues.encode(properties)));
   }
 }

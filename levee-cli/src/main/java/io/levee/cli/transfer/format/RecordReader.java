@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import io.levee.cli.message.OpenWireValues;
 import io.levee.cli.message.RawBody;
 import io.levee.store.Bytes;
 import java.io.ByteArrayInputStream;
@@ -33,7 +34,7 @@ public final class RecordReader implements Closeable {
   private static final int MAX_VALUES = 300_000;
 
   /** Each level of a typed value takes two, and a record adds a few. */
-  private static final int MAX_JSON_DEPTH = 2 * TypedValues.MAX_DEPTH + 10;
+  private static final int MAX_JSON_DEPTH = 2 * OpenWireValues.MAX_DEPTH + 10;
 
   private static final JsonFactory JSON =
       new JsonFactoryBuilder()

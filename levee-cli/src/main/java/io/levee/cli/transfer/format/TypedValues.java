@@ -1,98 +1,127 @@
 package io.levee.cli.transfer.format;
 
+import io.levee.cli.message.BodyType;
+import io.levee.cli.message.OpenWireValues;
+import io.levee.cli.message.RawBody;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.math.BigDecimal;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.apache.activemq.util.MarshallingSupport;
 
-/**
- * Converts the typed values of properties, map bodies and stream bodies between OpenWire and JSON.
- * ActiveMQ's own decoder is not used: it loses the order of a map and misreads surrogates.
- */
+/** Converts properties and the content of a JMS message between OpenWire and JSON. */
 final class TypedValues {
-
-  static final int MAX_DEPTH = 100;
 
   static final String TOO_DEEP =
       "A value is nested more than %d levels deep. Flatten it, or write it as text."
-          .formatted(MAX_DEPTH);
+          .formatted(OpenWireValues.MAX_DEPTH);
+
+  /** Keeps an exported line below the reader's limit on the number of values. */
+  private static final int MAX_TYPED_BYTES = 128 << 10;
 
   private TypedValues() {}
 
-  /**
-   * Decodes a marshalled map. Invalid bytes throw a runtime exception or an {@link IOException}.
-   */
-  static Map<String, Object> decodeMap(ByteBuffer in, int depth) throws IOException {
-    Map<String, Object> map = new LinkedHashMap<>();
-    for (int left = in.getInt(); left > 0; left--) {
-      String name = decodeText(in, Short.toUnsignedInt(in.getShort()));
-      if (!Text.isUnicode(name)) {
-        throw new IOException("JSON cannot hold a name that is not valid Unicode");
+  /** The readable body, if it encodes to exactly the same uncompressed content again. */
+  static Optional<Object> bodyToJson(BodyType type, byte[] stored, boolean compressed) {
+    int limit =
+        switch (type) {
+          case TEXT, BYTES -> RawBody.INLINE_BYTES;
+          case MAP, STREAM -> MAX_TYPED_BYTES;
+          case OBJECT, BLOB, NONE -> 0;
+        };
+    if (limit == 0) {
+      return Optional.empty();
+    }
+    try {
+      byte[] content = compressed ? inflate(type, stored, limit + 1) : stored;
+      if (content.length > limit) {
+        return Optional.empty();
       }
-      map.put(name, decode(in, depth + 1));
+      OpenWireValues in = new OpenWireValues(new ByteArrayInputStream(content));
+      Object body =
+          switch (type) {
+            case TEXT -> in.text();
+            case MAP -> in.map();
+            case STREAM -> in.stream();
+            default -> content;
+          };
+      if (!Arrays.equals(encode(body), content)) {
+        return Optional.empty();
+      }
+      if (body instanceof Map<?, ?> map) {
+        return Optional.of(mapToJson(map));
+      }
+      return Optional.of(body instanceof List<?> list ? listToJson(list) : body);
+    } catch (IOException | RuntimeException e) {
+      return Optional.empty(); // the broker stores any bytes; the caller exports them undecoded
     }
-    return map;
   }
 
-  static Object decode(ByteBuffer in, int depth) throws IOException {
-    if (depth > MAX_DEPTH) {
-      throw new IOException(TOO_DEEP);
+  private static byte[] inflate(BodyType type, byte[] stored, int limit) throws IOException {
+    try (InputStream in = type.inflate(new ByteArrayInputStream(stored))) {
+      return in.readNBytes(limit);
     }
-    byte type = in.get();
-    return switch (type) {
-      case MarshallingSupport.NULL -> null;
-      case MarshallingSupport.BOOLEAN_TYPE -> in.get() != 0;
-      case MarshallingSupport.BYTE_TYPE -> in.get();
-      case MarshallingSupport.CHAR_TYPE -> in.getChar();
-      case MarshallingSupport.SHORT_TYPE -> in.getShort();
-      case MarshallingSupport.INTEGER_TYPE -> in.getInt();
-      case MarshallingSupport.LONG_TYPE -> in.getLong();
-      case MarshallingSupport.FLOAT_TYPE -> in.getFloat();
-      case MarshallingSupport.DOUBLE_TYPE -> in.getDouble();
-      case MarshallingSupport.BYTE_ARRAY_TYPE -> take(in, in.getInt());
-      case MarshallingSupport.STRING_TYPE -> decodeText(in, Short.toUnsignedInt(in.getShort()));
-      case MarshallingSupport.BIG_STRING_TYPE -> decodeText(in, in.getInt());
-      case MarshallingSupport.MAP_TYPE -> decodeMap(in, depth);
-      case MarshallingSupport.LIST_TYPE -> decodeList(in, depth);
-      default -> throw new IOException("Unknown value type " + type);
-    };
   }
 
-  private static List<Object> decodeList(ByteBuffer in, int depth) throws IOException {
-    List<Object> list = new ArrayList<>();
-    for (int left = in.getInt(); left > 0; left--) {
-      list.add(decode(in, depth + 1));
+  /** The content for a readable body. */
+  static byte[] bodyFromJson(BodyType type, Value body, boolean compressed) throws IOException {
+    byte[] content =
+        encode(
+            switch (type) {
+              case TEXT -> body.text();
+              case BYTES -> body.base64();
+              case MAP -> mapFromJson(body, 0);
+              case STREAM -> listFromJson(body, 0);
+              case OBJECT, BLOB, NONE ->
+                  throw new IllegalArgumentException(
+                      "A message of bodyType "
+                          + Text.of(type)
+                          + " takes \"rawBody\", not \"body\".");
+            });
+    return compressed ? type.deflate(content) : content;
+  }
+
+  @SuppressWarnings("unchecked") // every map here has names as keys
+  static byte[] encode(Object body) throws IOException {
+    if (body instanceof byte[] bytes) {
+      return bytes;
     }
-    return list;
-  }
-
-  static String decodeText(ByteBuffer in, int length) throws IOException {
-    byte[] bytes = take(in, length);
-    return MarshallingSupport.convertUTF8WithBuf(bytes, new char[length], 0, length);
-  }
-
-  private static byte[] take(ByteBuffer in, int length) throws IOException {
-    if (length < 0 || length > in.remaining()) {
-      throw new IOException("Invalid length " + length);
+    ByteArrayOutputStream content = new ByteArrayOutputStream();
+    DataOutputStream out = new DataOutputStream(content);
+    if (body instanceof String text) {
+      MarshallingSupport.writeUTF8(out, text);
+    } else if (body instanceof List<?> values) {
+      for (Object value : values) {
+        MarshallingSupport.marshalPrimitive(out, value);
+      }
+    } else {
+      MarshallingSupport.marshalPrimitiveMap((Map<String, Object>) body, out);
     }
-    byte[] bytes = new byte[length];
-    in.get(bytes);
-    return bytes;
+    return content.toByteArray();
   }
 
-  static Map<String, Object> mapToJson(Map<?, ?> map) {
+  private static Map<String, Object> mapToJson(Map<?, ?> map) {
     Map<String, Object> json = new LinkedHashMap<>();
-    map.forEach((name, value) -> json.put((String) name, toJson(value)));
+    for (Map.Entry<?, ?> entry : map.entrySet()) {
+      String name = (String) entry.getKey();
+      if (!Text.isUnicode(name)) {
+        throw new IllegalArgumentException("JSON cannot hold a name that is not valid Unicode");
+      }
+      json.put(name, toJson(entry.getValue()));
+    }
     return json;
   }
 
-  static List<Object> listToJson(List<?> list) {
+  private static List<Object> listToJson(List<?> list) {
     return list.stream().map(TypedValues::toJson).toList();
   }
 
@@ -114,19 +143,19 @@ final class TypedValues {
     return Map.of("bytes", value);
   }
 
-  static Map<String, Object> mapFromJson(Value json, int depth) {
+  private static Map<String, Object> mapFromJson(Value json, int depth) {
     Map<String, Object> map = new LinkedHashMap<>();
     json.map().forEach((name, value) -> map.put(name, fromJson(value, depth + 1)));
     return map;
   }
 
-  static List<Object> listFromJson(Value json, int depth) {
+  private static List<Object> listFromJson(Value json, int depth) {
     return json.list().stream().map(value -> fromJson(value, depth + 1)).toList();
   }
 
   private static Object fromJson(Value value, int depth) {
     Object json = value.json();
-    if (depth > MAX_DEPTH) {
+    if (depth > OpenWireValues.MAX_DEPTH) {
       throw new IllegalArgumentException(TOO_DEEP);
     }
     if (json == null || json instanceof String || json instanceof Boolean) {

@@ -1,5 +1,7 @@
 package io.levee.cli.message;
 
+import static io.levee.cli.message.OpenWireValues.requireShallow;
+import static io.levee.cli.message.OpenWireValues.unknown;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_32BE;
 
@@ -12,13 +14,12 @@ import java.util.Set;
 import java.util.UUID;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.util.ByteSequence;
-import org.apache.activemq.util.MarshallingSupport;
 
 /**
- * Streams the values of a structured body; ActiveMQ's and Proton's readers would load each whole.
- * It skips the names of a map's entries, which all messages of a kind share.
+ * Streams the body of a bytes message that holds a whole AMQP message. Proton's reader would load
+ * each value whole.
  */
-final class BodyValues {
+public final class AmqpBody {
 
   /** Receives the values in their order. */
   interface Sink {
@@ -33,7 +34,6 @@ final class BodyValues {
   }
 
   private static final int BUFFER_BYTES = 512;
-  private static final int MAX_DEPTH = 100;
 
   /** Marks a bytes message that holds a whole AMQP message, as the broker stores it by default. */
   private static final String AMQP_NATIVE = "JMS_AMQP_NATIVE";
@@ -49,14 +49,14 @@ final class BodyValues {
   private final DataInputStream in;
   private final Sink sink;
 
-  /** {@link #amqpPayload} needs no sink. */
-  BodyValues(InputStream body, Sink sink) {
+  /** {@link #payload} needs no sink. */
+  AmqpBody(InputStream body, Sink sink) {
     this.in = new DataInputStream(new BufferedInputStream(body, BUFFER_BYTES));
     this.sink = sink;
   }
 
   static boolean isAmqp(FoundMessage found) throws IOException {
-    if (BodyStream.type(found) != BodyStream.Type.BYTES) {
+    if (found.jms().isEmpty() || found.bodyType() != BodyType.BYTES) {
       return false;
     }
     Message message = found.jms().orElseThrow().headers();
@@ -68,73 +68,51 @@ final class BodyValues {
         && Boolean.TRUE.equals(message.getProperty(AMQP_NATIVE));
   }
 
-  void map() throws IOException {
-    entries(true, 0);
-  }
-
-  void stream() throws IOException {
-    int type;
-    while (!sink.isDone() && (type = in.read()) >= 0) {
-      value(type, 0);
-    }
-  }
-
-  private void entries(boolean named, int depth) throws IOException {
-    requireShallow(depth);
-    for (int left = in.readInt(); left > 0 && !sink.isDone(); left--) {
-      in.skipNBytes(named ? in.readUnsignedShort() : 0);
-      value(in.readUnsignedByte(), depth);
-    }
-  }
-
-  private void value(int type, int depth) throws IOException {
-    switch (type) {
-      case MarshallingSupport.NULL -> {}
-      case MarshallingSupport.BOOLEAN_TYPE -> sink.scalar(in.readBoolean());
-      case MarshallingSupport.BYTE_TYPE -> sink.scalar(in.readByte());
-      case MarshallingSupport.CHAR_TYPE -> sink.scalar(in.readChar());
-      case MarshallingSupport.SHORT_TYPE -> sink.scalar(in.readShort());
-      case MarshallingSupport.INTEGER_TYPE -> sink.scalar(in.readInt());
-      case MarshallingSupport.LONG_TYPE -> sink.scalar(in.readLong());
-      case MarshallingSupport.FLOAT_TYPE -> sink.scalar(in.readFloat());
-      case MarshallingSupport.DOUBLE_TYPE -> sink.scalar(in.readDouble());
-      case MarshallingSupport.STRING_TYPE -> sink.bytes(in, in.readUnsignedShort());
-      case MarshallingSupport.BIG_STRING_TYPE, MarshallingSupport.BYTE_ARRAY_TYPE ->
-          sink.bytes(in, readUnsignedInt());
-      case MarshallingSupport.MAP_TYPE -> entries(true, depth + 1);
-      case MarshallingSupport.LIST_TYPE -> entries(false, depth + 1);
-      default -> throw unknown(type);
+  /**
+   * The first {@code limit} bytes of the text or binary in a message that holds a whole AMQP
+   * message. Empty for any other, and for one that is malformed, which is then shown as stored.
+   */
+  public static Optional<byte[]> payload(FoundMessage message, int limit) {
+    try {
+      if (!isAmqp(message)) {
+        return Optional.empty();
+      }
+      try (InputStream in = message.openBody()) {
+        return new AmqpBody(in, null).payload(limit);
+      }
+    } catch (IOException malformed) {
+      return Optional.empty();
     }
   }
 
   /** Skips the sections around the body, which hold the address, the IDs and the properties. */
-  void amqp() throws IOException {
+  void values() throws IOException {
     int marker;
     while (!sink.isDone() && (marker = in.read()) >= 0) {
-      amqpValue(startsAmqpBody(marker), 0);
+      value(startsBody(marker), 0);
     }
   }
 
   /** Up to {@code limit} bytes of an AMQP body; empty unless it is one string or binary. */
-  Optional<byte[]> amqpPayload(int limit) throws IOException {
+  private Optional<byte[]> payload(int limit) throws IOException {
     byte[] payload = null;
     int marker;
     while ((payload == null || payload.length < limit) && (marker = in.read()) >= 0) {
-      if (!startsAmqpBody(marker)) {
-        amqpValue(false, 0);
+      if (!startsBody(marker)) {
+        value(false, 0);
         continue;
       }
       int code = in.readUnsignedByte();
       if (payload != null || !AMQP_PAYLOADS.contains(code)) {
         return Optional.empty();
       }
-      payload = in.readNBytes((int) Math.min(limit, amqpSize(code)));
+      payload = in.readNBytes((int) Math.min(limit, size(code)));
     }
     return Optional.ofNullable(payload);
   }
 
   /** Reads the descriptor of a section. */
-  private boolean startsAmqpBody(int marker) throws IOException {
+  private boolean startsBody(int marker) throws IOException {
     if (marker != 0) {
       throw unknown(marker);
     }
@@ -149,15 +127,15 @@ final class BodyValues {
   }
 
   /** The format codes are those of AMQP 1.0, part 1, section 1.6. */
-  private void amqpValue(boolean wanted, int depth) throws IOException {
+  private void value(boolean wanted, int depth) throws IOException {
     requireShallow(depth);
     int code = in.readUnsignedByte();
     if (code == 0) { // a descriptor and its value
-      amqpValue(false, depth + 1);
-      amqpValue(wanted, depth + 1);
+      value(false, depth + 1);
+      value(wanted, depth + 1);
       return;
     }
-    long size = amqpSize(code);
+    long size = size(code);
     if (!wanted) {
       in.skipNBytes(size);
       return;
@@ -182,7 +160,7 @@ final class BodyValues {
         boolean map = (code & 1) == 1;
         long count = code < 0xd0 ? in.readUnsignedByte() : readUnsignedInt();
         for (long at = 0; at < count && !sink.isDone(); at++) {
-          amqpValue(!map || at % 2 == 1, depth + 1);
+          value(!map || at % 2 == 1, depth + 1);
         }
       }
       default -> sink.bytes(in, size); // strings and binaries; also arrays and decimals, as stored
@@ -190,7 +168,7 @@ final class BodyValues {
   }
 
   /** How many bytes follow. The code's upper half is their number, or the width of that number. */
-  private long amqpSize(int code) throws IOException {
+  private long size(int code) throws IOException {
     return switch (code >> 4) {
       case 0x4 -> 0;
       case 0x5, 0x6, 0x7, 0x8, 0x9 -> 1L << ((code >> 4) - 0x5);
@@ -202,15 +180,5 @@ final class BodyValues {
 
   private long readUnsignedInt() throws IOException {
     return Integer.toUnsignedLong(in.readInt());
-  }
-
-  private static void requireShallow(int depth) throws IOException {
-    if (depth > MAX_DEPTH) {
-      throw new IOException("its values are nested more than " + MAX_DEPTH + " deep");
-    }
-  }
-
-  private static IOException unknown(int type) {
-    return new IOException("a value has the unknown type " + type);
   }
 }
