@@ -256,7 +256,7 @@ final class DelayedJobsTest {
   }
 
   @Test
-  void onlyAnExportWithDelaysHasTheNewVersion() throws IOException {
+  void anExportHasOnlyTheDelaysOfItsDestination() throws IOException {
     Destination retries = Destination.queue("retries");
     fill(store -> {
       commit(store, tx -> tx.enqueueAfter(WORK, message("job"), 2 * DAY));
@@ -273,7 +273,7 @@ final class DelayedJobsTest {
         .contains("\"version\":2", "retryAt")
         .doesNotContain("delayed-entry");
     assertThat(exportOf("plain"))
-        .contains("\"version\":1")
+        .contains("\"version\":2")
         .doesNotContain("retryAt", "delayed-entry");
   }
 

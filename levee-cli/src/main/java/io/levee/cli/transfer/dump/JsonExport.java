@@ -53,12 +53,10 @@ public final class JsonExport {
 
   /** Writes everything from the header to the end record. */
   public void run(Layout layout) throws IOException {
-    // Older releases refuse the newer version at once, and still read every other export.
-    boolean delays = source.destinations().stream().anyMatch(source::hasDelays);
     out.write(
         JsonObject.of(RecordType.HEADER)
             .put("format", RecordType.FORMAT)
-            .put("version", delays ? RecordType.VERSION : RecordType.FIRST_VERSION)
+            .put("version", RecordType.VERSION)
             .put("exportedAt", source.exportedAt().toString())
             .put("layout", layout)
             .flag("partial", filter.isPartial()));

@@ -23,9 +23,11 @@ public enum RecordType {
   /** The header's {@code format}. */
   public static final String FORMAT = "levee-export";
 
-  /** The {@code version} of an export without delayed jobs and waiting retries. */
+  /** The oldest {@code version} that an import reads. Its records are a subset of the newest. */
   public static final int FIRST_VERSION = 1;
 
-  /** The newest {@code version}. Raise it for a change that this release would refuse. */
+  /**
+   * The {@code version} that an export has. Raise it for a change that this release would refuse.
+   */
   public static final int VERSION = 2;
 }

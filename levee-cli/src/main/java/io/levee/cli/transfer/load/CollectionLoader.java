@@ -66,7 +66,7 @@ final class CollectionLoader {
     putIfAbsent(new Address(Address.Kind.COLLECTION, BrokerCollections.MIGRATION), note);
   }
 
-  /** Release 1.2 exports these as an application's. They hold only in the store that wrote them. */
+  /** An export can have these, but they hold only in the store that wrote them. */
   private static boolean isLeftOut(Address collection) {
     String name = collection.name();
     return name.equals(BrokerCollections.DELIVERED)
