@@ -2,15 +2,17 @@ package io.levee.cli.admin;
 
 import io.levee.cli.console.Confirmation;
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Utf8Reader;
+import io.levee.cli.console.GzipInput;
 import io.levee.cli.option.StoreConverter;
 import io.levee.leveldb.engine.directory.PrivateFiles;
 import io.levee.shell.Shell;
 import io.levee.store.MessageStore;
 import io.levee.store.PlainText;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.io.Reader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -71,6 +73,7 @@ public final class ShellCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     StorePlace place = StorePlace.in(directory, spec.commandLine().getErr()::println);
+    place.requireWritable();
     boolean vacant = place.isVacant();
     if (vacant) {
       create.confirm(directory);
@@ -99,10 +102,12 @@ public final class ShellCommand implements Callable<Integer> {
     return Exit.DONE;
   }
 
-  private int run(Shell shell) {
+  private int run(Shell shell) throws IOException {
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
-    Reader script = new Utf8Reader(System.in);
+    Reader script =
+        new InputStreamReader(
+            GzipInput.decompressed(System.in), StandardCharsets.UTF_8.newDecoder());
     return shell.run(script, !anonymous, keepGoing, out, err) ? Exit.DONE : Exit.BAD;
   }
 }

@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.levee.cli.Levee;
 import io.levee.cli.console.Exit;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,8 +25,12 @@ final class ShellTest {
   @TempDir private Path directory;
 
   private Levee.Result run(String script, Object... more) {
+    return run(script.getBytes(StandardCharsets.UTF_8), more);
+  }
+
+  private Levee.Result run(byte[] script, Object... more) {
     InputStream before = System.in;
-    System.setIn(new ByteArrayInputStream(script.getBytes(StandardCharsets.UTF_8)));
+    System.setIn(new ByteArrayInputStream(script));
     try {
       Object[] args = new Object[2 + more.length];
       args[0] = "shell";
@@ -62,6 +71,34 @@ final class ShellTest {
     Levee.Result wentOn = run(script, "--keep-going");
     assertThat(wentOn.status()).isEqualTo(Exit.BAD);
     assertThat(wentOn.out()).hasSize(3);
+  }
+
+  @Test
+  void aMalformedByteIsNamedWithItsLineAfterTheStatementsBeforeIt() {
+    define();
+    String script = USE + "CREATE events = 'gr\u00fcn';\nREAD FROM events;";
+
+    Levee.Result result = run(script.getBytes(StandardCharsets.ISO_8859_1), "--keep-going");
+
+    assertThat(result.err()).singleElement().asString().contains("line 3: ", "not valid UTF-8");
+    assertThat(result.out()).hasSize(2);
+  }
+
+  @Test
+  void readsGzipWithAByteOrderMarkAndNamesItsTruncation() throws IOException {
+    define();
+    String text = "a\u00e9\ud83d\ude00".repeat(10_000);
+    String script = "\ufeff" + USE + "\r\nCREATE events = '" + text + "';\r\nREAD FROM events;";
+    ByteArrayOutputStream packed = new ByteArrayOutputStream();
+    try (OutputStream out = new GZIPOutputStream(packed)) {
+      out.write(script.getBytes(StandardCharsets.UTF_8));
+    }
+
+    assertThat(run(packed.toByteArray()).lastLine()).contains(text);
+    assertThat(run(Arrays.copyOf(packed.toByteArray(), packed.size() / 2)).err())
+        .singleElement()
+        .asString()
+        .contains("truncated");
   }
 
   @Test

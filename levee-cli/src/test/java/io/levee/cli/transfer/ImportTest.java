@@ -4,6 +4,8 @@ import static io.levee.cli.transfer.Transfers.fail;
 import static io.levee.cli.transfer.Transfers.records;
 import static io.levee.cli.transfer.Transfers.succeed;
 import static io.levee.cli.transfer.Transfers.write;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +16,7 @@ import io.levee.testkit.ForkedJvm;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,6 +102,10 @@ final class ImportTest {
         Arguments.of("{'type':'header','format':'levee-export','version':3}", "format version 3"),
         Arguments.of(
             "{'destination':'q','body':'" + "x".repeat(17 << 20) + "'}", "longer than 16 MiB"),
+        Arguments.of(
+            "{'destination':'q','body':[" + ("'" + "x".repeat(1 << 20) + "',").repeat(17) + "0]}",
+            "longer than 16 MiB"),
+        Arguments.of("\ufeff" + MESSAGE, "only its start may have a byte order mark"),
         Arguments.of(
             "{'destination':'q','body':[" + "0,".repeat(300_000) + "0]}",
             "more than 300000 values"));
@@ -217,7 +225,7 @@ final class ImportTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
   void acceptsAByteOrderMarkCrlfAndBlankLines(String charset) throws IOException {
     String text =
         "\ufeff\r\n \t\r\n"
@@ -229,6 +237,31 @@ final class ImportTest {
     assertThat(records).hasSize(3);
     assertThat(new ObjectMapper().readTree(records.get(1)).get("body").asText())
         .isEqualTo("\u00e9\ud83d\ude00");
+  }
+
+  @Test
+  void readsGzipAndNamesItsTruncation() throws IOException {
+    Path file = root.resolve("all.jsonl.gz");
+    try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
+      Files.copy(write(root, MESSAGE), out);
+    }
+    byte[] bytes = Files.readAllBytes(file);
+
+    for (int length : new int[] {5, 20, bytes.length - 1}) {
+      assertThat(withInput(Arrays.copyOf(bytes, length), () -> fail("import", "-", store())))
+          .contains("gzip input is truncated");
+    }
+    assertThat(succeed("import", file, store()).text()).contains("Imported 1 message");
+  }
+
+  @Test
+  void aRecordMaySpanLinesAndLatin1IsNamedWithItsLine() throws IOException {
+    String text = "{\r\"destination\":\"q\"\r}\r{\"destination\":\"q\",\"body\":\"gr\u00fcn\"}";
+
+    assertThat(withInput(text.getBytes(ISO_8859_1), () -> fail("import", "-", store())))
+        .contains("Line 4: ", "Invalid UTF-8");
+    assertThat(withInput(text.getBytes(UTF_8), () -> succeed("import", "-", store())).text())
+        .contains("Imported 2 messages");
   }
 
   @Test

@@ -9,7 +9,6 @@ import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.format.Value;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.util.List;
 import java.util.Optional;
 
@@ -81,9 +80,6 @@ public final class RecordSequence implements Closeable {
       return Optional.of(new Line(reader.line(), type, fields.get(), exported));
     } catch (IllegalArgumentException e) {
       throw new InvalidLine(reader.line(), e);
-    } catch (CharacterCodingException e) {
-      throw new IOException(
-          "The input starts as UTF-16 but is not valid UTF-16. Save it as UTF-8.", e);
     }
   }
 
