@@ -3,7 +3,6 @@ package io.levee.store;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import java.util.Locale;
 
 /** Keeps users' text, such as names and ids, from acting on a terminal or a log. */
 @Internal
@@ -16,20 +15,28 @@ public final class PlainText {
     StringBuilder plain = new StringBuilder();
     text.codePoints()
         .forEach(c -> {
-          switch (Character.getType(c)) {
-            case Character.CONTROL,
-                Character.FORMAT,
-                Character.SURROGATE,
-                Character.LINE_SEPARATOR,
-                Character.PARAGRAPH_SEPARATOR -> {
-              for (char unit : Character.toChars(c)) {
-                plain.append(String.format(Locale.ROOT, "\\u%04x", (int) unit));
-              }
+          if (isEscaped(c)) {
+            for (char unit : Character.toChars(c)) {
+              plain.append("\\u").append(HexFormat.of().toHexDigits(unit));
             }
-            default -> plain.appendCodePoint(c);
+          } else {
+            plain.appendCodePoint(c);
           }
         });
     return plain.toString();
+  }
+
+  /** Whether {@link #of} escapes this character. */
+  public static boolean isEscaped(int codePoint) {
+    return switch (Character.getType(codePoint)) {
+      case Character.CONTROL,
+          Character.FORMAT,
+          Character.SURROGATE,
+          Character.LINE_SEPARATOR,
+          Character.PARAGRAPH_SEPARATOR ->
+          true;
+      default -> false;
+    };
   }
 
   /** Returns {@code word} as one argument for this system's shell. */

@@ -8,11 +8,11 @@ import com.fasterxml.jackson.core.io.CharacterEscapes;
 import com.fasterxml.jackson.core.io.SerializedString;
 import io.levee.cli.message.RawBody;
 import io.levee.store.Bytes;
+import io.levee.store.PlainText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -119,7 +119,7 @@ public final class RecordWriter {
     }
   }
 
-  /** Also escapes DEL, the C1 controls and the characters that break or reorder a line. */
+  /** Also escapes what JSON allows in a string, but {@link PlainText} does not. */
   private static final class ControlEscapes extends CharacterEscapes {
 
     private static final long serialVersionUID = 1L;
@@ -133,9 +133,10 @@ public final class RecordWriter {
 
     @Override
     public SerializableString getEscapeSequence(int unit) {
-      boolean control =
-          unit <= 0x9F || (unit >= 0x2028 && unit <= 0x202E) || (unit >= 0x2066 && unit <= 0x2069);
-      return control ? new SerializedString("\\u" + HexFormat.of().toHexDigits((char) unit)) : null;
+      // Jackson escapes surrogates itself, and faster.
+      return PlainText.isEscaped(unit) && !Character.isSurrogate((char) unit)
+          ? new SerializedString(PlainText.of(Character.toString(unit)))
+          : null;
     }
   }
 }
