@@ -3,16 +3,13 @@ package io.levee.cli.broker;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.cli.option.SizeConverter;
 import io.levee.leveldb.archive.ArchiveOptions;
+import io.levee.store.DurationText;
 import io.levee.store.PlainText;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -115,19 +112,14 @@ final class ArchiveArguments {
 
   /** Reads a whole number with a unit as milliseconds. */
   static final class Age implements ITypeConverter<Long> {
-    private static final Pattern FORM = Pattern.compile("(\\d{1,18})([smhd])");
-    private static final Map<String, TimeUnit> UNITS =
-        Map.of(
-            "s", TimeUnit.SECONDS, "m", TimeUnit.MINUTES, "h", TimeUnit.HOURS, "d", TimeUnit.DAYS);
-
     @Override
     public Long convert(String text) {
-      Matcher age = FORM.matcher(text.toLowerCase(Locale.ROOT));
-      if (!age.matches()) {
+      String age = text.toLowerCase(Locale.ROOT);
+      if (!age.matches("\\d{1,11}[smhd]")) { // a bare number would be a guess
         throw new TypeConversionException(
             "'" + text + "' is not an age such as 90s, 30m, 12h or 7d");
       }
-      return UNITS.get(age.group(2)).toMillis(Long.parseLong(age.group(1)));
+      return DurationText.millis(age);
     }
   }
 }

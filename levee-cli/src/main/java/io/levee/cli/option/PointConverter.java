@@ -1,6 +1,7 @@
 package io.levee.cli.option;
 
 import io.levee.leveldb.archive.RestorePoint;
+import io.levee.store.DurationText;
 import io.levee.store.PlainText;
 import java.time.Clock;
 import java.time.DateTimeException;
@@ -9,8 +10,6 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneId;
-import java.time.temporal.ChronoUnit;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,17 +38,7 @@ public class PointConverter implements ITypeConverter<PointConverter.Point> {
     }
   }
 
-  private static final Pattern AGE = Pattern.compile("(\\d{1,9})([smhd])");
-  private static final Map<String, ChronoUnit> UNITS =
-      Map.of(
-          "s",
-          ChronoUnit.SECONDS,
-          "m",
-          ChronoUnit.MINUTES,
-          "h",
-          ChronoUnit.HOURS,
-          "d",
-          ChronoUnit.DAYS);
+  private static final String AGE = "\\d{1,9}[smhd]";
   private static final String DATE = "\\d{4}-\\d\\d-\\d\\d";
   private static final String TIME = "\\d\\d:[\\d:.]+";
   private static final Pattern DATE_AS_NUMBER =
@@ -106,11 +95,9 @@ public class PointConverter implements ITypeConverter<PointConverter.Point> {
 
   /** Empty unless the time depends on this machine's clock or zone. */
   private Optional<Instant> choose(String text) {
-    Matcher age = AGE.matcher(text);
     String iso = text.replace(',', '.').replace(' ', 'T');
-    if (age.matches()) {
-      return Optional.of(
-          clock.instant().minus(Long.parseLong(age.group(1)), UNITS.get(age.group(2))));
+    if (text.matches(AGE)) {
+      return Optional.of(clock.instant().minusMillis(DurationText.millis(text)));
     }
     if (iso.matches(DATE)) {
       Instant midnight =

@@ -34,7 +34,8 @@ final class ArchiveArgumentsTest {
     "--archive-limit=1gb, --archive-limit needs --archive",
     "--archive=, --archive needs a directory",
     "--archive=a --archive-retention=7, is not an age such as",
-    "--archive=a --archive-retention=999999999999999999d, one second to 100 years",
+    "--archive=a --archive-retention=99999999999d, one second to 100 years",
+    "--archive=a --archive-retention=999999999999999999d, is not an age such as",
     "--archive=a --archive-backlog=1kb, at least 1 MiB"
   })
   void badOptionsAreRefused(String arguments, String message) {
