@@ -1,5 +1,6 @@
 package io.levee.cli.message;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -58,7 +59,11 @@ public enum BodyType {
   InputStream open(RawBody content, boolean compressed) throws IOException {
     InputStream in = content.open();
     try {
-      in = compressed ? inflate(in) : in;
+      if (compressed && this == BYTES) {
+        int length = readLength(in); // the client also compresses the unused end of its buffer
+        return new Prefix(new InflaterInputStream(in), length);
+      }
+      in = compressed ? new InflaterInputStream(in) : in;
       return this == TEXT ? new Prefix(in, readLength(in)) : in;
     } catch (IOException e) {
       in.close(); // an inflater holds native memory
@@ -66,13 +71,21 @@ public enum BodyType {
     }
   }
 
-  /** Decompresses stored content. The caller closes the result. */
-  public InputStream inflate(InputStream stored) throws IOException {
-    if (this != BYTES) {
-      return new InflaterInputStream(stored);
+  /**
+   * Reverses {@link #deflate}, and stops after {@code limit} bytes.
+   *
+   * @throws IOException also if a bytes message holds more than its body, which would be lost
+   */
+  public byte[] inflate(byte[] stored, int limit) throws IOException {
+    InputStream in = new ByteArrayInputStream(stored);
+    int length = this == BYTES ? new DataInputStream(in).readInt() : 0;
+    try (InputStream inflated = new InflaterInputStream(in)) {
+      byte[] content = inflated.readNBytes(limit);
+      if (this == BYTES && content.length != length) {
+        throw new IOException("The inflated length differs from the recorded one");
+      }
+      return content;
     }
-    int length = readLength(stored); // the client also compresses the unused end of its buffer
-    return new Prefix(new InflaterInputStream(stored), length);
   }
 
   /** Compresses content as a client does. */

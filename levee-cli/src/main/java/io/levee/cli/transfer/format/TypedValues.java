@@ -7,7 +7,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -42,7 +41,7 @@ final class TypedValues {
       return Optional.empty();
     }
     try {
-      byte[] content = compressed ? inflate(type, stored, limit + 1) : stored;
+      byte[] content = compressed ? type.inflate(stored, limit + 1) : stored;
       if (content.length > limit) {
         return Optional.empty();
       }
@@ -63,12 +62,6 @@ final class TypedValues {
       return Optional.of(body instanceof List<?> list ? listToJson(list) : body);
     } catch (IOException | RuntimeException e) {
       return Optional.empty(); // the broker stores any bytes; the caller exports them undecoded
-    }
-  }
-
-  private static byte[] inflate(BodyType type, byte[] stored, int limit) throws IOException {
-    try (InputStream in = type.inflate(new ByteArrayInputStream(stored))) {
-      return in.readNBytes(limit);
     }
   }
 
