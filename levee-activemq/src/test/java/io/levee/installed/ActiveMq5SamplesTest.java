@@ -42,7 +42,8 @@ final class ActiveMq5SamplesTest {
       terminal.output("levee move levee late --to 'over openwire' --all --online --yes");
       broker.terminate();
     }
-    terminal.output("levee check levee && levee export levee --kahadb back");
+    terminal.output("levee check levee");
+    terminal.output(installation.leveeAsOwner() + " export levee --kahadb back");
 
     installation.configure(sample().withKahaDb(installation.data().resolve("back")));
     try (InstalledBroker broker = InstalledBroker.start(installation)) {

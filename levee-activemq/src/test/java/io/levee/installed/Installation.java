@@ -109,6 +109,13 @@ record Installation(Path home, Path data, boolean runsAsNobody) {
     }
   }
 
+  /** Starts a line of a {@link Terminal} that runs the command as the brokers' user. */
+  String leveeAsOwner() {
+    return runsAsNobody
+        ? "setpriv --reuid=%1$s --regid=%1$s --clear-groups \"$LEVEE\"".formatted(NOBODY)
+        : "levee";
+  }
+
   /** Writes the broker's configuration. */
   void configure(Configuration configuration) throws IOException {
     configure("activemq.xml", configuration);

@@ -142,8 +142,9 @@ final class InstalledCluster implements AutoCloseable {
   /** Kills a node and detaches its directory with {@code bin/levee}. Returns the output. */
   String killAndDetach(String id) throws Exception {
     brokers.get(id).kill();
+    Installation node = installations.get(id);
     return terminal.output(
-        "levee cluster detach '" + installations.get(id).data().resolve("levee") + "'");
+        node.leveeAsOwner() + " cluster detach '" + node.data().resolve("levee") + "'");
   }
 
   void transfer(String id) throws Exception {

@@ -87,7 +87,11 @@ final class InstalledCommandTest {
       String url = "tcp://127.0.0.1:" + broker.address("tcp").getPort();
       terminal.output("seq 3 | levee send --file - --lines --queue 'over openwire' --url " + url);
     }
-    terminal.output("levee export levee --kahadb back");
+    if (installation.runsAsNobody()) {
+      assertThat(terminal.run("levee export levee --kahadb back").err())
+          .contains("\n  sudo -u ", "/the broker/bin/levee' export levee --kahadb back\n");
+    }
+    terminal.output(installation.leveeAsOwner() + " export levee --kahadb back");
 
     installation.configure(levee.withKahaDb(installation.data().resolve("back")));
     try (InstalledBroker broker = InstalledBroker.start(installation)) {

@@ -58,7 +58,7 @@ class ClusterSettingsTest {
   void controlCharactersDoNotReachTheMessage() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Peer.parse("a\u001b[2J=mq1:1"))
-        .withMessageContaining("'a?[2J'");
+        .withMessageContaining("'a\\u001b[2J'");
   }
 
   @Test

@@ -1,19 +1,11 @@
 package io.levee.activemq.config;
 
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import io.levee.store.DurationText;
 
 /**
  * A property that is a duration: milliseconds, or a whole number with a unit, such as {@code 7d}.
  */
 public final class Millis {
-
-  /** Lower case only, because {@code 1M} could mean a month. */
-  private static final Pattern FORM = Pattern.compile("([-+]?\\d+)(ms|s|m|h|d|)");
-
-  private static final Map<String, Long> UNITS =
-      Map.of("", 1L, "ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
 
   private Millis() {}
 
@@ -21,19 +13,6 @@ public final class Millis {
   public static long parse(String property, Object value) {
     return value instanceof Number number
         ? number.longValue()
-        : BadProperty.check(property, () -> parse(String.valueOf(value)));
-  }
-
-  private static long parse(String text) {
-    String compact = text.replaceAll("\\s", "");
-    Matcher form = FORM.matcher(compact);
-    try {
-      return form.matches()
-          ? Math.multiplyExact(Long.parseLong(form.group(1)), UNITS.get(form.group(2)))
-          : Long.decode(compact);
-    } catch (NumberFormatException | ArithmeticException e) {
-      throw new IllegalArgumentException(
-          "'%s' is not a duration such as 500ms, 30s, 10m, 12h or 7d".formatted(text), e);
-    }
+        : BadProperty.check(property, () -> DurationText.millis(String.valueOf(value)));
   }
 }

@@ -1,5 +1,6 @@
 package io.levee.store.cluster;
 
+import io.levee.store.PlainText;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
@@ -126,6 +127,6 @@ public record Peer(String id, String host, int port) {
   }
 
   static String quoted(String text) {
-    return "'" + text.replaceAll("\\p{C}", "?") + "'";
+    return "'" + PlainText.of(text) + "'";
   }
 }
