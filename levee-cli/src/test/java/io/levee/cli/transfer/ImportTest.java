@@ -17,6 +17,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -237,6 +238,16 @@ final class ImportTest {
     assertThat(records).hasSize(3);
     assertThat(new ObjectMapper().readTree(records.get(1)).get("body").asText())
         .isEqualTo("\u00e9\ud83d\ude00");
+  }
+
+  @Test
+  void anUnpairedSurrogateInUtf16IsRefused() {
+    String text = "\ufeff{\"destination\":\"q\",\"body\":\"a\ud83db\"}";
+    ByteBuffer bytes = ByteBuffer.allocate(2 * text.length());
+    bytes.asCharBuffer().put(text);
+
+    assertThat(withInput(bytes.array(), () -> fail("import", "-", store())))
+        .contains("Line 1: ", "Invalid UTF-16");
   }
 
   @Test

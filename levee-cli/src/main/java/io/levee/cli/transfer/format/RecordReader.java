@@ -14,7 +14,11 @@ import io.levee.cli.message.RawBody;
 import io.levee.store.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
-import java.io.FilterInputStream;
+import java.io.InputStreamReader;
+import java.io.PushbackInputStream;
+import java.nio.charset.CharacterCodingException;
+import java.util.HexFormat;
+import static java.nio.charset.StandardCharsets.UTF_16;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -65,16 +69,22 @@ public final class RecordReader implements Closeable {
   /** Large bodies pass through a temporary file in {@code spoolDirectory}. */
   public RecordReader(InputStream in, Path spoolDirectory) throws IOException {
     spool = new BodySpool(spoolDirectory);
-    json =
-        JSON.createParser(
-            new FilterInputStream(GzipInput.decompressed(in)) {
+    PushbackInputStream content =
+            new PushbackInputStream(GzipInput.decompressed(in), 2) {
               @Override
               public int read(byte[] target, int offset, int length) throws IOException {
                 int count = super.read(target, offset, length);
                 exhausted = count < 0;
                 return count;
               }
-            });
+            };
+    byte[] start = content.readNBytes(2);
+    content.unread(start);
+    // Jackson reads UTF-16 too, but would silently replace an unpaired surrogate.
+    json =
+        HexFormat.of().formatHex(start).matches("feff|fffe")
+            ? JSON.createParser(new InputStreamReader(content, UTF_16.newDecoder()))
+            : JSON.createParser(content);
   }
 
   /** Reads what {@link RecordWriter#toBytes} wrote, which has no streamed field. */
@@ -94,6 +104,10 @@ public final class RecordReader implements Closeable {
   public Optional<Fields> next() throws IOException {
     try {
       return json.nextToken() == null ? Optional.empty() : Optional.of(record());
+    } catch (CharacterCodingException e) {
+      line = json.currentLocation().getLineNr();
+      throw new IllegalArgumentException(
+          "Invalid UTF-16 here or soon after: half of a character is missing.", e);
     } catch (JsonProcessingException e) {
       if (!json.getParsingContext().inRoot()) {
         throw new IllegalArgumentException(describeInRecord(e), e);
