@@ -22,7 +22,7 @@ final class ActiveBranch {
 
   private final BranchId id;
   private final StoreTransaction work;
-  private final BranchWork shared;
+  private final BranchTransaction shared;
   private final long deadlineMillis;
   private final boolean ofConsumer;
   private final Set<XaSession> working = new HashSet<>();
@@ -34,7 +34,7 @@ final class ActiveBranch {
   ActiveBranch(BranchId id, StoreTransaction work, long deadlineMillis, boolean ofConsumer) {
     this.id = id;
     this.work = work;
-    this.shared = new BranchWork(work);
+    this.shared = new BranchTransaction(work);
     this.deadlineMillis = deadlineMillis;
     this.ofConsumer = ofConsumer;
   }

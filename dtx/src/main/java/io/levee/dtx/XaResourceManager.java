@@ -54,7 +54,7 @@ public final class XaResourceManager {
   private final MessageStore store;
   private final InstantSource clock;
   private final Map<BranchId, ActiveBranch> active = new HashMap<>();
-  private final BranchTurns turns = new BranchTurns();
+  private final BranchLocks turns = new BranchLocks();
 
   /**
    * Creates the resource manager of {@code store}, which measures branch timeouts with {@code

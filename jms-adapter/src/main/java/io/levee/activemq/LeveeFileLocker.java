@@ -1,7 +1,7 @@
 package io.levee.activemq;
 
 import io.levee.activemq.config.Millis;
-import io.levee.activemq.lifecycle.JvmExit;
+import io.levee.activemq.lifecycle.JvmShutdown;
 import io.levee.activemq.lock.BrokerLock;
 import java.io.File;
 import java.io.IOException;
@@ -78,7 +78,7 @@ public class LeveeFileLocker extends SharedFileLocker {
   }
 
   private boolean isAborted() {
-    return isStopped() || isStopping() || (waited && JvmExit.hasBegun());
+    return isStopped() || isStopping() || (waited && JvmShutdown.hasBegun());
   }
 
   /**

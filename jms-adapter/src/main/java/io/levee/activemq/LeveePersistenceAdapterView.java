@@ -3,7 +3,7 @@ package io.levee.activemq;
 import io.levee.activemq.jmx.BackupControl;
 import io.levee.activemq.jmx.BranchControl;
 import io.levee.activemq.jmx.QuotaTable;
-import io.levee.activemq.jmx.StoreFigures;
+import io.levee.activemq.jmx.StoreMetricsReader;
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.store.ArchiveStatus;
 import io.levee.store.FlowControlReason;
@@ -19,7 +19,7 @@ import javax.management.openmbean.CompositeData;
 import javax.management.openmbean.TabularData;
 
 /** The management view of the adapter. */
-final class LeveePersistenceAdapterView extends StoreFigures
+final class LeveePersistenceAdapterView extends StoreMetricsReader
     implements LeveePersistenceAdapterViewMBean, ScrubView, ArchiveView {
 
   private final LeveePersistenceAdapter adapter;

@@ -6,7 +6,7 @@ import io.levee.activemq.failover.AcknowledgedRanges;
 import io.levee.activemq.failover.Client;
 import io.levee.activemq.failover.Clients;
 import io.levee.activemq.failover.FailedReconnects;
-import io.levee.activemq.failover.ReplayedOutcomes;
+import io.levee.activemq.failover.CompletedBranchReplays;
 import io.levee.activemq.failover.ReplayedTransactions;
 import io.levee.activemq.failover.SendsOutsideBranches;
 import io.levee.activemq.failover.TransactionPart;
@@ -16,7 +16,7 @@ import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.xa.HeldMessages;
 import io.levee.activemq.xa.OverlappingAcks;
 import io.levee.activemq.xa.XaOutcomes;
-import io.levee.dtx.BranchTurns;
+import io.levee.dtx.BranchLocks;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -220,7 +220,7 @@ final class TransactionFilter extends BrokerFilter {
   public void commitTransaction(ConnectionContext context, TransactionId id, boolean onePhase)
       throws Exception {
     outcomes.requireOwn(context, id);
-    ReplayedOutcomes replay = ReplayedOutcomes.take(clients.of(context), id);
+    CompletedBranchReplays replay = CompletedBranchReplays.take(clients.of(context), id);
     try {
       complete(id, () -> commit(context, id, onePhase));
     } catch (XAException e) {
@@ -251,7 +251,7 @@ final class TransactionFilter extends BrokerFilter {
   @Override
   public void rollbackTransaction(ConnectionContext context, TransactionId id) throws Exception {
     outcomes.requireOwn(context, id);
-    ReplayedOutcomes replay = ReplayedOutcomes.take(clients.of(context), id);
+    CompletedBranchReplays replay = CompletedBranchReplays.take(clients.of(context), id);
     try {
       complete(
           id,
@@ -269,7 +269,7 @@ final class TransactionFilter extends BrokerFilter {
   }
 
   /** Forgets an unknown branch within its turn, because a waiting replay can begin it again. */
-  private void complete(TransactionId id, BranchTurns.Step<Void, Exception> outcome)
+  private void complete(TransactionId id, BranchLocks.Step<Void, Exception> outcome)
       throws Exception {
     outcomes.inTurn(
         id,

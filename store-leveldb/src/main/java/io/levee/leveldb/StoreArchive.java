@@ -7,7 +7,7 @@ import io.levee.leveldb.archive.RestorePoint;
 import io.levee.leveldb.archive.RestoredState;
 import io.levee.leveldb.archive.files.Layout;
 import io.levee.leveldb.archive.read.Replay;
-import io.levee.leveldb.archive.read.Verification;
+import io.levee.leveldb.archive.read.ArchiveVerifier;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ public final class StoreArchive {
     return StoreBackup.translating(
         "Cannot verify " + requireNonNull(archive, "archive"),
         progress,
-        listener -> Verification.run(archive, listener));
+        listener -> ArchiveVerifier.run(archive, listener));
   }
 
   /** Restores with {@link StoreOptions#DEFAULT} and without progress. */

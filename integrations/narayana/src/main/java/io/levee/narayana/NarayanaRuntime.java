@@ -23,7 +23,7 @@ import com.arjuna.ats.jta.recovery.XAResourceRecoveryHelper;
 import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
 import io.levee.narayana.jdbc.DatabasePool;
 import io.levee.narayana.recovery.LocationLogger;
-import io.levee.narayana.recovery.Recovery;
+import io.levee.narayana.recovery.TransactionRecovery;
 import io.levee.narayana.recovery.ResourceScan;
 import jakarta.transaction.Transaction;
 import java.nio.file.Path;
@@ -51,7 +51,7 @@ final class NarayanaRuntime {
   private final String node;
   private final TransactionLog log;
   private final RecoveryManager recovery;
-  private final Recovery decisions;
+  private final TransactionRecovery decisions;
   private final ResourceScan resources;
   private final List<XAResourceRecoveryHelper> helpers = new ArrayList<>();
   private volatile boolean stopping;
@@ -96,7 +96,7 @@ final class NarayanaRuntime {
     this.directory = directory;
     this.node = node;
     this.log = log;
-    decisions = new Recovery(directory, log.store(), node, pools);
+    decisions = new TransactionRecovery(directory, log.store(), node, pools);
     resources = ResourceScan.instance();
     configureRecovery(BeanPopulator.getDefaultInstance(RecoveryEnvironmentBean.class));
     RecoveryManager.delayRecoveryManagerThread();
@@ -189,7 +189,7 @@ final class NarayanaRuntime {
         : RUNNING.stream().findFirst();
   }
 
-  Recovery decisions() {
+  TransactionRecovery decisions() {
     return decisions;
   }
 

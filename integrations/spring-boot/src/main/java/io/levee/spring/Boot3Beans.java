@@ -93,8 +93,8 @@ final class Boot3Beans {
     }
 
     private Map<String, Callable<Object>> methods() {
-      HealthCheck check =
-          new HealthCheck(
+      BrokerHealthCheck check =
+          new BrokerHealthCheck(
               beans.getBean(LeveePersistenceAdapter.class),
               beans.getBeanProvider(BrokerSupervisor.class),
               beans.getBeanProvider(ClusterConnections.class));

@@ -35,7 +35,7 @@ import org.springframework.context.annotation.Import;
     })
 @ConditionalOnBooleanProperty(name = "levee.enabled", matchIfMissing = true)
 @Import({
-  PropertyCheck.class,
+  BrokerPropertyCheck.class,
   BrokerConfiguration.class,
   ConnectionConfiguration.class,
   ClusterClientConfiguration.class,

@@ -36,7 +36,7 @@ final class MonitoringConfiguration {
         LeveePersistenceAdapter store,
         ObjectProvider<BrokerSupervisor> supervisor,
         ObjectProvider<ClusterConnections> connections) {
-      HealthCheck check = new HealthCheck(store, supervisor, connections);
+      BrokerHealthCheck check = new BrokerHealthCheck(store, supervisor, connections);
       return () -> {
         HealthReport report = check.report();
         return Health.status(report.status()).withDetails(report.details()).build();

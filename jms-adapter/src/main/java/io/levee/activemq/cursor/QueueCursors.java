@@ -1,6 +1,6 @@
 package io.levee.activemq.cursor;
 
-import io.levee.dtx.BranchTurns.Step;
+import io.levee.dtx.BranchLocks.Step;
 import io.levee.store.Position;
 import java.util.List;
 import java.util.Map;

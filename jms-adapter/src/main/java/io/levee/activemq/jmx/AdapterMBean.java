@@ -17,7 +17,7 @@ public final class AdapterMBean {
     this.name = name;
   }
 
-  public static AdapterMBean register(BrokerService broker, String adapterName, StoreFigures view)
+  public static AdapterMBean register(BrokerService broker, String adapterName, StoreMetricsReader view)
       throws Exception {
     ObjectName name =
         BrokerMBeanSupport.createPersistenceAdapterName(

@@ -81,7 +81,7 @@ public final class StoreOpening {
             + " restart the process with createIfMissing=true to begin with an empty store.",
         storeDirectory);
     while (hasVanished(storeDirectory)) {
-      if (givenUp.getAsBoolean() || JvmExit.hasBegun() || Thread.currentThread().isInterrupted()) {
+      if (givenUp.getAsBoolean() || JvmShutdown.hasBegun() || Thread.currentThread().isInterrupted()) {
         throw new BrokerStoppedException(STOPPED_WAITING + storeDirectory);
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ASK_AGAIN_MILLIS));
@@ -230,7 +230,7 @@ public final class StoreOpening {
   /** The same, but waits while another program has the store, until {@code givenUp} or JVM exit. */
   MessageStore openWhenFree(BooleanSupplier givenUp) throws IOException, InterruptedException {
     boolean told = false;
-    while (!givenUp.getAsBoolean() && !(told && JvmExit.hasBegun())) {
+    while (!givenUp.getAsBoolean() && !(told && JvmShutdown.hasBegun())) {
       try {
         return open();
       } catch (IOException e) {

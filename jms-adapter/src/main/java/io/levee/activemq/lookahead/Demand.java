@@ -14,7 +14,7 @@ import org.apache.activemq.filter.MessageEvaluationContext;
 import org.apache.activemq.filter.NonCachedMessageEvaluationContext;
 import org.slf4j.Logger;
 
-/** The consumers of one {@link Selection} that had room at the start of the last {@link Pass}. */
+/** The consumers of one {@link SelectorScan} that had room at the start of the last {@link Pass}. */
 final class Demand {
 
   private static final Logger LOG = PlainLogger.of(Demand.class);
@@ -24,16 +24,16 @@ final class Demand {
   /** Whether an XPath expression or an authorization policy may look at a message's body. */
   final boolean readsBodies;
 
-  Progress progress;
+  ScanProgress progress;
 
   /** The sequence after which {@link #progress} continues. */
   long from;
 
   private final Queue queue;
-  private final Selection selection;
+  private final SelectorScan selection;
   private final Subscription sample;
 
-  Demand(Queue queue, Selection selection, List<Subscription> consumers) {
+  Demand(Queue queue, SelectorScan selection, List<Subscription> consumers) {
     this.queue = queue;
     this.selection = selection;
     this.consumers = new CopyOnWriteArrayList<>(consumers); // producers read it without a lock

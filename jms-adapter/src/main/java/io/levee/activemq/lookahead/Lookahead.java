@@ -38,7 +38,7 @@ import org.slf4j.Logger;
  * dispatches only from the page, and reads no further while that is full.
  *
  * <p>After each dispatch that has left a consumer with room and without a message, a {@link Pass}
- * reads the store in order. It continues where the consumer's {@link Selection} has stopped, and
+ * reads the store in order. It continues where the consumer's {@link SelectorScan} has stopped, and
  * takes the matches out of the {@link Backlog}. A consumer that has read to the end gets a new
  * message from its producer's thread. Guarded by the monitor that the queue pages under.
  */
@@ -70,7 +70,7 @@ public final class Lookahead implements Shortcut {
   private final AtomicBoolean retryIsPending = new AtomicBoolean();
 
   /** The least recently used one is first. */
-  private final Map<Selection.Key, Selection> selections = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<SelectorScan.Key, SelectorScan> selections = new LinkedHashMap<>(16, 0.75f, true);
 
   private volatile boolean started;
   private boolean running;
@@ -171,8 +171,8 @@ public final class Lookahead implements Shortcut {
   }
 
   private boolean rejectsPage(Subscription consumer) {
-    Selection.Key key = Selection.Key.of(consumer);
-    Selection selection = selections.get(key);
+    SelectorScan.Key key = SelectorScan.Key.of(consumer);
+    SelectorScan selection = selections.get(key);
     if (selection == null || key.consumer() != null) { // an authorization can change
       return false;
     }
@@ -365,10 +365,10 @@ public final class Lookahead implements Shortcut {
     int known = selections.size();
     List<Demand> demands = new ArrayList<>();
     starved.stream()
-        .collect(Collectors.groupingBy(Selection.Key::of, LinkedHashMap::new, Collectors.toList()))
+        .collect(Collectors.groupingBy(SelectorScan.Key::of, LinkedHashMap::new, Collectors.toList()))
         .forEach((key, consumers) ->
             demands.add(
-                new Demand(queue, selections.computeIfAbsent(key, Selection::new), consumers)));
+                new Demand(queue, selections.computeIfAbsent(key, SelectorScan::new), consumers)));
     if (selections.size() > known) {
       forgetIdle();
     }
@@ -376,8 +376,8 @@ public final class Lookahead implements Shortcut {
   }
 
   private void forgetIdle() {
-    Set<Selection.Key> used =
-        queue.getConsumers().stream().map(Selection.Key::of).collect(Collectors.toSet());
+    Set<SelectorScan.Key> used =
+        queue.getConsumers().stream().map(SelectorScan.Key::of).collect(Collectors.toSet());
     int weight = 0;
     for (var each : List.copyOf(selections.entrySet()).reversed()) {
       if (!used.contains(each.getKey())) {

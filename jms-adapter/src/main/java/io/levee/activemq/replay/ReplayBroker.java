@@ -40,14 +40,14 @@ public final class ReplayBroker extends BrokerFilter {
   private final RegionBroker regions;
   private final MessageLog log;
   private final ReplayingConsumers consumers;
-  private final LoggedTopics topics;
+  private final LoggedTopicInstaller topics;
 
   private ReplayBroker(Broker next, MessageLog log, long reconnectMillis) {
     super(next);
     this.log = log;
     consumers = new ReplayingConsumers(reconnectMillis);
     regions = (RegionBroker) next.getAdaptor(RegionBroker.class);
-    topics = new LoggedTopics(regions, log, consumers);
+    topics = new LoggedTopicInstaller(regions, log, consumers);
     topics.install();
   }
 

@@ -19,7 +19,7 @@ final class ReplayingConsumer {
   private static final Logger LOG = PlainLogger.of(ReplayingConsumer.class);
 
   private final Seek from;
-  private final Map<ActiveMQDestination, Replay> replays = new ConcurrentHashMap<>();
+  private final Map<ActiveMQDestination, ConsumerReplay> replays = new ConcurrentHashMap<>();
   private final GivenMessages given = new GivenMessages();
   private final Map<TransactionId, List<MessageAck>> undecided = new ConcurrentHashMap<>();
   private volatile boolean leaving;
@@ -47,7 +47,7 @@ final class ReplayingConsumer {
 
   /** How far it has come in a topic that was removed under it, and comes again. */
   Optional<ReplayCursor> cursorIn(ActiveMQDestination topic) {
-    return Optional.ofNullable(replays.get(topic)).map(Replay::cursor);
+    return Optional.ofNullable(replays.get(topic)).map(ConsumerReplay::cursor);
   }
 
   /** It does not come back, and topics that were removed before it do not see it go. */
@@ -64,22 +64,22 @@ final class ReplayingConsumer {
     });
   }
 
-  void add(ActiveMQDestination topic, Replay replay) {
+  void add(ActiveMQDestination topic, ConsumerReplay replay) {
     replays.put(topic, replay);
   }
 
   /** Lets its replays look whether it takes more. */
   void wake() {
-    replays.values().forEach(Replay::wake);
+    replays.values().forEach(ConsumerReplay::wake);
   }
 
   /** Has them look now, for who asks for a message and does not wait. */
   void lookNow() {
-    replays.values().forEach(Replay::lookNow);
+    replays.values().forEach(ConsumerReplay::lookNow);
   }
 
   void stop() {
-    replays.values().forEach(Replay::stop);
+    replays.values().forEach(ConsumerReplay::stop);
   }
 
   /**

@@ -29,7 +29,7 @@ final class TopicReplays {
   private final ActiveMQDestination destination;
   private final MessageLog log;
   private final ReplayingConsumers replaying;
-  private final Map<ConsumerId, Replay> replays = new ConcurrentHashMap<>();
+  private final Map<ConsumerId, ConsumerReplay> replays = new ConcurrentHashMap<>();
 
   TopicReplays(Destination topic, MessageLog log, ReplayingConsumers replaying) {
     this.topic = topic;
@@ -43,7 +43,7 @@ final class TopicReplays {
   }
 
   void wake() {
-    replays.values().forEach(Replay::wake);
+    replays.values().forEach(ConsumerReplay::wake);
   }
 
   List<Subscription> plus(List<Subscription> others) {
@@ -77,8 +77,8 @@ final class TopicReplays {
         before.isPresent()
             ? before.get()
             : new ReplayCursor(log, destination, id.toString(), consumer.from());
-    Replay replay =
-        new Replay(log, topic, subscription, cursor, consumer.given(), replaying.threads());
+    ConsumerReplay replay =
+        new ConsumerReplay(log, topic, subscription, cursor, consumer.given(), replaying.threads());
     subscription.add(context, topic);
     topic.getDestinationStatistics().getConsumers().increment();
     replays.put(id, replay);
@@ -101,7 +101,7 @@ final class TopicReplays {
 
   void remove(ConnectionContext context, Subscription subscription) {
     ConsumerId id = subscription.getConsumerInfo().getConsumerId();
-    Replay replay = replays.remove(id);
+    ConsumerReplay replay = replays.remove(id);
     if (replay != null) {
       replay.stop();
       topic.getDestinationStatistics().getConsumers().decrement();

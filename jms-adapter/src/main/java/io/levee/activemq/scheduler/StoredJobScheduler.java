@@ -2,7 +2,7 @@ package io.levee.activemq.scheduler;
 
 import io.levee.activemq.schema.DueJob;
 import io.levee.activemq.schema.StoredJob;
-import io.levee.activemq.schema.codec.Payload;
+import io.levee.activemq.schema.codec.JobPayload;
 import io.levee.store.CommitDurability;
 import io.levee.store.StoreTransaction;
 import jakarta.jms.MessageFormatException;
@@ -28,7 +28,7 @@ final class StoredJobScheduler implements JobScheduler {
   private final String name;
   private final JobTable table;
   private final CompletableFuture<Void> brokerStarted;
-  private final Function<ByteSequence, Payload> payloads;
+  private final Function<ByteSequence, JobPayload> payloads;
   private final List<JobListener> listeners = new CopyOnWriteArrayList<>();
   private volatile JobListener sender; // null without a broker
   private JobDispatcher dispatcher;
@@ -38,7 +38,7 @@ final class StoredJobScheduler implements JobScheduler {
       String name,
       JobTable table,
       CompletableFuture<Void> brokerStarted,
-      Function<ByteSequence, Payload> payloads) {
+      Function<ByteSequence, JobPayload> payloads) {
     this.name = name;
     this.table = table;
     this.brokerStarted = brokerStarted;
@@ -120,7 +120,7 @@ final class StoredJobScheduler implements JobScheduler {
           "The cron entry has %d characters; the limit is %d."
               .formatted(cron.length(), StoredJob.MAX_CRON_LENGTH));
     }
-    Payload stored = payloads.apply(payload);
+    JobPayload stored = payloads.apply(payload);
     StoredJob job =
         new StoredJob(
             id,
@@ -155,7 +155,7 @@ final class StoredJobScheduler implements JobScheduler {
 
   private int copy(List<Job> jobs, UnaryOperator<ByteSequence> present) throws Exception {
     for (Job job : jobs) {
-      Payload payload = payloads.apply(present.apply(new ByteSequence(job.getPayload())));
+      JobPayload payload = payloads.apply(present.apply(new ByteSequence(job.getPayload())));
       StoredJob copied =
           new StoredJob(
               job.getJobId(),

@@ -4,7 +4,7 @@ import static io.levee.activemq.schema.BrokerCollections.BROKER_SCHEDULER;
 
 import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.schema.BrokerCollections;
-import io.levee.activemq.schema.codec.Payload;
+import io.levee.activemq.schema.codec.JobPayload;
 import io.levee.store.CollectionInfo;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreTransaction;
@@ -33,7 +33,7 @@ public final class StoredJobSchedulers implements JobSchedulerStore {
 
   private final StoreAccess store;
   private final Supplier<File> directory;
-  private final Function<ByteSequence, Payload> payloads;
+  private final Function<ByteSequence, JobPayload> payloads;
   private final CompletableFuture<Void> brokerStarted = new CompletableFuture<>();
   private final Map<String, StoredJobScheduler> schedulers = new HashMap<>();
 
@@ -44,7 +44,7 @@ public final class StoredJobSchedulers implements JobSchedulerStore {
    * @param payloads gives what is stored for what is scheduled
    */
   public StoredJobSchedulers(
-      StoreAccess store, Supplier<File> directory, Function<ByteSequence, Payload> payloads) {
+      StoreAccess store, Supplier<File> directory, Function<ByteSequence, JobPayload> payloads) {
     this.store = store;
     this.directory = directory;
     this.payloads = payloads;

@@ -4,7 +4,7 @@ import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.cursor.QueueCursors;
 import io.levee.activemq.schema.BranchParts;
 import io.levee.activemq.schema.PartIndex;
-import io.levee.dtx.BranchTurns;
+import io.levee.dtx.BranchLocks;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.DtxStore;
@@ -60,7 +60,7 @@ public final class PreparedBranches {
   private final StoreGate gate;
   private final QueueCursors cursors;
   private final Map<BranchId, Branch> known = new ConcurrentHashMap<>();
-  private final BranchTurns turns = new BranchTurns();
+  private final BranchLocks turns = new BranchLocks();
   private final DismissedMessages dismissed;
   private final Set<BranchId> unlisted = ConcurrentHashMap.newKeySet();
 
@@ -148,7 +148,7 @@ public final class PreparedBranches {
   }
 
   /** Runs one step at a time for each branch, {@link #withoutPaging}. */
-  public <T, E extends Exception> T inTurn(BranchId id, BranchTurns.Step<T, E> step) throws E {
+  public <T, E extends Exception> T inTurn(BranchId id, BranchLocks.Step<T, E> step) throws E {
     return turns.take(id, () -> withoutPaging(id, step));
   }
 
@@ -157,7 +157,7 @@ public final class PreparedBranches {
    * messages of a recovered branch only after the store shows them. If it paged them in before, it
    * could count down to zero, turn its cache on, and never read its other messages.
    */
-  public <T, E extends Exception> T withoutPaging(BranchId id, BranchTurns.Step<T, E> step)
+  public <T, E extends Exception> T withoutPaging(BranchId id, BranchLocks.Step<T, E> step)
       throws E {
     Branch branch = known.get(id);
     return branch == null || branch.queues().isEmpty()

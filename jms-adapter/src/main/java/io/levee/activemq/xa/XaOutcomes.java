@@ -4,7 +4,7 @@ import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.reflect.BranchOwners;
 import io.levee.activemq.schema.BranchParts;
 import io.levee.activemq.schema.codec.BrokerXid;
-import io.levee.dtx.BranchTurns;
+import io.levee.dtx.BranchLocks;
 import io.levee.dtx.XaErrors;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
@@ -149,7 +149,7 @@ public final class XaOutcomes {
   }
 
   /** Runs a branch's replayed begin, acknowledgement, prepare or completion, one at a time. */
-  public <T> T inTurn(TransactionId id, BranchTurns.Step<T, Exception> step) throws Exception {
+  public <T> T inTurn(TransactionId id, BranchLocks.Step<T, Exception> step) throws Exception {
     return id.isXATransaction() ? branches.prepared().inTurn(named(id), step) : step.run();
   }
 

@@ -4,7 +4,7 @@ import io.levee.cli.console.ErrorLine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.edit.Edit;
 import io.levee.leveldb.edit.EditCodec;
-import io.levee.leveldb.edit.UnknownOutcomeException;
+import io.levee.leveldb.edit.UnknownEditOutcomeException;
 import io.levee.leveldb.engine.backup.RemoteSession;
 import io.levee.leveldb.key.EditMark;
 import java.io.IOException;
@@ -50,7 +50,7 @@ public final class OnlineEditor {
     } catch (EngineException e) {
       switch (e.code()) {
         case READ_ONLY, MISUSE, LOCKED -> throw e;
-        default -> throw new UnknownOutcomeException(ErrorLine.of(e));
+        default -> throw new UnknownEditOutcomeException(ErrorLine.of(e));
       }
     }
     EditCodec.readResult(result, edits);

@@ -90,7 +90,7 @@ public record StoreFigures(
         boolean channel = info.destination().kind() == Kind.DEAD_LETTER_CHANNEL;
         destinations.add(
             figuresOf(
-                store, info, channel ? DeadLetterCounts.of(engine, info, progress) : Map.of()));
+                store, info, channel ? DeadLetterScan.of(engine, info, progress) : Map.of()));
       }
       DiskUse use = store.diskUse(HOLDERS);
       Map<String, Long> disk =

@@ -137,7 +137,7 @@ public final class ReceiveCommand implements Callable<Integer> {
 
   @SuppressWarnings("try") // the progress display only has to be closed
   private void receiveAll() throws Exception {
-    try (WorkerPool workers = new WorkerPool();
+    try (ClientThreads workers = new ClientThreads();
         ProgressDisplay progress = output.narration(this::progress)) {
       for (int consumer = 0; consumer < consumers; consumer++) {
         workers.start(this::receive);

@@ -14,7 +14,7 @@ import io.levee.cli.transfer.format.Address;
 import io.levee.cli.transfer.format.ContentDigest;
 import io.levee.cli.transfer.format.Fields;
 import io.levee.cli.transfer.format.JmsFields;
-import io.levee.cli.transfer.format.RecordReader;
+import io.levee.cli.transfer.format.JsonLinesReader;
 import io.levee.cli.transfer.format.RecordType;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.load.InvalidLine;
@@ -208,7 +208,7 @@ final class ResendInput implements Closeable {
 
   private RecordSequence lines() throws IOException {
     InputStream in = Channels.newInputStream(file.position(0));
-    return new RecordSequence(new RecordReader(in, temporary), new Totals());
+    return new RecordSequence(new JsonLinesReader(in, temporary), new Totals());
   }
 
   /** A pass of its own, because a copy can precede the message that has kept its ID. */

@@ -165,7 +165,7 @@ public final class SendCommand implements Callable<Integer> {
 
   @SuppressWarnings("try") // the progress display only has to be closed
   private void sendAll(List<BodySource> shares) throws Exception {
-    try (WorkerPool workers = new WorkerPool();
+    try (ClientThreads workers = new ClientThreads();
         ProgressDisplay progress = output.narration(this::progress)) {
       shares.forEach(bodies -> workers.start(() -> send(bodies)));
       try {

@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     subcommands = {
       StatusCommand.class,
-      TransferCommand.class,
+      TransferLeadershipCommand.class,
       PrepareStopCommand.class,
       AddCommand.class,
       RemoveCommand.class,

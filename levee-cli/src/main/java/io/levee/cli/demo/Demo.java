@@ -3,7 +3,7 @@ package io.levee.cli.demo;
 import io.levee.cli.admin.CheckCommand;
 import io.levee.cli.admin.StoreFigures;
 import io.levee.cli.admin.StorePlace;
-import io.levee.cli.client.WorkerPool;
+import io.levee.cli.client.ClientThreads;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.ProgressDisplay;
@@ -43,8 +43,8 @@ final class Demo {
   private final Ledger ledger;
   private final Output output;
   private final ProgressDisplay progress;
-  private final WorkerPool producers = new WorkerPool();
-  private final WorkerPool consumers = new WorkerPool();
+  private final ClientThreads producers = new ClientThreads();
+  private final ClientThreads consumers = new ClientThreads();
   private volatile boolean drained;
 
   Demo(DemoPlan plan, Path directory, Brokers brokers, Output output) {

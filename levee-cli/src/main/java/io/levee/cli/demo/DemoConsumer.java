@@ -2,7 +2,7 @@ package io.levee.cli.demo;
 
 import io.levee.cli.client.GeneratedBody;
 import io.levee.cli.client.Target;
-import io.levee.cli.client.WorkerPool;
+import io.levee.cli.client.ClientThreads;
 import io.levee.cli.demo.Ledger.Delivery;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
@@ -22,7 +22,7 @@ import org.apache.activemq.command.ActiveMQQueue;
  * <p>Its transport is the plain one, so that a commit without an answer is an error here, and not
  * something that the client sorts out by itself.
  */
-final class DemoConsumer implements WorkerPool.Work {
+final class DemoConsumer implements ClientThreads.Work {
 
   private static final int BATCH = 100;
   private static final long FIRST_OF_BATCH_MILLIS = 500;

@@ -2,7 +2,7 @@ package io.levee.cli.demo;
 
 import io.levee.cli.client.GeneratedBody;
 import io.levee.cli.client.Target;
-import io.levee.cli.client.WorkerPool;
+import io.levee.cli.client.ClientThreads;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
@@ -20,7 +20,7 @@ import org.apache.activemq.command.ActiveMQQueue;
  * answer under the same message id; broker and store recognize it. A send that fails for good is
  * repeated as another message, and the ledger is told that there may be two.
  */
-final class DemoProducer implements WorkerPool.Work {
+final class DemoProducer implements ClientThreads.Work {
 
   /** The property that carries a message's number. */
   static final String ID = "id";

@@ -26,7 +26,7 @@ import io.levee.leveldb.edit.EditCodec.Owner;
 import io.levee.leveldb.edit.Editor;
 import io.levee.leveldb.edit.Operation;
 import io.levee.leveldb.edit.Subject;
-import io.levee.leveldb.edit.UnknownOutcomeException;
+import io.levee.leveldb.edit.UnknownEditOutcomeException;
 import io.levee.leveldb.key.EditMark;
 import io.levee.leveldb.read.DelayedJobs;
 import io.levee.store.Destination.Kind;
@@ -245,7 +245,7 @@ abstract class EditCommand implements Callable<Integer> {
     } catch (IOException | UncheckedIOException | StoreException | EngineException e) {
       long done =
           Math.max(writing == null ? 0 : writing.committed(), purge == null ? 0 : purge.changed());
-      boolean unknown = e instanceof UnknownOutcomeException;
+      boolean unknown = e instanceof UnknownEditOutcomeException;
       if (done == 0 && !unknown) {
         throw e;
       }

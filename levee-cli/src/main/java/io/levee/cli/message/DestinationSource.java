@@ -53,7 +53,7 @@ public final class DestinationSource implements MessageSource {
     this.info = info;
     this.subscription = subscription;
     this.retryCount = store.delays().retryCount(info.destination());
-    this.held = HeldMessages.in(store.dtx(), info, subscription.map(SubscriptionInfo::name));
+    this.held = HeldMessageScan.in(store.dtx(), info, subscription.map(SubscriptionInfo::name));
   }
 
   public DestinationInfo info() {

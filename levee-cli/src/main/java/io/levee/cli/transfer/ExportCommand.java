@@ -16,13 +16,13 @@ import io.levee.cli.option.DestinationNames;
 import io.levee.cli.option.StoreConverter;
 import io.levee.cli.transfer.dump.ExportFilter;
 import io.levee.cli.transfer.dump.JsonExport;
-import io.levee.cli.transfer.format.Layout;
-import io.levee.cli.transfer.format.RecordWriter;
+import io.levee.cli.transfer.format.StorePlacement;
+import io.levee.cli.transfer.format.JsonLinesWriter;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.kahadb.KahaDbExport;
 import io.levee.cli.transfer.kahadb.Retirement;
 import io.levee.cli.transfer.scan.ExportSource;
-import io.levee.cli.transfer.scan.InDoubt;
+import io.levee.cli.transfer.scan.AssumedOutcome;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.engine.backup.Rescue;
 import io.levee.leveldb.engine.directory.StagedTarget;
@@ -109,7 +109,7 @@ public final class ExportCommand implements Callable<Integer> {
       paramLabel = "OUTCOME",
       description =
           "For in-doubt XA branches: refuse (default), or export the state after their commit or rollback.")
-  private InDoubt inDoubt = InDoubt.REFUSE;
+  private AssumedOutcome inDoubt = AssumedOutcome.REFUSE;
 
   @Option(
       names = "--prioritized-topic",
@@ -382,11 +382,11 @@ public final class ExportCommand implements Callable<Integer> {
       Totals totals,
       ProgressListener progress)
       throws IOException {
-    Layout layout = inspection.isBrokers() ? Layout.BROKER : Layout.EMBEDDED;
+    StorePlacement layout = inspection.isBrokers() ? StorePlacement.BROKER : StorePlacement.EMBEDDED;
     new JsonExport(
             source,
             filter,
-            new RecordWriter(new BufferedOutputStream(out, BUFFER_BYTES)),
+            new JsonLinesWriter(new BufferedOutputStream(out, BUFFER_BYTES)),
             totals,
             progress)
         .run(layout);

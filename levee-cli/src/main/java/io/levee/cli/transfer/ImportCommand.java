@@ -8,7 +8,7 @@ import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.ProgressBar;
 import io.levee.cli.option.StoreConverter;
-import io.levee.cli.transfer.format.Layout;
+import io.levee.cli.transfer.format.StorePlacement;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.load.ImportInput;
 import io.levee.cli.transfer.load.JsonImport;
@@ -72,7 +72,7 @@ public final class ImportCommand implements Callable<Integer> {
       paramLabel = "LAYOUT",
       description =
           "For a new store: broker (in DIR/store) or embedded (in DIR). Default: that of the exported store, else broker.")
-  private Layout layout;
+  private StorePlacement layout;
 
   @Option(
       names = "--undo",

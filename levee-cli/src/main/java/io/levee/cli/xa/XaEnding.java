@@ -9,7 +9,7 @@ import io.levee.cli.console.Plural;
 import io.levee.cli.console.ProgressBar;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.edit.Edit;
-import io.levee.leveldb.edit.UnknownOutcomeException;
+import io.levee.leveldb.edit.UnknownEditOutcomeException;
 import io.levee.store.BranchInfo;
 import io.levee.store.BranchInfo.State;
 import io.levee.store.DtxStore;
@@ -70,7 +70,7 @@ final class XaEnding {
       }
       throw PartialFailureException.of(e, done());
     } catch (UncheckedIOException e) {
-      boolean unknown = e.getCause() instanceof UnknownOutcomeException;
+      boolean unknown = e.getCause() instanceof UnknownEditOutcomeException;
       if (ids.isEmpty() && !unknown) {
         throw e.getCause();
       }

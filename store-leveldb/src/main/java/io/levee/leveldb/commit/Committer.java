@@ -15,7 +15,7 @@ import io.levee.leveldb.key.HeadRecord;
 import io.levee.leveldb.measure.Measures;
 import io.levee.leveldb.measure.StoreLog;
 import io.levee.leveldb.plan.draft.PendingView;
-import io.levee.leveldb.visible.QueueListener;
+import io.levee.leveldb.visible.QueueObserver;
 import io.levee.leveldb.visible.Visible;
 import io.levee.store.CommitDurability;
 import io.levee.store.StoreException;
@@ -185,7 +185,7 @@ public final class Committer implements Runnable {
   public void stop() {
     stopping = true;
     queue.end(closed());
-    visible.listener().ifPresent(QueueListener::storeStopped);
+    visible.listener().ifPresent(QueueObserver::storeStopped);
     boolean interrupted = false;
     while (thread.isAlive() && !isCurrentThread()) {
       try {

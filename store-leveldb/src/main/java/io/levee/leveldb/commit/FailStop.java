@@ -3,7 +3,7 @@ package io.levee.leveldb.commit;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.heap.HeapReserve;
 import io.levee.leveldb.measure.StoreLog;
-import io.levee.leveldb.visible.QueueListener;
+import io.levee.leveldb.visible.QueueObserver;
 import io.levee.leveldb.visible.Visible;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
@@ -55,7 +55,7 @@ final class FailStop {
     queue.end(failure);
     try {
       visible.topics().wake();
-      visible.listener().ifPresent(QueueListener::storeStopped);
+      visible.listener().ifPresent(QueueObserver::storeStopped);
     } catch (OutOfMemoryError e) {
       throw e;
     } catch (RuntimeException | Error e) {

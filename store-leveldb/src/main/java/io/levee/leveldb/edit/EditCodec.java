@@ -143,12 +143,12 @@ public final class EditCodec {
       }
       owner = new Owner(in.readLong(), optional(in).map(Bytes::toUtf8));
     } catch (IOException e) {
-      throw new UnknownOutcomeException(
+      throw new UnknownEditOutcomeException(
           "The store's answer is malformed: %s."
               .formatted(Objects.requireNonNullElse(e.getMessage(), "it is cut short")));
     }
     if (error.isPresent()) {
-      throw unknown ? new UnknownOutcomeException(error.get()) : new IOException(error.get());
+      throw unknown ? new UnknownEditOutcomeException(error.get()) : new IOException(error.get());
     }
     return owner;
   }

@@ -132,8 +132,8 @@ public final class IndexConversion {
     long margin = 4 * settings.writeBufferBytes() + 4L * IndexCopy.BATCH_BYTES;
     space.requireFree(files.bytes() + margin);
     IndexCopy copied;
-    try (WatchedIndex index =
-        new WatchedIndex(staged.create(), store.path(), WatchedIndex.STALL_TIME)) {
+    try (DeadlineIndex index =
+        new DeadlineIndex(staged.create(), store.path(), DeadlineIndex.STALL_TIME)) {
       Consumer<Batch> write =
           batch -> {
             space.requireFree(2L * batch.sizeBytes() + margin);

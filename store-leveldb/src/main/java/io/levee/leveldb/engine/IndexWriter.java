@@ -31,7 +31,7 @@ final class IndexWriter {
   private static final long MAPPING_BYTES = 2 << 20;
 
   private final IndexReader reader;
-  private final WatchedIndex index;
+  private final DeadlineIndex index;
   private final Checkpoint checkpoint;
   private final ReadViews views;
   private final DiskSpace space;
@@ -41,7 +41,7 @@ final class IndexWriter {
 
   IndexWriter(
       IndexReader reader,
-      WatchedIndex index,
+      DeadlineIndex index,
       Checkpoint checkpoint,
       ReadViews views,
       DiskSpace space,

@@ -57,7 +57,7 @@ public final class LevelDbEngine implements RawEngine {
   private final CommitLog commitLog;
   private final SegmentFiles segments;
   private final Index index;
-  private final WatchedIndex watched;
+  private final DeadlineIndex watched;
   private final Checkpoint checkpoint;
   private final MergedReads reads;
   private final LogAppender appender;
@@ -96,7 +96,7 @@ public final class LevelDbEngine implements RawEngine {
     ReadViews views = new ReadViews(state.overlay());
     views.retire(state.deadSegments());
     segments = new SegmentFiles(location.fencedPath(), checkpoint.storeId());
-    watched = new WatchedIndex(index, directory, stallTime);
+    watched = new DeadlineIndex(index, directory, stallTime);
     reads = new MergedReads(location, views, index, segments);
     appender = new LogAppender(location, commitLog, views, state);
     retained =

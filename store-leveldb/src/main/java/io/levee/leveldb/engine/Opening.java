@@ -61,7 +61,7 @@ record Opening(
   static final long OPEN_MARGIN_BYTES = 4 << 20;
 
   Opening(Path directory, EngineOptions options) {
-    this(directory, options, UnaryOperator.identity(), WatchedIndex.STALL_TIME, Scheduler.SYSTEM);
+    this(directory, options, UnaryOperator.identity(), DeadlineIndex.STALL_TIME, Scheduler.SYSTEM);
   }
 
   /** {@code check} reads an existing store before any file changes, and refuses it by throwing. */

@@ -6,7 +6,7 @@ import io.levee.leveldb.key.DelayedEntryKeys;
 import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.read.MessageReader;
-import io.levee.leveldb.visible.QueueListener;
+import io.levee.leveldb.visible.QueueObserver;
 import io.levee.leveldb.visible.Visible;
 import io.levee.leveldb.visible.Visible.DestinationView;
 import io.levee.store.CommitDurability;
@@ -30,7 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Creates work queues, and passes the writer's changes to their lease tables. It starts listening
  * with the first receive, so a store without work queues does not pay for them. Thread-safe.
  */
-public final class WorkQueues implements QueueListener {
+public final class WorkQueues implements QueueObserver {
 
   private final StoreGateway gateway;
   private final Visible visible;

@@ -108,7 +108,7 @@ public final class Recovery {
     loadTopicProducers(image);
     loadSchedules(image);
     loadGroups(image);
-    new BranchRecovery(engine).load(image).forEach(image::restoreBranch);
+    new BranchLoader(engine).load(image).forEach(image::restoreBranch);
     return image;
   }
 

@@ -142,14 +142,14 @@ public final class Visible {
   private final VisibleTopics topics = new VisibleTopics(other -> find(other).isPresent());
   private final AtomicLong branchesInDoubt = new AtomicLong();
   private final Traffic traffic = new Traffic();
-  private volatile Optional<QueueListener> listener = Optional.empty();
+  private volatile Optional<QueueObserver> listener = Optional.empty();
 
   /** Sets the one listener. It is told of every batch that is written after this call. */
-  public void listen(QueueListener queues) {
+  public void listen(QueueObserver queues) {
     listener = Optional.of(queues);
   }
 
-  public Optional<QueueListener> listener() {
+  public Optional<QueueObserver> listener() {
     return listener;
   }
 

@@ -21,7 +21,7 @@ class EditFuzzTest {
   void aMalformedResultLeavesTheOutcomeUnknown(String hex) {
     assertThatThrownBy(
             () -> EditCodec.readResult(HexFormat.of().parseHex(hex), EditFuzzer.twoEdits()))
-        .isInstanceOf(UnknownOutcomeException.class)
+        .isInstanceOf(UnknownEditOutcomeException.class)
         .hasMessageContaining("answer is malformed");
   }
 }

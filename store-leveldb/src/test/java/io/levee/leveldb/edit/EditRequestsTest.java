@@ -102,7 +102,7 @@ final class EditRequestsTest {
           .hasMessageContaining("it failed")
           .isExactlyInstanceOf(
               code == StoreException.Code.TAKEN_OVER
-                  ? UnknownOutcomeException.class
+                  ? UnknownEditOutcomeException.class
                   : IOException.class);
       assertThat(edits).extracting(Edit::changed).containsExactly(1L, 0L);
     }

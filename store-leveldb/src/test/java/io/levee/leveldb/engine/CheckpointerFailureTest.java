@@ -59,7 +59,7 @@ final class CheckpointerFailureTest {
             directory,
             TestStore.options(),
             UnaryOperator.identity(),
-            WatchedIndex.STALL_TIME,
+            DeadlineIndex.STALL_TIME,
             failsInEachStep);
     PrintStream original = System.err;
     ByteArrayOutputStream log = new ByteArrayOutputStream();
@@ -102,7 +102,7 @@ final class CheckpointerFailureTest {
           (Index)
               Proxy.newProxyInstance(
                   Index.class.getClassLoader(), new Class<?>[] {Index.class}, leak);
-      WatchedIndex watched = new WatchedIndex(index, Path.of("unused"), Duration.ofDays(1));
+      DeadlineIndex watched = new DeadlineIndex(index, Path.of("unused"), Duration.ofDays(1));
       watched.compact(TestStore.ALL); // links the calls while there is heap, as earlier writes do
       try {
         watched.write(null);

@@ -475,7 +475,7 @@ class ScrubberTest {
         };
     Opening opening =
         new Opening(
-            store(), options(0, SLOW), UnaryOperator.identity(), WatchedIndex.STALL_TIME, frozen);
+            store(), options(0, SLOW), UnaryOperator.identity(), DeadlineIndex.STALL_TIME, frozen);
     try (Engine engine = opening.readWrite(false, view -> {}).engine()) {
       scrubber = scrubber(engine);
       pass = scrubber.startPass();

@@ -36,14 +36,14 @@ final class Joining {
 
   private final NodeContext node;
   private final ReplicaDirectory directory;
-  private final Recovery recovery;
+  private final NodeRecovery recovery;
   private final boolean hasSingleStore;
   private final Survey firstSurvey;
   private volatile Identity identity;
   private volatile String waitingFor = "";
 
   /** Reads the directory and asks the running peers. Writes nothing if the node is refused. */
-  Joining(NodeContext node, Recovery recovery) throws IOException {
+  Joining(NodeContext node, NodeRecovery recovery) throws IOException {
     this.node = node;
     this.directory = node.directory();
     this.recovery = recovery;

@@ -29,7 +29,7 @@ final class LeaderStores {
   private final AtomicBoolean taken = new AtomicBoolean();
   private volatile boolean waiting;
   private volatile long lastWantedNanos = System.nanoTime() - BETWEEN_CALLS_NANOS;
-  private volatile Lease lease;
+  private volatile TermLease lease;
   private volatile Leadership open;
 
   LeaderStores(NodeContext node) {
@@ -76,7 +76,7 @@ final class LeaderStores {
     log.info(
         "Node {} is the leader in term {}. Opening the store.", node.self().id(), term.getAsLong());
     elected.run();
-    Lease next = new Lease(member.raft()::submit, node.self().id(), term.getAsLong());
+    TermLease next = new TermLease(member.raft()::submit, node.self().id(), term.getAsLong());
     lease = next;
     try {
       next.commit(new Command.Barrier(next.term()));
@@ -112,20 +112,20 @@ final class LeaderStores {
 
   /** Ends a lease from before {@code term}. Does not block. */
   void fenceBefore(long term) {
-    Lease current = lease;
+    TermLease current = lease;
     if (current != null && current.term() < term && current.isValid()) {
       current.end("it no longer leads the cluster");
     }
   }
 
   boolean leadsIn(long term) {
-    Lease current = lease;
+    TermLease current = lease;
     return current != null && current.term() == term;
   }
 
   /** Ends the lease. Does not block. */
   void fence(String reason) {
-    Lease current = lease;
+    TermLease current = lease;
     if (current != null) {
       current.end(reason);
     }
@@ -133,7 +133,7 @@ final class LeaderStores {
 
   /** Whether the application uses the store or waits for it. */
   boolean isWanted() {
-    Lease current = lease;
+    TermLease current = lease;
     return waiting
         || (current != null && current.isValid())
         || System.nanoTime() - lastWantedNanos < BETWEEN_CALLS_NANOS;
@@ -149,10 +149,10 @@ final class LeaderStores {
 
   private final class OpenStore implements Leadership {
     private final LevelDbMessageStore store;
-    private final Lease held;
+    private final TermLease held;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    OpenStore(LevelDbMessageStore store, Lease held) {
+    OpenStore(LevelDbMessageStore store, TermLease held) {
       this.store = store;
       this.held = held;
     }

@@ -49,7 +49,7 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
   private final SnapshotSource snapshots;
   private final LogPurger purger;
   private final FollowerSpace followerSpace;
-  private final Watchdog watchdog;
+  private final LeaderWatchdog watchdog;
   private final AtomicReference<String> storeDamage = new AtomicReference<>();
   private ReplayProgress replay;
   private LeaderSync sync;
@@ -62,7 +62,7 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
   private volatile RaftNode raft;
 
   /**
-   * Takes over {@code engine}, which {@link StoreOpening} has checked.
+   * Takes over {@code engine}, which {@link NodeStoreOpening} has checked.
    *
    * @param bound present if the end of the log is in doubt
    */
@@ -85,7 +85,7 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
         new SnapshotSource(
             store, this::members, node.storeOptions().engineOptions().logRetention());
     this.purger = new LogPurger(store, files, node.options().logRetentionBytes());
-    this.watchdog = new Watchdog(node, this, leaderStores);
+    this.watchdog = new LeaderWatchdog(node, this, leaderStores);
     engine.service(EditEndpoint.class).ifPresent(edits -> edits.refuseWith(this::whereToEdit));
   }
 

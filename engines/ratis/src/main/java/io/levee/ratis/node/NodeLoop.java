@@ -39,10 +39,10 @@ final class NodeLoop {
   private final LeaderStores leaderStores;
   private final SnapshotDownload download;
   private final LogHoldRenewal holds;
-  private final Recovery recovery;
+  private final NodeRecovery recovery;
   private final Joining joining;
   private final NodeControl control;
-  private final HealthCheck healthCheck;
+  private final MemberChecks healthCheck;
   private final CountDownLatch stop = new CountDownLatch(1);
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private final AtomicReference<StoreException> failure = new AtomicReference<>();
@@ -64,7 +64,7 @@ final class NodeLoop {
     this.leaderStores = leaderStores;
     this.download = new SnapshotDownload(node);
     this.holds = new LogHoldRenewal(node);
-    this.recovery = new Recovery(node, download, holds);
+    this.recovery = new NodeRecovery(node, download, holds);
     this.joining = new Joining(node, recovery);
     this.control =
         new NodeControl(
@@ -72,7 +72,7 @@ final class NodeLoop {
             this::report,
             this::member,
             list -> offered.accumulateAndGet(list, MemberList::orNewer));
-    this.healthCheck = new HealthCheck(node, joining, leaderStores);
+    this.healthCheck = new MemberChecks(node, joining, leaderStores);
   }
 
   /** Returns when the node listens. */
@@ -283,13 +283,13 @@ final class NodeLoop {
     Engine engine;
     try {
       engine =
-          StoreOpening.open(
+          NodeStoreOpening.open(
               node,
               cluster(),
               own,
               () -> {
                 peers
-                    .flatMap(all -> HealthCheck.forgotten(joining.identity(), all, own.lastIndex()))
+                    .flatMap(all -> MemberChecks.forgotten(joining.identity(), all, own.lastIndex()))
                     .ifPresent(own::forgot);
                 if (bound.isEmpty()) {
                   own.requireWholeTail();

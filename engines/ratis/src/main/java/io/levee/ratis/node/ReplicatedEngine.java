@@ -39,7 +39,7 @@ final class ReplicatedEngine implements RawEngine {
   static final int MAX_IN_FLIGHT = 2;
 
   private final Engine local;
-  private final Lease lease;
+  private final TermLease lease;
   private final LongSupplier followersUsableBytes;
   private final StagedValues staged;
   private final Pipeline pipeline;
@@ -47,7 +47,7 @@ final class ReplicatedEngine implements RawEngine {
   private volatile long usableDiskBytes;
 
   ReplicatedEngine(
-      Engine local, Lease lease, LongSupplier followersUsableBytes, IntSupplier format) {
+      Engine local, TermLease lease, LongSupplier followersUsableBytes, IntSupplier format) {
     this.local = local;
     this.lease = lease;
     this.followersUsableBytes = followersUsableBytes;

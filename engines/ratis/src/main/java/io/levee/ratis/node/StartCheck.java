@@ -35,7 +35,7 @@ final class StartCheck {
     EVERYTHING
   }
 
-  /** Keeps Ratis from starting until {@link Recovery} has met the need. */
+  /** Keeps Ratis from starting until {@link NodeRecovery} has met the need. */
   static final class RecoveryNeeded extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -101,7 +101,7 @@ final class DeposedPipelineTest {
 
   private WritePipeline lead(String id) {
     RaftNode raft = node(id).raft();
-    Lease lease = new Lease(raft::submit, id, raft.readyTerm().orElseThrow());
+    TermLease lease = new TermLease(raft::submit, id, raft.readyTerm().orElseThrow());
     lease.commit(new Command.Barrier(lease.term()));
     return new ReplicatedEngine(
             node(id).engine(), lease, () -> Long.MAX_VALUE, () -> ReplicationFormat.CURRENT)

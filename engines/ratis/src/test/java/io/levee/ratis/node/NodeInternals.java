@@ -34,7 +34,7 @@ final class NodeInternals {
   void stopWatchdog() throws ReflectiveOperationException {
     Field watchdog = Member.class.getDeclaredField("watchdog");
     watchdog.setAccessible(true);
-    ((Watchdog) watchdog.get(member)).stop();
+    ((LeaderWatchdog) watchdog.get(member)).stop();
   }
 
   /** Has the effect of damage that the state machine meets. */
@@ -66,7 +66,7 @@ final class NodeInternals {
               batch.delete(key);
               return true;
             });
-    Lease lease = new Lease(member.raft()::submit, "test", member.raft().readyTerm().orElseThrow());
+    TermLease lease = new TermLease(member.raft()::submit, "test", member.raft().readyTerm().orElseThrow());
     lease.commit(new Command.Barrier(lease.term()));
     new ReplicatedEngine(engine(), lease, () -> Long.MAX_VALUE, this::format)
         .write(batch, Durability.SYNC);

@@ -63,7 +63,7 @@ final class ReplicatedEngineTest {
 
   private Engine local;
   private ManualRaft raft;
-  private Lease lease;
+  private TermLease lease;
   private Engine engine;
   private WritePipeline pipeline;
   private LevelDbMessageStore store;
@@ -77,7 +77,7 @@ final class ReplicatedEngineTest {
   }
 
   private void lead() {
-    lease = new Lease(this::submit, "a", ManualRaft.TERM);
+    lease = new TermLease(this::submit, "a", ManualRaft.TERM);
     engine =
         new GuardedEngine(
             new ReplicatedEngine(

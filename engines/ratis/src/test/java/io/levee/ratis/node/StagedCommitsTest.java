@@ -50,7 +50,7 @@ final class StagedCommitsTest {
   private final List<Integer> batchSizes = new CopyOnWriteArrayList<>();
   private Engine local;
   private ManualRaft raft;
-  private Lease lease;
+  private TermLease lease;
   private LevelDbMessageStore store;
   private volatile int format = ReplicationFormat.CURRENT;
   private volatile long followersDiskBytes = Long.MAX_VALUE;
@@ -70,7 +70,7 @@ final class StagedCommitsTest {
     if (store != null) {
       store.close();
     }
-    lease = new Lease(this::submit, "a", ManualRaft.TERM);
+    lease = new TermLease(this::submit, "a", ManualRaft.TERM);
     Engine engine =
         new GuardedEngine(
             new ReplicatedEngine(local, lease, () -> followersDiskBytes, () -> format));

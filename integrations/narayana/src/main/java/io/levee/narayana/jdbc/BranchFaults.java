@@ -36,7 +36,7 @@ final class BranchFaults {
   private static final Pattern READ_ONLY_OPTION = Pattern.compile("read[-_]only");
 
   private final String database;
-  private final Dialect dialect;
+  private final XaDialect dialect;
   private final boolean connectedReadOnly;
   private final boolean cannotPrepare;
   private final DatabaseHealth health;
@@ -55,7 +55,7 @@ final class BranchFaults {
 
   /** {@code beginNanos} is the time before the connection was borrowed. */
   BranchFaults(
-      String database, Session session, DatabaseHealth health, IdleTimer idle, long beginNanos) {
+      String database, ServerSession session, DatabaseHealth health, IdleTimer idle, long beginNanos) {
     this.database = database;
     this.dialect = session.dialect();
     this.connectedReadOnly = session.isReadOnly();
@@ -87,7 +87,7 @@ final class BranchFaults {
 
   private void classify(SQLException error) {
     String state = Objects.toString(error.getSQLState(), "");
-    int code = dialect == Dialect.MARIADB ? error.getErrorCode() : 0;
+    int code = dialect == XaDialect.MARIADB ? error.getErrorCode() : 0;
     if (isConnectionError(error, state) || code == MARIADB_SESSION_KILLED) {
       noteLost(error);
     } else if (DISK_FAULT.contains(state) || code == MARIADB_DISK_FULL) {
@@ -130,7 +130,7 @@ final class BranchFaults {
   /** Asks the server about errors that a job can also cause by itself, after the rollback. */
   synchronized void askServer(Connection connection) {
     try {
-      if (refusedWrite != null && (wasReadOnly() || Dialect.inspect(connection).isReadOnly())) {
+      if (refusedWrite != null && (wasReadOnly() || XaDialect.inspect(connection).isReadOnly())) {
         serverFault = refusedWrite;
       } else if (fullTable != null && dialect.meansFullDisk(connection, fullTable)) {
         serverFault = fullTable;
@@ -143,7 +143,7 @@ final class BranchFaults {
   /** The server may be writable again by the time it is asked. */
   private boolean wasReadOnly() {
     return connectedReadOnly
-        || (dialect == Dialect.MARIADB
+        || (dialect == XaDialect.MARIADB
             && MARIADB_READ_ONLY.contains(refusedWrite.getErrorCode())
             && READ_ONLY_OPTION.matcher(Objects.toString(refusedWrite.getMessage(), "")).find());
   }

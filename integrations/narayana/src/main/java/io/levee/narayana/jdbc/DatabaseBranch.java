@@ -27,7 +27,7 @@ public final class DatabaseBranch extends NamedResource {
   private static final int CANCEL_MARGIN_SECONDS = 5;
 
   private final ConnectionWrapper pooled;
-  private final Session session;
+  private final ServerSession session;
   private final NetworkTimeout networkTimeout;
   private final SecondPhase secondPhase;
   private final DatabaseHealth health;
@@ -172,7 +172,7 @@ public final class DatabaseBranch extends NamedResource {
   /** MariaDB's driver claims the same manager for equal URLs, but its server refuses to join. */
   @Override
   public boolean isSameRM(XAResource other) throws XAException {
-    return session.dialect() == Dialect.MARIADB ? equals(other) : super.isSameRM(other);
+    return session.dialect() == XaDialect.MARIADB ? equals(other) : super.isSameRM(other);
   }
 
   /**
@@ -195,7 +195,7 @@ public final class DatabaseBranch extends NamedResource {
       faults.note(e);
       throw e;
     }
-    idle.answered(session.dialect() == Dialect.MARIADB); // PostgreSQL begins at the first statement
+    idle.answered(session.dialect() == XaDialect.MARIADB); // PostgreSQL begins at the first statement
     networkTimeout.set(workSeconds);
   }
 
@@ -260,7 +260,7 @@ public final class DatabaseBranch extends NamedResource {
     try {
       int vote = super.prepare(xid);
       if (vote == XA_RDONLY
-          && session.dialect() == Dialect.POSTGRESQL
+          && session.dialect() == XaDialect.POSTGRESQL
           && SecondPhase.isPrepared(this, xid)) {
         vote = XA_OK;
       }
@@ -304,7 +304,7 @@ public final class DatabaseBranch extends NamedResource {
    * outcome. A trigger can choose any SQL state, so what counts is that the session lives on.
    */
   private void noteRefusal(XAException failure) {
-    if (session.dialect() == Dialect.POSTGRESQL
+    if (session.dialect() == XaDialect.POSTGRESQL
         && failure.errorCode == XAException.XAER_RMFAIL
         && failure.getCause() instanceof SQLException error) {
       if (isAnswerOfOpenSession(error)) {
@@ -330,7 +330,7 @@ public final class DatabaseBranch extends NamedResource {
   }
 
   private void complete(Xid xid, SecondPhase.Call call) throws XAException {
-    if (prepared && session.dialect() == Dialect.POSTGRESQL) {
+    if (prepared && session.dialect() == XaDialect.POSTGRESQL) {
       secondPhase.runAsOwner(driverConnection(), xid, call);
     } else {
       call.run();
@@ -346,7 +346,7 @@ public final class DatabaseBranch extends NamedResource {
       return SecondPhase.retry(failure);
     }
     if (failure.errorCode == XA_OK
-        && session.dialect() == Dialect.OTHER
+        && session.dialect() == XaDialect.OTHER
         && pooled.getHandler().isValid()) {
       return SecondPhase.hazard(failure);
     }
@@ -439,7 +439,7 @@ public final class DatabaseBranch extends NamedResource {
 
   /** Returns the branch if it may be prepared, and only this session can complete it. */
   private Optional<Xid> tiedToSession() {
-    return session.dialect() == Dialect.MARIADB
+    return session.dialect() == XaDialect.MARIADB
         ? Optional.ofNullable(prepareSent)
         : Optional.empty();
   }

@@ -15,7 +15,7 @@ import javax.transaction.xa.Xid;
 public final class DatabaseHealth {
 
   /** A session, and its branch if that must be {@linkplain #holdBack held back}. */
-  record Abandoned(Session.Handle session, Optional<Xid> branch) {}
+  record Abandoned(ServerSession.Handle session, Optional<Xid> branch) {}
 
   private static final long HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
@@ -51,11 +51,11 @@ public final class DatabaseHealth {
   }
 
   /** Reports a session that may live on in the server, with its locks, although it is closed. */
-  void abandon(Session session, Optional<Xid> branch) {
+  void abandon(ServerSession session, Optional<Xid> branch) {
     synchronized (this) {
       session
           .handle()
-          .filter(Session.Handle::direct)
+          .filter(ServerSession.Handle::direct)
           .ifPresent(handle -> abandoned.add(new Abandoned(handle, branch)));
     }
     report();

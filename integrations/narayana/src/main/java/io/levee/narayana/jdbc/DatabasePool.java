@@ -25,7 +25,7 @@ import javax.sql.XADataSource;
 public final class DatabasePool implements AutoCloseable {
 
   /** What the pool knows about one of its connections. */
-  record Known(Session session, NetworkTimeout timeout) {}
+  record Known(ServerSession session, NetworkTimeout timeout) {}
 
   private static final System.Logger log = System.getLogger(DatabasePool.class.getName());
   private static final int VALIDATION_SECONDS = 5;
@@ -197,7 +197,7 @@ public final class DatabasePool implements AutoCloseable {
       if (about == null || about.session().dialect().hasMoved(driver, about.session())) {
         NetworkTimeout timeout = about == null ? new NetworkTimeout(driver) : about.timeout();
         timeout.set(NetworkTimeout.SHORT_SECONDS);
-        about = new Known(Dialect.inspect(driver), timeout);
+        about = new Known(XaDialect.inspect(driver), timeout);
         timeout.set(0);
         known.put(handler, about);
       }
@@ -222,7 +222,7 @@ public final class DatabasePool implements AutoCloseable {
       throws SQLException {
     long begin = System.nanoTime();
     ConnectionWrapper pooled = take(localPool(), acquire());
-    Session session = inspect(pooled).session();
+    ServerSession session = inspect(pooled).session();
     IdleTimer idle = new IdleTimer(name, session.idleLimits());
     Consumer<SQLException> failures =
         failure -> {

@@ -18,7 +18,7 @@ public final class RecoveryConnection implements AutoCloseable {
   private final Connection sql;
   private final XAResource resource;
   private final DatabaseHealth health;
-  private Session session;
+  private ServerSession session;
 
   private RecoveryConnection(XAConnection physical, DatabaseHealth health) throws SQLException {
     this.physical = physical;
@@ -27,7 +27,7 @@ public final class RecoveryConnection implements AutoCloseable {
     resource = physical.getXAResource();
     new NetworkTimeout(sql).set(NetworkTimeout.SHORT_SECONDS);
     sql.setAutoCommit(true);
-    session = Dialect.inspect(sql);
+    session = XaDialect.inspect(sql);
   }
 
   static RecoveryConnection open(Connector connector, DatabaseHealth health) throws SQLException {
@@ -40,14 +40,14 @@ public final class RecoveryConnection implements AutoCloseable {
     }
   }
 
-  public Session session() {
+  public ServerSession session() {
     return session;
   }
 
   /** Inspects the server again. Returns false if the connection is broken. */
   public boolean refresh() {
     try {
-      session = Dialect.inspect(sql);
+      session = XaDialect.inspect(sql);
       return sql.isValid(NetworkTimeout.SHORT_SECONDS);
     } catch (SQLException e) {
       log.log(Level.DEBUG, "A recovery connection is broken, and will be replaced", e);
@@ -68,7 +68,7 @@ public final class RecoveryConnection implements AutoCloseable {
           throw e;
         }
         log.log(Level.DEBUG, "Cannot end a session; it may have just ended by itself", e);
-        if (abandoned.branch().isPresent() && session.dialect() == Dialect.MARIADB) {
+        if (abandoned.branch().isPresent() && session.dialect() == XaDialect.MARIADB) {
           continue; // only a session that is seen gone has let go of its branch
         }
       } finally {
@@ -99,10 +99,10 @@ public final class RecoveryConnection implements AutoCloseable {
   private void complete(PreparedBranch branch, SecondPhase.Call call)
       throws SQLException, XAException {
     try {
-      Dialect.withRole(sql, branch.role(), call);
+      XaDialect.withRole(sql, branch.role(), call);
     } catch (XAException e) {
       // MariaDB drops a branch without writes when its session ends, but lists it until now.
-      if (session.dialect() != Dialect.MARIADB || e.errorCode != XAException.XA_RBROLLBACK) {
+      if (session.dialect() != XaDialect.MARIADB || e.errorCode != XAException.XA_RBROLLBACK) {
         throw e;
       }
     }

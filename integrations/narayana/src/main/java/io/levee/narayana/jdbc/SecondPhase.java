@@ -52,11 +52,11 @@ final class SecondPhase {
     try {
       connection.setAutoCommit(true);
       Optional<String> owner =
-          Dialect.POSTGRESQL.list(connection, null).stream()
+          XaDialect.POSTGRESQL.list(connection, null).stream()
               .filter(branch -> same(xid, branch.xid()))
               .findAny()
               .flatMap(PreparedBranch::role);
-      Dialect.withRole(connection, owner, call);
+      XaDialect.withRole(connection, owner, call);
     } catch (SQLException e) {
       throw exception(XAException.XAER_RMFAIL, "Cannot change the role; recovery retries", e);
     }

@@ -5,7 +5,7 @@ import com.arjuna.ats.arjuna.exceptions.ObjectStoreException;
 import com.arjuna.ats.internal.jta.utils.XAUtils;
 import io.levee.narayana.jdbc.Location;
 import io.levee.narayana.jdbc.PreparedBranch;
-import io.levee.narayana.jdbc.Session;
+import io.levee.narayana.jdbc.ServerSession;
 import io.levee.narayana.recovery.Problems.Kind;
 import io.levee.narayana.recovery.Problems.Problem;
 import io.levee.store.BranchId;
@@ -32,7 +32,7 @@ final class DatabasePass {
   private final Map<BranchId, Problem> problems = new LinkedHashMap<>();
   private final Set<BranchId> visited = new HashSet<>();
   private final List<DatabaseWatch> databases;
-  private final List<Survey> surveys;
+  private final List<InDoubtSurvey> surveys;
   private final Set<Uid> decisions;
   private final Path log;
   private final KeptDecisions kept;
@@ -43,37 +43,37 @@ final class DatabasePass {
     this.decisions = decisions;
     this.log = log;
     kept = new KeptDecisions(log);
-    surveys = databases.stream().flatMap(db -> Survey.take(db, node, decisions).stream()).toList();
+    surveys = databases.stream().flatMap(db -> InDoubtSurvey.take(db, node, decisions).stream()).toList();
   }
 
   Map<BranchId, Problem> problems() {
     return problems;
   }
 
-  Optional<Survey> surveyOf(String database) {
+  Optional<InDoubtSurvey> surveyOf(String database) {
     return surveys.stream().filter(each -> each.database().name().equals(database)).findAny();
   }
 
   boolean lists(Xid xid) {
-    return !listing(Survey.idOf(xid)).isEmpty();
+    return !listing(InDoubtSurvey.idOf(xid)).isEmpty();
   }
 
   boolean listsBranchOf(Uid transaction) {
     return surveys.stream()
         .flatMap(survey -> survey.branches().values().stream())
-        .anyMatch(branch -> Survey.transactionOf(branch.xid()).equals(transaction));
+        .anyMatch(branch -> InDoubtSurvey.transactionOf(branch.xid()).equals(transaction));
   }
 
-  private List<Survey> listing(BranchId id) {
+  private List<InDoubtSurvey> listing(BranchId id) {
     return surveys.stream().filter(survey -> survey.branches().containsKey(id)).toList();
   }
 
   /** {@code last} is whether its decision awaits no other branch. */
   void commit(LoggedBranch branch, boolean last) {
-    BranchId id = Survey.idOf(branch.xid());
+    BranchId id = InDoubtSurvey.idOf(branch.xid());
     visited.add(id);
-    Optional<Survey> own = surveyOf(branch.database());
-    Optional<Survey> able =
+    Optional<InDoubtSurvey> own = surveyOf(branch.database());
+    Optional<InDoubtSurvey> able =
         own.filter(survey -> canCommit(survey, id, branch))
             .or(() ->
                 surveys.stream()
@@ -93,7 +93,7 @@ final class DatabasePass {
   }
 
   /** A database may have a new name. But another one may be a copy that has the branch too. */
-  private boolean standsIn(Survey other, LoggedBranch branch) {
+  private boolean standsIn(InDoubtSurvey other, LoggedBranch branch) {
     return branch.location().map(other.connection().session()::isAt).orElse(!isRegistered(branch));
   }
 
@@ -101,21 +101,21 @@ final class DatabasePass {
     return databases.stream().anyMatch(database -> database.name().equals(branch.database()));
   }
 
-  private static boolean canCommit(Survey survey, BranchId id, LoggedBranch branch) {
+  private static boolean canCommit(InDoubtSurvey survey, BranchId id, LoggedBranch branch) {
     PreparedBranch listed = survey.branches().get(id);
-    Session session = survey.connection().session();
+    ServerSession session = survey.connection().session();
     return listed != null
         && listed.obstacle().isEmpty()
         && (!session.isReplica() || branch.location().filter(session::isSameServer).isPresent());
   }
 
-  private static boolean hasCommitted(Survey survey, BranchId id, LoggedBranch branch) {
-    Session session = survey.connection().session();
+  private static boolean hasCommitted(InDoubtSurvey survey, BranchId id, LoggedBranch branch) {
+    ServerSession session = survey.connection().session();
     return !survey.branches().containsKey(id)
         && branch.location().map(session::covers).orElse(!session.isReplica());
   }
 
-  private void commit(Survey survey, BranchId id, LoggedBranch branch) {
+  private void commit(InDoubtSurvey survey, BranchId id, LoggedBranch branch) {
     if (awaitsItsSession(id, survey)) {
       return;
     }
@@ -144,13 +144,13 @@ final class DatabasePass {
    * outlast the hold of a session that it has just killed. The open sessions of an unreachable data
    * source do not count, or they would block the branch until it is back.
    */
-  private boolean awaitsItsSession(BranchId id, Survey survey) {
+  private boolean awaitsItsSession(BranchId id, InDoubtSurvey survey) {
     boolean owned =
         Stream.concat(
                 databases.stream().flatMap(database -> database.health().heldBack().stream()),
                 surveys.stream()
                     .flatMap(each -> each.database().health().withOpenSession().stream()))
-            .anyMatch(held -> Survey.idOf(held).equals(id));
+            .anyMatch(held -> InDoubtSurvey.idOf(held).equals(id));
     if (owned) {
       String message =
           ("Cannot complete the XA branch %s in %s, and keep trying: the session that prepared it"
@@ -162,7 +162,7 @@ final class DatabasePass {
   }
 
   private Problem whyNotCommitted(
-      BranchId id, LoggedBranch branch, Optional<Survey> own, boolean last) {
+      BranchId id, LoggedBranch branch, Optional<InDoubtSurvey> own, boolean last) {
     String subject = "Cannot commit the XA branch %s in %s".formatted(id, branch.database());
     if (branch.wrongStore().isPresent()) {
       return unreachable(subject + ": " + branch.wrongStore().get(), branch, last);
@@ -188,7 +188,7 @@ final class DatabasePass {
   private Problem unreachable(String message, LoggedBranch branch, boolean last) {
     String discard =
         " If you have made sure that it has committed, delete the file %s below %s instead."
-            .formatted(Survey.transactionOf(branch.xid()).fileStringForm(), log);
+            .formatted(InDoubtSurvey.transactionOf(branch.xid()).fileStringForm(), log);
     String confirm =
         " If you have made sure that it has committed, create the empty file %s instead."
             .formatted(confirmation(branch));
@@ -213,7 +213,7 @@ final class DatabasePass {
 
   /** Completes the branches that no log entry awaits. */
   void completeOrphans() throws ObjectStoreException {
-    for (Survey survey : surveys) {
+    for (InDoubtSurvey survey : surveys) {
       for (BranchId id : survey.branches().keySet()) {
         if (visited.add(id)) {
           completeIfOrphan(id, survey);
@@ -222,10 +222,10 @@ final class DatabasePass {
     }
   }
 
-  private void completeIfOrphan(BranchId id, Survey found) throws ObjectStoreException {
+  private void completeIfOrphan(BranchId id, InDoubtSurvey found) throws ObjectStoreException {
     String subject = "the XA branch %s in %s".formatted(id, found.database().name());
     Xid xid = found.branches().get(id).xid();
-    Uid transaction = Survey.transactionOf(xid);
+    Uid transaction = InDoubtSurvey.transactionOf(xid);
     boolean decided = kept.has(xid);
     String action = decided ? "commit" : "roll back";
     if (!decided && Decision.exists(transaction)) {
@@ -237,7 +237,7 @@ final class DatabasePass {
                   .formatted(subject)));
       return;
     }
-    Optional<Survey> able =
+    Optional<InDoubtSurvey> able =
         listing(id).stream()
             .filter(DatabasePass::isWritable)
             .filter(survey -> survey.branches().get(id).obstacle().isEmpty())
@@ -272,17 +272,17 @@ final class DatabasePass {
 
   /** Only the log of the other node can tell the outcome, so recovery never completes them. */
   void reportForeign() {
-    for (Survey survey : surveys) {
+    for (InDoubtSurvey survey : surveys) {
       if (isWritable(survey)) {
         survey
             .foreign()
-            .forEach(xid -> problems.putIfAbsent(Survey.idOf(xid), foreign(survey, xid)));
+            .forEach(xid -> problems.putIfAbsent(InDoubtSurvey.idOf(xid), foreign(survey, xid)));
       }
     }
   }
 
-  private static Problem foreign(Survey survey, Xid xid) {
-    Session session = survey.connection().session();
+  private static Problem foreign(InDoubtSurvey survey, Xid xid) {
+    ServerSession session = survey.connection().session();
     return new Problem(
         Kind.FOREIGN,
         ("The node '%s' has left an XA branch prepared in %s, where it keeps its rows locked. Start"
@@ -298,14 +298,14 @@ final class DatabasePass {
                         "run %s or %s"
                             .formatted(sql, session.completion("ROLLBACK", xid).orElseThrow()))
                     .orElse(
-                        "end the XID %s with the database's tools.".formatted(Survey.idOf(xid)))));
+                        "end the XID %s with the database's tools.".formatted(InDoubtSurvey.idOf(xid)))));
   }
 
-  private static boolean isWritable(Survey survey) {
+  private static boolean isWritable(InDoubtSurvey survey) {
     return !survey.connection().session().isReplica();
   }
 
-  private static void rollBack(Survey survey, PreparedBranch branch, String subject)
+  private static void rollBack(InDoubtSurvey survey, PreparedBranch branch, String subject)
       throws SQLException, XAException {
     try {
       survey.connection().rollback(branch);
@@ -328,7 +328,7 @@ final class DatabasePass {
         || (error.errorCode >= XAException.XA_RBBASE && error.errorCode <= XAException.XA_RBEND);
   }
 
-  private static Problem refusal(String action, BranchId id, Survey survey, Exception failure) {
+  private static Problem refusal(String action, BranchId id, InDoubtSurvey survey, Exception failure) {
     return new Problem(
         Kind.FAILED,
         ("Cannot %s the XA branch %s in %s, and keep trying. If the session that prepared it still"

@@ -12,7 +12,7 @@ import javax.transaction.xa.Xid;
  */
 final class LoggedBranch implements XAResource {
 
-  private final Recovery recovery;
+  private final TransactionRecovery recovery;
   private final Xid xid;
   private final String database;
   private final Optional<Location> location;
@@ -22,7 +22,7 @@ final class LoggedBranch implements XAResource {
 
   /** {@code database} is null if the resource was enlisted without a name. */
   LoggedBranch(
-      Recovery recovery,
+      TransactionRecovery recovery,
       Xid xid,
       String database,
       Optional<Location> location,

@@ -11,14 +11,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import javax.transaction.xa.XAResource;
 
 /**
- * Narayana's scan of the resources of all running instances, except that each {@link Recovery}
+ * Narayana's scan of the resources of all running instances, except that each {@link TransactionRecovery}
  * answers for its databases.
  */
 public final class ResourceScan extends XARecoveryModule {
 
   private static ResourceScan instance; // one per process, because Narayana caches the first
 
-  private final List<Recovery> recoveries = new CopyOnWriteArrayList<>();
+  private final List<TransactionRecovery> recoveries = new CopyOnWriteArrayList<>();
   private boolean shared;
   private boolean scannedAlone = true;
 
@@ -33,11 +33,11 @@ public final class ResourceScan extends XARecoveryModule {
   }
 
   /** Call it once the instance's resources are registered. */
-  public void add(Recovery recovery) {
+  public void add(TransactionRecovery recovery) {
     recoveries.add(recovery);
   }
 
-  public void remove(Recovery recovery) {
+  public void remove(TransactionRecovery recovery) {
     recoveries.remove(recovery);
   }
 
@@ -49,7 +49,7 @@ public final class ResourceScan extends XARecoveryModule {
 
       @Override
       public void periodicWorkSecondPass() {
-        recoveries.forEach(Recovery::scan);
+        recoveries.forEach(TransactionRecovery::scan);
       }
     };
   }
@@ -74,7 +74,7 @@ public final class ResourceScan extends XARecoveryModule {
 
   @Override
   public XAResource getNewXAResource(XAResourceRecord logged) {
-    Optional<Recovery> owner = ownerOf(logged);
+    Optional<TransactionRecovery> owner = ownerOf(logged);
     XAResource database = owner.flatMap(own -> own.databaseBranch(logged)).orElse(null);
     if (database != null) {
       return database;
@@ -88,10 +88,10 @@ public final class ResourceScan extends XARecoveryModule {
   }
 
   /** Narayana's log browser reads entries too, outside a replay. */
-  private Optional<Recovery> ownerOf(XAResourceRecord logged) {
+  private Optional<TransactionRecovery> ownerOf(XAResourceRecord logged) {
     String node = XAUtils.getXANodeName(logged.getXid());
     return recoveries.stream()
-        .filter(Recovery::isReplaying)
+        .filter(TransactionRecovery::isReplaying)
         .findAny()
         .or(() -> recoveries.stream().filter(each -> each.node().equals(node)).findAny());
   }

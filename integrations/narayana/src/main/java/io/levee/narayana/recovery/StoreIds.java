@@ -35,7 +35,7 @@ public final class StoreIds {
   /** Returns false if a prepared branch only acknowledges, and so need not wait for a database. */
   public static boolean publishes(MessageStore store, Xid branch) {
     try {
-      List<BranchOperation> first = store.dtx().operations(Survey.idOf(branch), -1, 2).items();
+      List<BranchOperation> first = store.dtx().operations(InDoubtSurvey.idOf(branch), -1, 2).items();
       return first.size() != 1 || first.get(0).kind() != BranchOperation.Kind.ACKNOWLEDGE;
     } catch (StoreException reportedByItsCommit) {
       return true;
@@ -51,7 +51,7 @@ public final class StoreIds {
   boolean hasCompleted(String name, Xid branch) {
     try {
       return find(name)
-          .filter(store -> store.dtx().find(Survey.idOf(branch)).isEmpty())
+          .filter(store -> store.dtx().find(InDoubtSurvey.idOf(branch)).isEmpty())
           .isPresent();
     } catch (StoreException reportedByTheScan) {
       return false;

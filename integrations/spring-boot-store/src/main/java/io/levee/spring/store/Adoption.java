@@ -83,8 +83,8 @@ final class Adoption {
       Consumer<StoreTransaction> removal) {}
 
   private final MessageStore store;
-  private final Database database;
-  private final JobTable table;
+  private final ApplicationDatabase database;
+  private final JobRowTable table;
   private final Membership membership;
   private final LocalCopies copies;
   private final Audit audit;
@@ -95,8 +95,8 @@ final class Adoption {
 
   Adoption(
       MessageStore store,
-      Database database,
-      JobTable table,
+      ApplicationDatabase database,
+      JobRowTable table,
       Membership membership,
       LocalCopies copies,
       Audit audit) {
@@ -197,7 +197,7 @@ final class Adoption {
         if (!more) {
           return complete;
         }
-        List<DelayedJob> page = store.delays().jobsAfter(queue, last, JobTable.PAGE).items();
+        List<DelayedJob> page = store.delays().jobsAfter(queue, last, JobRowTable.PAGE).items();
         complete &= adoptPage(page.stream().map(job -> stray(queue, job)));
         more = !page.isEmpty();
         last = more ? page.getLast().key() : last;
@@ -208,14 +208,14 @@ final class Adoption {
   }
 
   private List<StoredMessage> browse(Destination queue, int lane, long after) {
-    return store.browse(queue, PageRequest.after(after, JobTable.PAGE).inLane(lane)).items();
+    return store.browse(queue, PageRequest.after(after, JobRowTable.PAGE).inLane(lane)).items();
   }
 
   private boolean adoptDeadLetters(Destination channel, Destination origin) {
     boolean complete = true;
     for (long after = 0; ; ) {
       List<DeadLetter> page =
-          store.deadLetters().listFrom(channel.name(), origin, after, JobTable.PAGE).items();
+          store.deadLetters().listFrom(channel.name(), origin, after, JobRowTable.PAGE).items();
       if (page.isEmpty()) {
         return complete;
       }
@@ -358,7 +358,7 @@ final class Adoption {
     database
         .jdbc()
         .query(
-            "select id, job from " + receipts + " where " + JobTable.in(strays.keySet()),
+            "select id, job from " + receipts + " where " + JobRowTable.in(strays.keySet()),
             (row, n) -> jobs.put(row.getString(1), row.getString(2)),
             strays.keySet().toArray());
     Set<String> existing =
@@ -428,7 +428,7 @@ final class Adoption {
             new JobRow(
                 id,
                 letter.origin().name(),
-                JobTable.NEVER,
+                JobRowTable.NEVER,
                 JobOptions.Priority.NORMAL,
                 letter.redeliveries(),
                 Optional.of(channel.name()),

@@ -34,8 +34,8 @@ final class Audit {
   private static final int READINGS = 20;
 
   private final MessageStore store;
-  private final Database database;
-  private final JobTable table;
+  private final ApplicationDatabase database;
+  private final JobRowTable table;
   private final Membership membership;
   private final LocalCopies copies;
 
@@ -44,8 +44,8 @@ final class Audit {
 
   Audit(
       MessageStore store,
-      Database database,
-      JobTable table,
+      ApplicationDatabase database,
+      JobRowTable table,
       Membership membership,
       LocalCopies copies) {
     this.store = store;
@@ -81,7 +81,7 @@ final class Audit {
    */
   BooleanSupplier scan(Destination destination, boolean dropStale) {
     return new BooleanSupplier() {
-      private ItemRequest request = ItemRequest.first(JobTable.PAGE);
+      private ItemRequest request = ItemRequest.first(JobRowTable.PAGE);
 
       @Override
       public boolean getAsBoolean() {

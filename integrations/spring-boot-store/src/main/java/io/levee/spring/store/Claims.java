@@ -16,12 +16,12 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 final class Claims {
 
-  private final Database database;
-  private final JobTable table;
+  private final ApplicationDatabase database;
+  private final JobRowTable table;
   private final String take;
   private final String deleteStamped;
 
-  Claims(Database database, JobTable table) {
+  Claims(ApplicationDatabase database, JobRowTable table) {
     this.database = database;
     this.table = table;
     String name = database.table("levee_jobs");

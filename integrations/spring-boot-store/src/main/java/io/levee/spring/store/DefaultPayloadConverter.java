@@ -20,14 +20,14 @@ final class DefaultPayloadConverter implements PayloadConverter {
   /** So many digits always fit a {@code long}. */
   private static final int MAX_ID_DIGITS = 18;
 
-  private record Mapper(Json json, PayloadClasses classes) {}
+  private record Mapper(ApplicationMapper json, PayloadClasses classes) {}
 
   private final Supplier<Optional<Mapper>> mapper;
 
   DefaultPayloadConverter(OptionalTypes types) {
     mapper =
         SingletonSupplier.of(
-            () -> Json.find(types).map(json -> new Mapper(json, new PayloadClasses(json))));
+            () -> ApplicationMapper.find(types).map(json -> new Mapper(json, new PayloadClasses(json))));
   }
 
   @Override

@@ -42,8 +42,8 @@ record HealthRegistrar(BeanFactory beans, Environment environment, ClassLoader l
 
   @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
   private InvocationHandler indicator() {
-    HealthCheck check =
-        new HealthCheck(
+    JobsHealthCheck check =
+        new JobsHealthCheck(
             LeveeStoreAutoConfiguration.lazyStore((ConfigurableListableBeanFactory) beans, NAME),
             beans.getBean(JobStore.class),
             beans.getBeanProvider(ListenerContainer.class));
@@ -60,7 +60,7 @@ record HealthRegistrar(BeanFactory beans, Environment environment, ClassLoader l
     };
   }
 
-  private static Object health(Class<?> type, HealthCheck.Report report)
+  private static Object health(Class<?> type, JobsHealthCheck.Report report)
       throws ReflectiveOperationException {
     Object builder = type.getMethod("status", String.class).invoke(null, report.status());
     OptionalTypes.call(builder, "withDetails", Map.class, report.details());

@@ -21,7 +21,7 @@ record JobRow(
     Bytes header,
     Bytes body) {
 
-  static JobRow of(String id, Job job, long nowMillis) {
+  static JobRow of(String id, OutgoingJob job, long nowMillis) {
     return new JobRow(
         id,
         job.queue(),

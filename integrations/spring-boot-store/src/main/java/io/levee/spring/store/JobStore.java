@@ -16,7 +16,7 @@ interface JobStore {
           + " Use the primary manager, or a @TransactionalEventListener.";
 
   /** See {@link QueueTemplate#enqueue(String, Object, JobOptions)}. */
-  boolean enqueue(Job job);
+  boolean enqueue(OutgoingJob job);
 
   /** See {@link QueueTemplate#cancel}. */
   boolean cancel(String queue, String key);

@@ -46,7 +46,7 @@ import org.springframework.util.function.SingletonSupplier;
 @ConditionalOnBooleanProperty(name = "levee.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(LeveeProperties.class)
 @Import({
-  PropertyCheck.class,
+  StorePropertyCheck.class,
   DirectoryUpgrade.class,
   RowConfiguration.class,
   LocalConfiguration.class,

@@ -250,7 +250,7 @@ final class ListenerMethod implements QueueHandler {
   /** Returns the queue for a new consumer. */
   WorkQueue workQueue(MessageStore store) {
     endedBy = null;
-    return store.workQueue(Job.declare(store, Destination.queue(queue)), retries);
+    return store.workQueue(OutgoingJob.declare(store, Destination.queue(queue)), retries);
   }
 
   @Override

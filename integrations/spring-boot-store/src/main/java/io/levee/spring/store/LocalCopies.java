@@ -83,11 +83,11 @@ final class LocalCopies {
 
   /** A queue with lanes of its own may have a {@code lane} that no priority stands for. */
   void put(StoreTransaction transaction, JobRow row, OptionalInt lane) {
-    Destination queue = Job.declare(store, Destination.queue(row.queue()));
+    Destination queue = OutgoingJob.declare(store, Destination.queue(row.queue()));
     MessageIdentity identity = JobIds.identity(row.id());
     Message message = Message.of(row.header(), row.body()).withIdentity(identity);
     if (row.channel().isPresent()) {
-      Job.declare(store, row.destination());
+      OutgoingJob.declare(store, row.destination());
       transaction.enqueueDeadLetter(
           queue, message, row.attempts(), row.channel().get(), row.reason());
     } else {

@@ -59,12 +59,12 @@ final class LocalJobs implements JobStore, SmartLifecycle {
   }
 
   @Override
-  public boolean enqueue(Job job) {
+  public boolean enqueue(OutgoingJob job) {
     MessageStore messages = store.get();
     return manager.write(
         job.queue(),
         work -> {
-          Destination queue = Job.declare(messages, Destination.queue(job.queue()));
+          Destination queue = OutgoingJob.declare(messages, Destination.queue(job.queue()));
           Message message =
               Message.of(job.header(), job.body())
                   .inLane(Priorities.lane(messages, queue, job.options().priority()));
@@ -80,7 +80,7 @@ final class LocalJobs implements JobStore, SmartLifecycle {
         });
   }
 
-  private static void put(StoreTransaction writes, Destination queue, Message message, Job job) {
+  private static void put(StoreTransaction writes, Destination queue, Message message, OutgoingJob job) {
     long millis = job.dueMillis(0); // the time, or else the delay
     if (millis == 0) {
       writes.enqueue(queue, message);

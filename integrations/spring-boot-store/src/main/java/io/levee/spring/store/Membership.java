@@ -52,9 +52,9 @@ final class Membership {
   private record Silence(long beat, long nanos) {}
 
   private final MessageStore store;
-  private final Database database;
+  private final ApplicationDatabase database;
   private final JdbcTemplate jdbc;
-  private final JobTable jobs;
+  private final JobRowTable jobs;
   private final String table;
   private final String application;
   private final Duration takeoverAfter;
@@ -75,8 +75,8 @@ final class Membership {
 
   Membership(
       MessageStore store,
-      Database database,
-      JobTable jobs,
+      ApplicationDatabase database,
+      JobRowTable jobs,
       String application,
       Duration takeoverAfter,
       Supplier<List<String>> declared) {

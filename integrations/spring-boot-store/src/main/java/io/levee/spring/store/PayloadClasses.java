@@ -83,12 +83,12 @@ final class PayloadClasses {
   /** The type is resolved only for a value that has changed its class. */
   private record Place(String path, Supplier<ResolvableType> type, boolean inMap) {}
 
-  private final Json json;
+  private final ApplicationMapper json;
   private final UnrelatedClasses unrelated;
   private final Map<Class<?>, List<Member>> properties = new ConcurrentHashMap<>();
   private final Map<Class<?>, List<Part>> parts = new ConcurrentHashMap<>(CONTAINERS);
 
-  PayloadClasses(Json json) {
+  PayloadClasses(ApplicationMapper json) {
     this.json = json;
     this.unrelated = new UnrelatedClasses(json);
   }

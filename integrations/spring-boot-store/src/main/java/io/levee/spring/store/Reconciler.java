@@ -1,6 +1,6 @@
 package io.levee.spring.store;
 
-import io.levee.spring.store.JobTable.Ref;
+import io.levee.spring.store.JobRowTable.Ref;
 import io.levee.spring.store.LocalCopies.Mark;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
@@ -49,8 +49,8 @@ final class Reconciler {
   private record Task(Kind kind, Destination destination, String owner) {}
 
   private final MessageStore store;
-  private final Database database;
-  private final JobTable table;
+  private final ApplicationDatabase database;
+  private final JobRowTable table;
   private final Membership membership;
   private final LocalCopies copies;
   private final Audit audit;
@@ -74,8 +74,8 @@ final class Reconciler {
 
   Reconciler(
       MessageStore store,
-      Database database,
-      JobTable table,
+      ApplicationDatabase database,
+      JobRowTable table,
       Membership membership,
       LocalCopies copies,
       Audit audit,
@@ -297,7 +297,7 @@ final class Reconciler {
         }
         fill(rows);
         inStep = true;
-        if (rows.size() == JobTable.PAGE) {
+        if (rows.size() == JobRowTable.PAGE) {
           last = Optional.of(rows.getLast());
           return true;
         }
@@ -330,14 +330,14 @@ final class Reconciler {
       if (last.isEmpty()) {
         // The newest rows are probably on their way into the store.
         long grace = membership.period().toMillis() / 5;
-        untilMillis = dueOnly ? System.currentTimeMillis() - grace : JobTable.NEVER;
+        untilMillis = dueOnly ? System.currentTimeMillis() - grace : JobRowTable.NEVER;
       }
-      if (dueOnly && last.isPresent() && fill(page(Optional.empty(), JobTable.CANCELLED))) {
+      if (dueOnly && last.isPresent() && fill(page(Optional.empty(), JobRowTable.CANCELLED))) {
         return true; // tombstones come first, and must not wait for the end of a backlog
       }
       List<Ref> rows = page(last, untilMillis);
       boolean found = fill(rows);
-      boolean more = rows.size() == JobTable.PAGE;
+      boolean more = rows.size() == JobRowTable.PAGE;
       last = more ? Optional.of(rows.getLast()) : Optional.empty();
       return more && (found || !dueOnly);
     }

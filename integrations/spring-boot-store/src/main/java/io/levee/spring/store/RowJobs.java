@@ -111,7 +111,7 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
   }
 
   @Override
-  public boolean enqueue(Job job) {
+  public boolean enqueue(OutgoingJob job) {
     requireStorable("A queue's name", job.queue());
     if (job.body().size() > MAX_PAYLOAD_BYTES) {
       throw new IllegalArgumentException(
@@ -298,7 +298,7 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
   private void connect(MessageStore opened) {
     synchronized (connecting) {
       if (rows == null) {
-        Database database = new Database(source, manager, settings.jobs().createTables());
+        ApplicationDatabase database = new ApplicationDatabase(source, manager, settings.jobs().createTables());
         Duration takeoverAfter = settings.jobs().takeoverAfter();
         Rows open =
             Rows.of(

@@ -356,7 +356,7 @@ final class RowListener implements QueueHandler, Transactor {
         transaction.recordRedelivery(delivery.position());
         transaction.deadLetter(
             delivery.position(),
-            Job.declare(open.store(), channel).name(),
+            OutgoingJob.declare(open.store(), channel).name(),
             ConsumerLog.cut(reason));
         open.copies().mark(transaction, run.id, channel);
         ConsumerLog.warn(
@@ -373,7 +373,7 @@ final class RowListener implements QueueHandler, Transactor {
   }
 
   private boolean record(Rows open, Run run, QueueDelivery delivery, boolean dead, String reason) {
-    long backoff = Math.min(retries.backoffMillis(delivery.attempt()), JobTable.NEVER / 2);
+    long backoff = Math.min(retries.backoffMillis(delivery.attempt()), JobRowTable.NEVER / 2);
     boolean own =
         open.table()
             .recordFailure(

@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 /** The parts that exist once the database has been reached. */
 record Rows(
     MessageStore store,
-    Database database,
-    JobTable table,
+    ApplicationDatabase database,
+    JobRowTable table,
     Claims claims,
     Membership membership,
     LocalCopies copies,
@@ -21,12 +21,12 @@ record Rows(
 
   static Rows of(
       MessageStore store,
-      Database database,
+      ApplicationDatabase database,
       String application,
       Duration takeoverAfter,
       Supplier<Set<String>> listened,
       Supplier<List<String>> declared) {
-    JobTable table = new JobTable(database, application);
+    JobRowTable table = new JobRowTable(database, application);
     Membership membership =
         new Membership(store, database, table, application, takeoverAfter, declared);
     LocalCopies copies = new LocalCopies(store, membership::owner);

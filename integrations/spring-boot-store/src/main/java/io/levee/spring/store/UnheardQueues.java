@@ -21,8 +21,8 @@ final class UnheardQueues {
   private static final Logger LOG = LoggerFactory.getLogger(UnheardQueues.class);
   private static final int TICKS_PER_LOOK = 4;
 
-  private final Database database;
-  private final JobTable table;
+  private final ApplicationDatabase database;
+  private final JobRowTable table;
   private final Membership membership;
   private final Set<String> reported = new HashSet<>();
 
@@ -31,7 +31,7 @@ final class UnheardQueues {
 
   private long ticks;
 
-  UnheardQueues(Database database, JobTable table, Membership membership) {
+  UnheardQueues(ApplicationDatabase database, JobRowTable table, Membership membership) {
     this.database = database;
     this.table = table;
     this.membership = membership;

@@ -25,10 +25,10 @@ final class UnrelatedClasses {
 
   private static final Logger LOG = LoggerFactory.getLogger(UnrelatedClasses.class);
 
-  private final Json json;
+  private final ApplicationMapper json;
   private final Map<Class<?>, Set<String>> fieldNames = new ConcurrentHashMap<>();
 
-  UnrelatedClasses(Json json) {
+  UnrelatedClasses(ApplicationMapper json) {
     this.json = json;
   }
 

@@ -19,7 +19,7 @@ public final class ScheduledPayload {
   private ScheduledPayload() {}
 
   /** The same message wanting no answer; what is not a message stays as it is. */
-  public static Payload of(BrokerService broker, ByteSequence payload) {
+  public static JobPayload of(BrokerService broker, ByteSequence payload) {
     OpenWireFormat format = format(broker.getStoreOpenWireVersion());
     try {
       if (format.unmarshal(payload) instanceof Message message) {
@@ -28,7 +28,7 @@ public final class ScheduledPayload {
           message.setResponseRequired(false);
           stored = format.marshal(message);
         }
-        return new Payload(
+        return new JobPayload(
             bytes(stored), Optional.of(JmsMessages.identity(message.getMessageId())));
       }
     } catch (IOException | RuntimeException e) {
@@ -55,8 +55,8 @@ public final class ScheduledPayload {
     return format;
   }
 
-  public static Payload anything(ByteSequence payload) {
-    return new Payload(bytes(payload), Optional.empty());
+  public static JobPayload anything(ByteSequence payload) {
+    return new JobPayload(bytes(payload), Optional.empty());
   }
 
   private static Bytes bytes(ByteSequence sequence) {

@@ -15,7 +15,7 @@ import io.levee.cli.transfer.format.JmsNames;
 import io.levee.cli.transfer.format.JsonObject;
 import io.levee.cli.transfer.format.OptionFields;
 import io.levee.cli.transfer.format.RecordType;
-import io.levee.cli.transfer.format.RecordWriter;
+import io.levee.cli.transfer.format.JsonLinesWriter;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.format.Totals.Unit;
 import io.levee.cli.transfer.scan.DelayedJobScan;
@@ -44,12 +44,12 @@ final class DestinationExport {
   private final ExportFilter filter;
   private final MessageStore store;
   private final JmsCodec codec;
-  private final RecordWriter out;
+  private final JsonLinesWriter out;
   private final Totals totals;
   private final Runnable step;
 
   DestinationExport(
-      ExportSource source, ExportFilter filter, RecordWriter out, Totals totals, Runnable step) {
+      ExportSource source, ExportFilter filter, JsonLinesWriter out, Totals totals, Runnable step) {
     this.source = source;
     this.filter = filter;
     this.store = source.store();

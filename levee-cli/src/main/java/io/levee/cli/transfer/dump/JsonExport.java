@@ -10,9 +10,9 @@ import io.levee.cli.transfer.format.JmsCodec;
 import io.levee.cli.transfer.format.JmsFields;
 import io.levee.cli.transfer.format.JmsNames;
 import io.levee.cli.transfer.format.JsonObject;
-import io.levee.cli.transfer.format.Layout;
+import io.levee.cli.transfer.format.StorePlacement;
 import io.levee.cli.transfer.format.RecordType;
-import io.levee.cli.transfer.format.RecordWriter;
+import io.levee.cli.transfer.format.JsonLinesWriter;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.format.Totals.Unit;
 import io.levee.cli.transfer.scan.ExportSource;
@@ -33,7 +33,7 @@ public final class JsonExport {
 
   private final ExportSource source;
   private final ExportFilter filter;
-  private final RecordWriter out;
+  private final JsonLinesWriter out;
   private final Totals totals;
   private final ProgressListener progress;
   private long read;
@@ -41,7 +41,7 @@ public final class JsonExport {
   public JsonExport(
       ExportSource source,
       ExportFilter filter,
-      RecordWriter out,
+      JsonLinesWriter out,
       Totals totals,
       ProgressListener progress) {
     this.source = source;
@@ -52,7 +52,7 @@ public final class JsonExport {
   }
 
   /** Writes everything from the header to the end record. */
-  public void run(Layout layout) throws IOException {
+  public void run(StorePlacement layout) throws IOException {
     out.write(
         JsonObject.of(RecordType.HEADER)
             .put("format", RecordType.FORMAT)

@@ -11,7 +11,7 @@ import io.levee.cli.transfer.format.JmsFields;
 import io.levee.cli.transfer.format.JsonObject;
 import io.levee.cli.transfer.format.OptionFields;
 import io.levee.cli.transfer.format.RecordType;
-import io.levee.cli.transfer.format.RecordWriter;
+import io.levee.cli.transfer.format.JsonLinesWriter;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.format.Totals.Unit;
 import io.levee.cli.transfer.scan.ExportSource;
@@ -43,12 +43,12 @@ final class LogTopicExport {
   private final ExportSource source;
   private final ExportFilter filter;
   private final JmsCodec codec;
-  private final RecordWriter out;
+  private final JsonLinesWriter out;
   private final Totals totals;
   private final Runnable step;
 
   LogTopicExport(
-      ExportSource source, ExportFilter filter, RecordWriter out, Totals totals, Runnable step) {
+      ExportSource source, ExportFilter filter, JsonLinesWriter out, Totals totals, Runnable step) {
     this.source = source;
     this.filter = filter;
     this.codec = source.newCodec();

@@ -31,7 +31,7 @@ public final class ContentDigest {
           "bodyType",
           "blobUrl",
           "body",
-          RecordReader.STREAMED);
+          JsonLinesReader.STREAMED);
 
   /** The properties that can differ between a message and its dead letter or redelivery. */
   private static final Set<String> DELIVERY_NOTES =
@@ -76,8 +76,8 @@ public final class ContentDigest {
 
   private static Bytes of(JsonObject record) throws IOException {
     MessageDigest digest = sha256();
-    RecordWriter writer =
-        new RecordWriter(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+    JsonLinesWriter writer =
+        new JsonLinesWriter(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
     writer.write(record);
     writer.flush();
     return Bytes.wrap(digest.digest());

@@ -77,10 +77,10 @@ public final class Fields {
   }
 
   Optional<RawBody> rawBody() {
-    if (has("body") && has(RecordReader.STREAMED)) {
+    if (has("body") && has(JsonLinesReader.STREAMED)) {
       throw new IllegalArgumentException("A record cannot have both \"body\" and \"rawBody\".");
     }
-    return optional(RecordReader.STREAMED)
+    return optional(JsonLinesReader.STREAMED)
         .map(value ->
             value.json() instanceof RawBody body ? body : RawBody.of(Bytes.wrap(value.base64())));
   }

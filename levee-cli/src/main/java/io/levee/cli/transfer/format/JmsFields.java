@@ -116,7 +116,7 @@ public final class JmsFields {
               ? Optional.empty()
               : TypedValues.bodyToJson(type, content.readAll(), message.isCompressed());
       body.ifPresentOrElse(
-          json -> out.put("body", json), () -> out.put(RecordReader.STREAMED, content));
+          json -> out.put("body", json), () -> out.put(JsonLinesReader.STREAMED, content));
     }
   }
 

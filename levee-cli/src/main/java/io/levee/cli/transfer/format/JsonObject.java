@@ -21,7 +21,7 @@ public final class JsonObject {
     return of(type).put("destination", destination.toString());
   }
 
-  /** Adds a value of a type that {@link RecordWriter} knows. Null adds nothing. */
+  /** Adds a value of a type that {@link JsonLinesWriter} knows. Null adds nothing. */
   public JsonObject put(String name, Object value) {
     if (value != null) {
       fields.put(name, value);
@@ -42,7 +42,7 @@ public final class JsonObject {
   /** Adds opaque bytes as {@code body}, or as {@code rawBody} if they have to be streamed. */
   public JsonObject body(RawBody body) throws IOException {
     return body.size() > RawBody.INLINE_BYTES
-        ? put(RecordReader.STREAMED, body)
+        ? put(JsonLinesReader.STREAMED, body)
         : put("body", Bytes.wrap(body.readAll()));
   }
 

@@ -6,8 +6,8 @@ import static io.levee.leveldb.engine.directory.BrokerLayout.STORE;
 
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.ErrorLine;
-import io.levee.cli.transfer.format.Layout;
-import io.levee.cli.transfer.format.RecordReader;
+import io.levee.cli.transfer.format.StorePlacement;
+import io.levee.cli.transfer.format.JsonLinesReader;
 import io.levee.cli.transfer.format.ToolCollections;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.load.RecordSequence.Line;
@@ -51,7 +51,7 @@ public final class JsonImport {
   /** Whether an import into {@code directory} would create a store. */
   public static boolean createsStore(Path directory) throws IOException {
     return !Files.isRegularFile(directory)
-        && isVacant(isBrokers(directory, Layout.EMBEDDED) ? directory.resolve(STORE) : directory);
+        && isVacant(isBrokers(directory, StorePlacement.EMBEDDED) ? directory.resolve(STORE) : directory);
   }
 
   /** Removes what an interrupted import left. Returns whether there was one. */
@@ -72,14 +72,14 @@ public final class JsonImport {
    * @param layout that of a new store; empty for what the header says
    * @param again whether to accept an input that the store has imported before
    */
-  public Path run(ImportInput input, Optional<Layout> layout, boolean again) throws IOException {
+  public Path run(ImportInput input, Optional<StorePlacement> layout, boolean again) throws IOException {
     if (Files.exists(directory) && !Files.isDirectory(directory)) {
       throw new IOException(
           directory + " is not a directory. The arguments are FILE DIR, in this order.");
     }
     try (StagedTarget root = target(directory, input);
         RecordSequence records =
-            new RecordSequence(new RecordReader(input, root.createDirectories()), totals)) {
+            new RecordSequence(new JsonLinesReader(input, root.createDirectories()), totals)) {
       Line first = records.next().orElseThrow(() -> new IOException("The input has no records."));
       Path named = Files.exists(directory) ? directory : root.path();
       Path path =
@@ -102,11 +102,11 @@ public final class JsonImport {
   }
 
   /** Whether the store is, or is to be, in the subdirectory {@code store}. */
-  private static boolean isBrokers(Path root, Layout layout) throws IOException {
+  private static boolean isBrokers(Path root, StorePlacement layout) throws IOException {
     List<String> names = visibleNames(root);
     return Files.isDirectory(root.resolve(STORE))
         || (names.isEmpty()
-            ? layout == Layout.BROKER && !root.endsWith(STORE)
+            ? layout == StorePlacement.BROKER && !root.endsWith(STORE)
             : BROKER_FILES.containsAll(names));
   }
 

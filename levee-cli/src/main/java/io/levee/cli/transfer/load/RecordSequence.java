@@ -2,8 +2,8 @@ package io.levee.cli.transfer.load;
 
 import io.levee.cli.console.Plural;
 import io.levee.cli.transfer.format.Fields;
-import io.levee.cli.transfer.format.Layout;
-import io.levee.cli.transfer.format.RecordReader;
+import io.levee.cli.transfer.format.StorePlacement;
+import io.levee.cli.transfer.format.JsonLinesReader;
 import io.levee.cli.transfer.format.RecordType;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.format.Value;
@@ -36,21 +36,21 @@ public final class RecordSequence implements Closeable {
           "brokerOutTime",
           "arrival");
 
-  private final RecordReader reader;
+  private final JsonLinesReader reader;
   private final Totals totals;
-  private Layout layout = Layout.BROKER;
+  private StorePlacement layout = StorePlacement.BROKER;
   private long headerLine;
   private boolean exported;
   private long records;
   private boolean warnedOfSeconds;
 
-  public RecordSequence(RecordReader reader, Totals totals) {
+  public RecordSequence(JsonLinesReader reader, Totals totals) {
     this.reader = reader;
     this.totals = totals;
   }
 
   /** The layout that the last header named. */
-  Layout layout() {
+  StorePlacement layout() {
     return layout;
   }
 
@@ -107,7 +107,7 @@ public final class RecordSequence implements Closeable {
     }
     exported = fields.time("exportedAt") != 0;
     layout =
-        fields.optional("layout").map(value -> value.constant(Layout.class)).orElse(Layout.BROKER);
+        fields.optional("layout").map(value -> value.constant(StorePlacement.class)).orElse(StorePlacement.BROKER);
     if (fields.flag("partial")) {
       totals.warn(
           "The input is a partial export: it has only the messages that its filters chose.");

@@ -5,8 +5,8 @@ import io.levee.cli.transfer.format.Address;
 import io.levee.cli.transfer.format.Fields;
 import io.levee.cli.transfer.format.JsonObject;
 import io.levee.cli.transfer.format.OptionFields;
-import io.levee.cli.transfer.format.RecordReader;
-import io.levee.cli.transfer.format.RecordWriter;
+import io.levee.cli.transfer.format.JsonLinesReader;
+import io.levee.cli.transfer.format.JsonLinesWriter;
 import io.levee.cli.transfer.format.ToolCollections;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.store.Bytes;
@@ -112,7 +112,7 @@ final class UndoLog {
 
   private Consumer<StoreTransaction> put(JsonObject entry) throws IOException {
     Bytes key = Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(entries++).array());
-    Bytes value = RecordWriter.toBytes(entry);
+    Bytes value = JsonLinesWriter.toBytes(entry);
     return transaction -> transaction.put(ToolCollections.UNDO, key, value);
   }
 
@@ -134,7 +134,7 @@ final class UndoLog {
     for (long done = 0; done < total; ) {
       for (Item item : store.collections().browse(ToolCollections.UNDO, request).items()) {
         progress.progress("Undoing the import", done++, total);
-        undo(RecordReader.parse(item.value()));
+        undo(JsonLinesReader.parse(item.value()));
         request = request.after(item.key());
       }
     }

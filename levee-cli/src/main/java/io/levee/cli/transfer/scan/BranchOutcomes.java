@@ -19,7 +19,7 @@ final class BranchOutcomes {
 
   private BranchOutcomes() {}
 
-  static void assume(OverlayEngine overlay, InDoubt outcome, Totals totals) throws IOException {
+  static void assume(OverlayEngine overlay, AssumedOutcome outcome, Totals totals) throws IOException {
     StoreOptions options =
         StoreOptions.DEFAULT
             .withDiskReserveBytes(0)
@@ -44,7 +44,7 @@ final class BranchOutcomes {
         return;
       }
       String count = Plural.of(prepared.size(), "in-doubt XA branch", "in-doubt XA branches");
-      if (outcome == InDoubt.REFUSE) {
+      if (outcome == AssumedOutcome.REFUSE) {
         throw new IOException(
             "The store has "
                 + count
@@ -53,7 +53,7 @@ final class BranchOutcomes {
       }
       PartIndex index = new PartIndex(store);
       for (BranchId branch : prepared) {
-        if (outcome == InDoubt.COMMIT) {
+        if (outcome == AssumedOutcome.COMMIT) {
           index.requireComplete(branch);
           store.dtx().commit(branch);
         } else {
@@ -63,7 +63,7 @@ final class BranchOutcomes {
       BranchParts.recover(store);
       totals.warn(
           "Exported %s as %s. The store itself is unchanged."
-              .formatted(count, outcome == InDoubt.COMMIT ? "committed" : "rolled back"));
+              .formatted(count, outcome == AssumedOutcome.COMMIT ? "committed" : "rolled back"));
     }
   }
 

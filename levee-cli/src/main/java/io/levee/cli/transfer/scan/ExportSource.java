@@ -77,7 +77,7 @@ public final class ExportSource implements AutoCloseable {
    * @param names the addresses or bare names to export; empty for everything
    */
   public static ExportSource open(
-      Inspection inspection, List<String> names, InDoubt inDoubt, Totals totals)
+      Inspection inspection, List<String> names, AssumedOutcome inDoubt, Totals totals)
       throws IOException {
     StorePlace place = inspection.place();
     Engine engine = inspection.engine();
@@ -105,7 +105,7 @@ public final class ExportSource implements AutoCloseable {
   }
 
   private static LevelDbMessageStore openOver(
-      OverlayEngine overlay, Engine engine, InDoubt inDoubt, Totals totals) throws IOException {
+      OverlayEngine overlay, Engine engine, AssumedOutcome inDoubt, Totals totals) throws IOException {
     // With a running clock, retention could remove messages between two pages.
     StoreOptions options = StoreOptions.DEFAULT.withClock(InstantSource.fixed(Instant.now()));
     try {

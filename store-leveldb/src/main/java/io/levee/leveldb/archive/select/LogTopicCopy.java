@@ -34,8 +34,8 @@ final class LogTopicCopy {
   }
 
   /** Writes the histories of one name, by id and oldest first, as one topic without retention. */
-  void write(String name, List<Map.Entry<Integer, LogTopicHistory>> histories) {
-    for (Map.Entry<Integer, LogTopicHistory> each : histories) {
+  void write(String name, List<Map.Entry<Integer, LogTopicDiff>> histories) {
+    for (Map.Entry<Integer, LogTopicDiff> each : histories) {
       long shift = last;
       copy.forEachEdited(Keys.delayedFrom(each.getKey(), Due.FIRST), this::addDelayed);
       long from = each.getValue().first().first();
@@ -66,7 +66,7 @@ final class LogTopicCopy {
     copy.target.accept(Keys.topic(id), topic.toBytes(Keys.topic(id)));
   }
 
-  private boolean isSelected(LogTopicHistory history, byte[] pack, StoredTopicMessage message) {
+  private boolean isSelected(LogTopicDiff history, byte[] pack, StoredTopicMessage message) {
     long position = message.position();
     if (!copy.query.removed()) {
       return position > history.first().last() || copy.takesOlder(message.appendedAtMillis());

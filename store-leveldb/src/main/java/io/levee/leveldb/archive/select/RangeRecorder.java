@@ -28,7 +28,7 @@ final class RangeRecorder {
   /** The wanted ones, by id and thus in the order of their creation. */
   final Map<Integer, DestinationHistory> destinations = new TreeMap<>();
 
-  final Map<Integer, LogTopicHistory> logs = new TreeMap<>();
+  final Map<Integer, LogTopicDiff> logs = new TreeMap<>();
 
   /** What the wanted edit removed. Without one, what purges took from consumers. */
   final EditedKeys edited = new EditedKeys();
@@ -69,7 +69,7 @@ final class RangeRecorder {
         destinations.put(
             record.id(), new DestinationHistory(name, record, counters.get(record.id()))));
     topics.values().removeIf(TopicRecord::removed);
-    topics.forEach((id, topic) -> logs.put(id, new LogTopicHistory(topic, topic)));
+    topics.forEach((id, topic) -> logs.put(id, new LogTopicDiff(topic, topic)));
     clearMetadata();
     range.forEachCommit(
         commit -> {
@@ -138,7 +138,7 @@ final class RangeRecorder {
 
   /** Whether an earlier commit has appended the pack's last position. */
   private boolean isAppended(byte[] pack) {
-    LogTopicHistory history = logs.get(Keys.idOf(pack));
+    LogTopicDiff history = logs.get(Keys.idOf(pack));
     return history != null && Keys.lastOfPack(pack) <= history.last().last();
   }
 
@@ -202,9 +202,9 @@ final class RangeRecorder {
     });
     topics.forEach((id, now) -> {
       if (logs.containsKey(id)) {
-        logs.put(id, new LogTopicHistory(logs.get(id).first(), now));
+        logs.put(id, new LogTopicDiff(logs.get(id).first(), now));
       } else if (!now.removed()) {
-        logs.put(id, new LogTopicHistory(TopicRecord.empty(now.name(), now.options(), 0), now));
+        logs.put(id, new LogTopicDiff(TopicRecord.empty(now.name(), now.options(), 0), now));
       }
     });
     clearMetadata();

@@ -69,7 +69,7 @@ record BackupFiles(Path directory) {
   }
 
   /** Reads one block of a piece, or fails with {@code CORRUPT}. */
-  byte[] read(PieceId id, Block block) {
+  byte[] read(PieceId id, SnapshotBlock block) {
     Path file = pieces().resolve(id.name());
     byte[] bytes = new byte[block.length()];
     try (PositionalFile in = PositionalFile.open(file, READ)) {

@@ -67,7 +67,7 @@ public final class BackupReader implements AutoCloseable {
   BlockSource blocks() {
     return new BlockSource() {
       @Override
-      public byte[] read(Block block) {
+      public byte[] read(SnapshotBlock block) {
         return files.read(manifest.pieces().get(block.piece()), block);
       }
 

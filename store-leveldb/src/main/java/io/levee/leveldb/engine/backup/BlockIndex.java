@@ -17,7 +17,7 @@ final class BlockIndex {
   private static final long AFFORDABLE_BLOCKS = Runtime.getRuntime().maxMemory() / 1_000;
 
   private final List<byte[]> firstKeys = new ArrayList<>();
-  private final List<Block> blocks = new ArrayList<>();
+  private final List<SnapshotBlock> blocks = new ArrayList<>();
   private int pieces;
   private long bytes;
 
@@ -29,9 +29,9 @@ final class BlockIndex {
       int from = entries.offset(first);
       int length = entries.offset(end) - from;
       if (length >= blockBytes || end == entries.count()) {
-        int checksum = Block.checksum(piece.bytes(), from, length);
+        int checksum = SnapshotBlock.checksum(piece.bytes(), from, length);
         firstKeys.add(entries.key(first));
-        blocks.add(new Block(pieces, from, bytes + from, length, checksum));
+        blocks.add(new SnapshotBlock(pieces, from, bytes + from, length, checksum));
         first = end;
       }
     }
@@ -43,7 +43,7 @@ final class BlockIndex {
     return bytes;
   }
 
-  Block block(int number) {
+  SnapshotBlock block(int number) {
     return blocks.get(number);
   }
 

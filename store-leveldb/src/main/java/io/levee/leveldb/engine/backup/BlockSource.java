@@ -6,7 +6,7 @@ import java.io.Closeable;
 interface BlockSource extends Closeable {
 
   /** Reads and verifies a block. */
-  byte[] read(Block block);
+  byte[] read(SnapshotBlock block);
 
   /** Throws if reading must not go on. Called before each lookup and scan. */
   default void requireReadable() {}

@@ -64,13 +64,13 @@ final class SessionFrame {
     int length = bytes.size();
     out.writeInt(0);
     byte[] frame = bytes.toByteArray();
-    return ByteBuffer.wrap(frame).putInt(length, Block.checksum(frame, 0, length)).array();
+    return ByteBuffer.wrap(frame).putInt(length, SnapshotBlock.checksum(frame, 0, length)).array();
   }
 
   /** Verifies the checksum, and returns the frame from its kind on. */
   static DataInputStream open(byte[] frame) throws IOException {
     int length = frame.length - Integer.BYTES;
-    if (length < 1 || Block.checksum(frame, 0, length) != ByteBuffer.wrap(frame).getInt(length)) {
+    if (length < 1 || SnapshotBlock.checksum(frame, 0, length) != ByteBuffer.wrap(frame).getInt(length)) {
       throw new IOException("it does not match its checksum");
     }
     return new DataInputStream(new ByteArrayInputStream(frame, 0, length));

@@ -110,7 +110,7 @@ final class TemporaryCopy implements Snapshot.Receiver, BlockSource {
   }
 
   @Override
-  public byte[] read(Block block) {
+  public byte[] read(SnapshotBlock block) {
     byte[] bytes = new byte[block.length()];
     try {
       if (!file.read(ByteBuffer.wrap(bytes), block.offset()) || !block.matches(bytes)) {

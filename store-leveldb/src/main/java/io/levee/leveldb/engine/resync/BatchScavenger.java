@@ -62,7 +62,7 @@ public final class BatchScavenger {
   /** This many well-formed operations in a row are no accident. */
   private static final int RESYNC_OPERATIONS = 8;
 
-  private final Bytes bytes;
+  private final ByteSource bytes;
   private final Format format;
   private final long from;
   private final long to;
@@ -70,7 +70,7 @@ public final class BatchScavenger {
   private boolean allVerified = true;
 
   /** Scavenges the bytes from {@code from} to {@code to}, where the last operation should end. */
-  public BatchScavenger(Bytes bytes, long from, long to, Format format) {
+  public BatchScavenger(ByteSource bytes, long from, long to, Format format) {
     this.bytes = bytes;
     this.from = from;
     this.to = to;

@@ -12,7 +12,7 @@ import java.util.Arrays;
  * A buffered, read-only file whose bad sectors read as zeros, so that they show as checksum
  * failures. Used by one thread.
  */
-public final class TolerantFile implements Bytes, AutoCloseable {
+public final class TolerantFile implements ByteSource, AutoCloseable {
 
   private static final int PAGE_BYTES = 4 << 10;
   private static final int WINDOW_BYTES = 64 << 10;

@@ -12,7 +12,7 @@ import io.levee.leveldb.engine.index.format.WalFormat;
 import io.levee.leveldb.engine.index.format.WalReader;
 import io.levee.leveldb.engine.resync.BatchScavenger;
 import io.levee.leveldb.engine.resync.BatchScavenger.Operation;
-import io.levee.leveldb.engine.resync.Bytes;
+import io.levee.leveldb.engine.resync.ByteSource;
 import io.levee.leveldb.engine.resync.DamageNotes;
 import io.levee.leveldb.engine.resync.TolerantFile;
 import io.levee.leveldb.engine.resync.Verdict;
@@ -194,7 +194,7 @@ final class WalSalvage {
    */
   private void scavenge() {
     lose();
-    Bytes bytes = Bytes.of(payload.toByteArray());
+    ByteSource bytes = ByteSource.of(payload.toByteArray());
     new BatchScavenger(bytes, BatchHeader.OPERATIONS_OFFSET, payload.size(), new Format(bytes))
         .scavenge(
             Integer.MAX_VALUE,
@@ -208,9 +208,9 @@ final class WalSalvage {
 
   private final class Format implements BatchScavenger.Format {
 
-    private final Bytes bytes;
+    private final ByteSource bytes;
 
-    Format(Bytes bytes) {
+    Format(ByteSource bytes) {
       this.bytes = bytes;
     }
 
@@ -237,11 +237,11 @@ final class WalSalvage {
     }
   }
 
-  private static byte[] key(Bytes bytes, Operation operation) {
+  private static byte[] key(ByteSource bytes, Operation operation) {
     return bytes.read(operation.keyOffset(), operation.keyLength());
   }
 
-  private static byte[] value(Bytes bytes, Operation put) {
+  private static byte[] value(ByteSource bytes, Operation put) {
     return bytes.read(put.valueOffset(), put.valueLength());
   }
 

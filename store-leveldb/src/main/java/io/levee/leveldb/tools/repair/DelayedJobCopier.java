@@ -26,7 +26,7 @@ final class DelayedJobCopier {
   private final DestinationState queue;
   private final MessageCopier messages;
   private final ProducerRebuilder producers;
-  private final DelayedJobSurvey survey;
+  private final DelayedJobClassifier survey;
   private final BodyCopier bodies;
   private final DeliveryStateWriter states;
   private long droppedIdentities;
@@ -42,7 +42,7 @@ final class DelayedJobCopier {
     this.queue = queue;
     this.messages = messages;
     this.producers = producers;
-    this.survey = new DelayedJobSurvey(source, queue);
+    this.survey = new DelayedJobClassifier(source, queue);
     this.bodies = new BodyCopier(rebuild);
     this.states = new DeliveryStateWriter(rebuild);
   }

@@ -46,7 +46,7 @@ final class DestinationRebuilder {
   /** Returns the destinations of the new store by id. */
   Map<Integer, DestinationState> run() {
     Set<Destination> damagedNames = survey();
-    new DestinationNames(rebuild, branches, states.values(), damagedNames).assign();
+    new DestinationNaming(rebuild, branches, states.values(), damagedNames).assign();
 
     MessageCopier messages = new MessageCopier(rebuild, states);
     states.values().forEach(messages::copy);
@@ -94,14 +94,14 @@ final class DestinationRebuilder {
         .forEach(this::state);
     branches.destinations().forEach(this::state);
     for (int id : source.owners(KeyFamily.DELAYED_ENTRY)) {
-      if (!DelayedJobSurvey.isErased(source, id)
+      if (!DelayedJobClassifier.isErased(source, id)
           || !source.isUncertain(KeyShapes.ownedBy(KeyFamily.DELAYED_ENTRY, id))) {
         state(id);
       }
     }
     states.keySet().forEach(rebuild.head()::sawDestination);
     states.values().removeIf(DestinationState::isRemoved);
-    DelayedJobSurvey.findGenerations(source, states);
+    DelayedJobClassifier.findGenerations(source, states);
     for (DestinationState state : states.values()) {
       state.subscriptions.load(branches.subscriptions(state.id), rebuild.head());
       state.sawSequence(state.subscriptions.highestSettled());

@@ -88,7 +88,7 @@ final class SnapshotEngineTest {
     BlockSource counting =
         new BlockSource() {
           @Override
-          public byte[] read(Block block) {
+          public byte[] read(SnapshotBlock block) {
             read.addAndGet(block.length());
             return copy.read(block);
           }

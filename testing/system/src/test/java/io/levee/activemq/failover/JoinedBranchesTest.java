@@ -10,7 +10,7 @@ import io.levee.activemq.AdapterInternals;
 import io.levee.activemq.FailoverCase;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.xa.XaOutcomes;
-import io.levee.dtx.BranchTurns;
+import io.levee.dtx.BranchLocks;
 import io.levee.system.TestBroker.Store;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.MessageConsumer;
@@ -283,7 +283,7 @@ final class JoinedBranchesTest extends FailoverCase {
             replayed.get(0),
             () -> {
               new Thread(close).start();
-              eventually(() -> threadsAreIn(BranchTurns.class, "take", 2));
+              eventually(() -> threadsAreIn(BranchLocks.class, "take", 2));
               return codeOf(() -> owner.resource.commit(replayed.get(1), false));
             });
 
@@ -293,7 +293,7 @@ final class JoinedBranchesTest extends FailoverCase {
     assertCommittedOnceAndWorkResumes();
   }
 
-  private <T> T inTurn(XATransactionId id, BranchTurns.Step<T, Exception> step) throws Exception {
+  private <T> T inTurn(XATransactionId id, BranchLocks.Step<T, Exception> step) throws Exception {
     LeveePersistenceAdapter adapter = (LeveePersistenceAdapter) broker.getPersistenceAdapter();
     return new XaOutcomes(broker.getBroker(), AdapterInternals.handle(adapter)).inTurn(id, step);
   }
@@ -329,7 +329,7 @@ final class JoinedBranchesTest extends FailoverCase {
         new XATransactionId(xid(1)),
         () -> {
           new Thread(replay).start();
-          eventually(() -> replay.isDone() || threadsAreIn(BranchTurns.class, "take", 2));
+          eventually(() -> replay.isDone() || threadsAreIn(BranchLocks.class, "take", 2));
           assertThat(replay).isNotDone();
           return null;
         });
@@ -367,7 +367,7 @@ final class JoinedBranchesTest extends FailoverCase {
       ended = threads.submit(() -> assertDoesNotThrow(() -> joiner.end(1)));
       eventually(() -> threadsAreIn(PrefetchSubscription.class, "acknowledge", 1));
       closed = threads.submit(() -> assertDoesNotThrow(() -> owner.connection.close()));
-      eventually(() -> closed.isDone() || threadsAreIn(BranchTurns.class, "take", 2));
+      eventually(() -> closed.isDone() || threadsAreIn(BranchLocks.class, "take", 2));
     }
     threads.shutdown();
     ended.get();

@@ -1,8 +1,0 @@
-package io.levee.cli.transfer.scan;
-
-/** The outcome that an export assumes for in-doubt XA branches. */
-public enum InDoubt {
-  REFUSE,
-  COMMIT,
-  ROLLBACK
-}
