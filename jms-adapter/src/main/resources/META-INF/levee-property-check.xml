@@ -3,5 +3,5 @@
 <beans xmlns="http://www.springframework.org/schema/beans"
        xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
        xsi:schemaLocation="http://www.springframework.org/schema/beans http://www.springframework.org/schema/beans/spring-beans.xsd">
-  <bean class="io.levee.activemq.reflect.PropertyCheck"/>
+  <bean class="io.levee.activemq.host.PropertyCheck"/>
 </beans>

@@ -1,14 +1,14 @@
 package io.levee.activemq;
 
-import io.levee.activemq.config.BadProperty;
-import io.levee.activemq.config.ByteSize;
-import io.levee.activemq.config.Choice;
-import io.levee.activemq.config.Millis;
+import io.levee.activemq.host.BadProperty;
+import io.levee.activemq.host.ByteSize;
+import io.levee.activemq.host.Choice;
+import io.levee.activemq.host.Millis;
 import io.levee.activemq.lifecycle.OtherBroker;
 import io.levee.activemq.limit.TransactionLimits;
-import io.levee.activemq.monitor.MonitorAddress;
-import io.levee.activemq.quota.QuotaRule;
-import io.levee.activemq.xa.InDoubt;
+import io.levee.activemq.admin.MonitorAddress;
+import io.levee.activemq.limit.QuotaRule;
+import io.levee.activemq.transaction.InDoubt;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.engine.ScrubOptions;

@@ -1,9 +1,9 @@
 package io.levee.activemq;
 
 import io.levee.activemq.access.AdapterLog;
-import io.levee.activemq.config.BadProperty;
-import io.levee.activemq.config.ByteSize;
-import io.levee.activemq.config.Millis;
+import io.levee.activemq.host.BadProperty;
+import io.levee.activemq.host.ByteSize;
+import io.levee.activemq.host.Millis;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.archive.ArchiveOptions;
 import io.levee.leveldb.edit.ArchiveHint;

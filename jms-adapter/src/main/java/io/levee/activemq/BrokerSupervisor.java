@@ -1,6 +1,6 @@
 package io.levee.activemq;
 
-import io.levee.activemq.monitor.MonitorEndpoint;
+import io.levee.activemq.admin.MonitorEndpoint;
 import io.levee.store.cluster.ReplicaStatus;
 import java.time.Duration;
 import java.util.Optional;

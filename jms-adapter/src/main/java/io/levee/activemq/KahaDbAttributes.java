@@ -1,10 +1,10 @@
 package io.levee.activemq;
 
 import io.levee.activemq.access.AdapterLog;
-import io.levee.activemq.config.BadProperty;
-import io.levee.activemq.config.Millis;
-import io.levee.activemq.reflect.ActiveMqVersion;
-import io.levee.activemq.reflect.MixedVersions;
+import io.levee.activemq.host.BadProperty;
+import io.levee.activemq.host.Millis;
+import io.levee.activemq.host.ActiveMqVersion;
+import io.levee.activemq.host.MixedVersions;
 import java.io.IOException;
 import java.util.Locale;
 import org.apache.activemq.broker.LockableServiceSupport;

@@ -1,10 +1,10 @@
 package io.levee.activemq;
 
-import io.levee.activemq.jmx.BackupControl;
-import io.levee.activemq.jmx.BranchControl;
-import io.levee.activemq.jmx.QuotaTable;
-import io.levee.activemq.jmx.StoreMetricsReader;
-import io.levee.activemq.registry.StoreHandle;
+import io.levee.activemq.admin.BackupControl;
+import io.levee.activemq.admin.BranchControl;
+import io.levee.activemq.admin.QuotaTable;
+import io.levee.activemq.admin.StoreMetricsReader;
+import io.levee.activemq.destination.StoreHandle;
 import io.levee.store.ArchiveStatus;
 import io.levee.store.FlowControlReason;
 import io.levee.store.MessageStore;

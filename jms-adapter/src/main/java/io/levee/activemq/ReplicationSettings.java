@@ -1,7 +1,7 @@
 package io.levee.activemq;
 
-import io.levee.activemq.config.Millis;
-import io.levee.activemq.replication.ReplicationProperties;
+import io.levee.activemq.host.Millis;
+import io.levee.activemq.lifecycle.ReplicationProperties;
 
 /**
  * The replication properties of the {@link LeveePersistenceAdapter}. They are checked together when

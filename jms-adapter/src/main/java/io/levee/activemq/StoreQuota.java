@@ -1,7 +1,7 @@
 package io.levee.activemq;
 
-import io.levee.activemq.config.ByteSize;
-import io.levee.activemq.quota.QuotaRule;
+import io.levee.activemq.host.ByteSize;
+import io.levee.activemq.limit.QuotaRule;
 
 /**
  * An entry of the adapter's {@code storeQuotas}: a limit on the stored headers and bodies of some

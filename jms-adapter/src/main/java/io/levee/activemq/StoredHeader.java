@@ -1,6 +1,6 @@
 package io.levee.activemq;
 
-import io.levee.activemq.schema.codec.HeaderIds;
+import io.levee.activemq.schema.HeaderIds;
 import io.levee.store.Bytes;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package io.levee.activemq;
 
-import io.levee.activemq.config.BadProperty;
-import io.levee.activemq.config.ByteSize;
-import io.levee.activemq.config.Millis;
+import io.levee.activemq.host.BadProperty;
+import io.levee.activemq.host.ByteSize;
+import io.levee.activemq.host.Millis;
 import io.levee.store.Bytes;
 import io.levee.store.topic.Compaction;
 import io.levee.store.topic.TopicOptions;

@@ -1,7 +1,7 @@
 package io.levee.activemq;
 
-import io.levee.activemq.atomicity.CompleteTransactions;
-import io.levee.activemq.atomicity.RefusedJoins;
+import io.levee.activemq.transaction.CompleteTransactions;
+import io.levee.activemq.transaction.RefusedJoins;
 import io.levee.activemq.failover.AcknowledgedRanges;
 import io.levee.activemq.failover.Client;
 import io.levee.activemq.failover.Clients;
@@ -11,11 +11,11 @@ import io.levee.activemq.failover.ReplayedTransactions;
 import io.levee.activemq.failover.SendsOutsideBranches;
 import io.levee.activemq.failover.TransactionPart;
 import io.levee.activemq.limit.Protocols;
-import io.levee.activemq.quota.StoreQuotas;
-import io.levee.activemq.registry.StoreHandle;
-import io.levee.activemq.xa.HeldMessages;
-import io.levee.activemq.xa.OverlappingAcks;
-import io.levee.activemq.xa.XaOutcomes;
+import io.levee.activemq.limit.StoreQuotas;
+import io.levee.activemq.destination.StoreHandle;
+import io.levee.activemq.transaction.HeldMessages;
+import io.levee.activemq.transaction.OverlappingAcks;
+import io.levee.activemq.transaction.XaOutcomes;
 import io.levee.dtx.BranchLocks;
 import java.io.IOException;
 import java.util.List;

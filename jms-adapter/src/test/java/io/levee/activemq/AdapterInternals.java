@@ -1,7 +1,7 @@
 package io.levee.activemq;
 
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.registry.StoreHandle;
+import io.levee.activemq.destination.StoreHandle;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreTransaction;
 import io.levee.store.topic.Topic;

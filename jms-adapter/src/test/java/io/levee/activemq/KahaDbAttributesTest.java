@@ -3,7 +3,7 @@ package io.levee.activemq;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.levee.activemq.xa.InDoubt;
+import io.levee.activemq.transaction.InDoubt;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.util.Arrays;

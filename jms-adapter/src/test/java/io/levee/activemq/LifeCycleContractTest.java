@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.scheduler.StoredJobSchedulers;
-import io.levee.activemq.temporary.TemporaryLists;
+import io.levee.activemq.limit.TemporaryLists;
 import jakarta.jms.Connection;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;

@@ -19,6 +19,12 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.StoreAccess;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import com.tngtech.archunit.core.domain.JavaPackage;
+import io.levee.activemq.admin.MessageScan;
+import io.levee.activemq.admin.OfflineJobs;
+import io.levee.activemq.admin.OfflineStore;
+import java.util.List;
 import io.levee.store.Internal;
 import org.junit.jupiter.api.Test;
 
@@ -32,12 +38,7 @@ final class PackageDependencyTest {
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .importPackages(ROOT);
 
-  @Test
-  void theSubpackagesHaveNoCycles() {
-    slices().matching(ROOT + ".(*)..").should().beFreeOfCycles().check(MAIN);
-  }
-
-  /** The one exception: {@code jmx} implements the public interface of the metrics. */
+  /** The one exception: {@code admin} implements the public interface of the metrics. */
   @Test
   void theSubpackagesDoNotUseTheBeans() {
     noClasses()
@@ -57,26 +58,45 @@ final class PackageDependencyTest {
         .dependOnClassesThat(
             resideInAPackage(ROOT + "..")
                 .and(not(resideInAPackage(ROOT + ".schema..")))
-                .and(not(equivalentTo(StoreAccess.class))))
+                .and(not(belongToAnyOf(StoreAccess.class, AdapterLog.class))))
         .check(MAIN);
+  }
+
+  /** A package uses only those before it. The architecture page shows the same order. */
+  @Test
+  void eachPackageUsesOnlyThoseBelowIt() {
+    List<String> order =
+        List.of(
+            "access", "host", "schema", "scheduler", "limit", "transaction", "destination",
+            "lookahead", "failover", "fanout", "logtopic", "migration", "lifecycle", "admin");
+    assertThat(MAIN.getPackage(ROOT).getSubpackagesInTree())
+        .extracting(JavaPackage::getRelativeName)
+        .containsExactlyInAnyOrderElementsOf(order);
+    for (int i = 1; i < order.size(); i++) {
+      noClasses()
+          .that()
+          .resideInAnyPackage(
+              order.subList(0, i).stream().map(name -> ROOT + "." + name).toArray(String[]::new))
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage(ROOT + "." + order.get(i))
+          .check(MAIN);
+    }
   }
 
   @Test
   void onlyToolsUseTheOfflineFacade() {
-    noClasses()
-        .that()
-        .resideOutsideOfPackage(ROOT + ".offline")
-        .should()
-        .dependOnClassesThat()
-        .resideInAPackage(ROOT + ".offline")
-        .check(MAIN);
+    var facade = belongToAnyOf(OfflineStore.class, OfflineJobs.class, MessageScan.class);
+    noClasses().that(not(facade)).should().dependOnClassesThat(facade).check(MAIN);
   }
 
   @Test
   void onlyTheQueuesUseTheLookahead() {
     noClasses()
         .that()
-        .resideOutsideOfPackages(ROOT + ".lookahead", ROOT + ".edit")
+        .resideOutsideOfPackage(ROOT + ".lookahead")
+        .and()
+        .doNotHaveSimpleName("EditableQueue")
         .should()
         .dependOnClassesThat()
         .resideInAPackage(ROOT + ".lookahead")
@@ -87,7 +107,7 @@ final class PackageDependencyTest {
   void onlyOnePackageUsesReflection() {
     noClasses()
         .that()
-        .resideOutsideOfPackage(ROOT + ".reflect")
+        .resideOutsideOfPackage(ROOT + ".host")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("java.lang.reflect..", "java.lang.invoke..", "sun.misc..")

@@ -2,7 +2,7 @@ package io.levee.activemq;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.activemq.schema.codec.JmsMessages;
+import io.levee.activemq.schema.JmsMessages;
 import io.levee.store.Bytes;
 import java.io.IOException;
 import java.util.Random;

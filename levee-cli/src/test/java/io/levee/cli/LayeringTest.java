@@ -1,5 +1,10 @@
 package io.levee.cli;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import io.levee.activemq.admin.MessageScan;
+import io.levee.activemq.admin.OfflineJobs;
+import io.levee.activemq.admin.OfflineStore;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -43,8 +48,7 @@ final class LayeringTest {
                 .and(
                     resideOutsideOfPackages(
                         "io.levee.activemq",
-                        "io.levee.activemq.schema..",
-                        "io.levee.activemq.offline")))
+                        "io.levee.activemq.schema")).and(not(belongToAnyOf(OfflineStore.class, OfflineJobs.class, MessageScan.class))))
         .check(CLI);
   }
 

@@ -1,8 +1,8 @@
 package io.levee.monitor;
 
-import io.levee.activemq.monitor.MonitorServer;
-import io.levee.activemq.monitor.MonitoredBroker;
-import io.levee.activemq.monitor.MonitoredBroker.Phase;
+import io.levee.activemq.admin.MonitorServer;
+import io.levee.activemq.admin.MonitoredBroker;
+import io.levee.activemq.admin.MonitoredBroker.Phase;
 import io.levee.monitor.HttpListener.Page;
 import io.levee.store.StoreException;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.levee.monitor;
 
-import io.levee.activemq.monitor.MonitoredBroker.Phase;
+import io.levee.activemq.admin.MonitoredBroker.Phase;
 import io.levee.store.cluster.ReplicaHealth;
 import io.levee.store.cluster.ReplicaRole;
 import io.levee.store.cluster.ReplicaStatus;

@@ -2,9 +2,9 @@ package io.levee.monitor;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.levee.activemq.monitor.MonitoredBroker;
-import io.levee.activemq.monitor.MonitoredBroker.Disk;
-import io.levee.activemq.monitor.MonitoredBroker.Phase;
+import io.levee.activemq.admin.MonitoredBroker;
+import io.levee.activemq.admin.MonitoredBroker.Disk;
+import io.levee.activemq.admin.MonitoredBroker.Phase;
 import io.levee.micrometer.ArchiveMeters;
 import io.levee.micrometer.FlowControlMeters;
 import io.levee.micrometer.PauseMeters;

@@ -1,6 +1,6 @@
 package io.levee.monitor;
 
-import io.levee.activemq.monitor.MonitorServer;
+import io.levee.activemq.admin.MonitorServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 

@@ -1,6 +1,6 @@
 package io.levee.monitor;
 
-import io.levee.activemq.monitor.MonitoredBroker.Disk;
+import io.levee.activemq.admin.MonitoredBroker.Disk;
 import io.levee.store.Stall.Cause;
 import io.levee.store.StoreMetrics;
 import io.levee.store.StoreMetrics.StallTime;

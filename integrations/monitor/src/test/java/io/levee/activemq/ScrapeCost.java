@@ -1,6 +1,6 @@
 package io.levee.activemq;
 
-import io.levee.activemq.monitor.MonitorAddress;
+import io.levee.activemq.admin.MonitorAddress;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageProducer;

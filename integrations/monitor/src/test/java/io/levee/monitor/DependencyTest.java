@@ -1,5 +1,7 @@
 package io.levee.monitor;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -9,20 +11,18 @@ import org.junit.jupiter.api.Test;
 final class DependencyTest {
 
   @Test
-  void monitorSeesTheBrokerOnlyThroughTheAdaptersMonitorPackage() {
+  void monitorSeesTheBrokerOnlyThroughTheAdaptersMonitorTypes() {
     classes()
         .should()
-        .onlyDependOnClassesThat()
-        .resideInAnyPackage(
+        .onlyDependOnClassesThat(resideInAnyPackage(
             "java..",
             "com.sun.net.httpserver",
             "io.levee.monitor",
-            "io.levee.activemq.monitor",
             "io.levee.store..",
             "io.levee.micrometer",
             "io.micrometer..",
             "io.prometheus..",
-            "org.slf4j")
+            "org.slf4j").or(nameMatching("io\\.levee\\.activemq\\.admin\\.Monitor.*")))
         .check(
             new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)

@@ -4,7 +4,7 @@ import static io.levee.monitor.Http.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.levee.activemq.monitor.MonitoredBroker;
+import io.levee.activemq.admin.MonitoredBroker;
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
 import io.levee.engine.Engine;

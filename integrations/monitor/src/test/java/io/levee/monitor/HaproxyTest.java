@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.levee.activemq.monitor.MonitoredBroker;
+import io.levee.activemq.admin.MonitoredBroker;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreMetrics;
 import io.levee.store.cluster.ReplicaStatus;

@@ -5,7 +5,7 @@ import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.DerivedContext;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.Origin;
-import io.levee.activemq.schema.codec.RawProperties;
+import io.levee.activemq.schema.RawProperties;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;

@@ -1,6 +1,5 @@
 package io.levee.activemq.destination;
 
-import io.levee.activemq.cursor.LaneScan;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.activemq.command.MessageId;

@@ -2,14 +2,13 @@ package io.levee.activemq.destination;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
-import io.levee.activemq.atomicity.PostponableSend;
-import io.levee.activemq.cursor.CursorFeed;
+import io.levee.activemq.transaction.PostponableSend;
 import io.levee.activemq.limit.CommitPart;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.RefusalFilter;
-import io.levee.activemq.reflect.PrivateMembers;
+import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.scheduler.FiredJob;
-import io.levee.activemq.schema.codec.JmsMessages;
+import io.levee.activemq.schema.JmsMessages;
 import io.levee.activemq.transaction.BrokerTransaction;
 import io.levee.store.CommitDurability;
 import io.levee.store.Content;

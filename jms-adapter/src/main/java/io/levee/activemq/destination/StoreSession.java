@@ -1,14 +1,13 @@
 package io.levee.activemq.destination;
 
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.cursor.QueueCursors;
 import io.levee.activemq.limit.DiskSpaceCheck;
 import io.levee.activemq.limit.TransactionLimits;
-import io.levee.activemq.memory.MemoryBudget;
-import io.levee.activemq.schema.codec.JmsMessages;
+import io.levee.activemq.limit.MemoryBudget;
+import io.levee.activemq.schema.JmsMessages;
 import io.levee.activemq.transaction.TransactionStoreAdapter;
-import io.levee.activemq.xa.InDoubt;
-import io.levee.activemq.xa.PreparedBranches;
+import io.levee.activemq.transaction.InDoubt;
+import io.levee.activemq.transaction.PreparedBranches;
 
 /**
  * The components that belong to one open store, until the adapter is stopped.

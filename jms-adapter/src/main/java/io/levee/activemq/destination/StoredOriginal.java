@@ -1,7 +1,7 @@
 package io.levee.activemq.destination;
 
 import io.levee.activemq.limit.DeadLetterSends;
-import io.levee.activemq.schema.codec.MessageKey;
+import io.levee.activemq.schema.MessageKey;
 import io.levee.store.Bytes;
 import io.levee.store.MessageStore;
 import io.levee.store.Position;

@@ -1,7 +1,4 @@
-/**
- * What queue and topic stores share. Start at {@code SendPath} to follow a send, and at {@code
- * AckPath} to follow an acknowledgement.
- */
+/** The stores of queues and JMS topics, and their cursors. Start at {@code SendPath} to follow a send, at {@code AckPath} for an acknowledgement, and at {@code QueueStoreAdapter} or {@code TopicStoreAdapter} for a read. */
 @Internal
 package io.levee.activemq.destination;
 

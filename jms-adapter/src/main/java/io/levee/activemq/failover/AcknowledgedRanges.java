@@ -2,8 +2,8 @@ package io.levee.activemq.failover;
 
 import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.limit.BrokerTransactions;
-import io.levee.activemq.schema.codec.MessageKey;
-import io.levee.activemq.xa.OverlappingAcks;
+import io.levee.activemq.schema.MessageKey;
+import io.levee.activemq.transaction.OverlappingAcks;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.levee.activemq.failover;
 
-import io.levee.activemq.schema.codec.MessageKey;
+import io.levee.activemq.schema.MessageKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

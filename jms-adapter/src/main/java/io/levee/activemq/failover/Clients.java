@@ -1,6 +1,6 @@
 package io.levee.activemq.failover;
 
-import io.levee.activemq.registry.StoreHandle;
+import io.levee.activemq.destination.StoreHandle;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;

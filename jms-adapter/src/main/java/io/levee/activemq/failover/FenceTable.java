@@ -2,7 +2,7 @@ package io.levee.activemq.failover;
 
 import static io.levee.activemq.schema.BrokerCollections.FENCES;
 
-import io.levee.activemq.registry.StoreHandle;
+import io.levee.activemq.destination.StoreHandle;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.Item;

@@ -1,7 +1,7 @@
 package io.levee.activemq.failover;
 
-import io.levee.activemq.reflect.AcceptHook;
-import io.levee.activemq.reflect.PrivateMembers;
+import io.levee.activemq.host.AcceptHook;
+import io.levee.activemq.host.PrivateMembers;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.levee.activemq.failover;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.limit.BrokerTransactions;
-import io.levee.activemq.reflect.PrivateMembers;
+import io.levee.activemq.host.PrivateMembers;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.List;

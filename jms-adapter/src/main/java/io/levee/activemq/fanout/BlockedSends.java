@@ -3,7 +3,7 @@ package io.levee.activemq.fanout;
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.limit.Refusals;
-import io.levee.activemq.schema.codec.MessageKey;
+import io.levee.activemq.schema.MessageKey;
 import io.levee.leveldb.heap.HeapReserve;
 import io.levee.leveldb.heap.OomSafeFuture;
 import jakarta.jms.ResourceAllocationException;

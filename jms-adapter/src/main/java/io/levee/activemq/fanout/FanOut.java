@@ -2,7 +2,7 @@ package io.levee.activemq.fanout;
 
 import io.levee.activemq.limit.DestinationSettings;
 import io.levee.activemq.limit.ReportedSize;
-import io.levee.activemq.quota.StoreQuotas;
+import io.levee.activemq.limit.StoreQuotas;
 import jakarta.jms.ResourceAllocationException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

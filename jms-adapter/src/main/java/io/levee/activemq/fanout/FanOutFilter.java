@@ -1,5 +1,6 @@
 package io.levee.activemq.fanout;
 
+import io.levee.activemq.scheduler.JobBatch;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.transaction.ScheduledSends;
@@ -86,7 +87,7 @@ public final class FanOutFilter extends BrokerFilter {
     String management = ScheduledMessage.AMQ_SCHEDULER_MANAGEMENT_DESTINATION;
     String name = message.getDestination().getPhysicalName();
     return getBrokerService().isSchedulerSupport()
-        && (ScheduledSends.isScheduled(message)
+        && (JobBatch.isScheduled(message)
             || name.regionMatches(true, 0, management, 0, management.length()));
   }
 

@@ -1,6 +1,6 @@
 package io.levee.activemq.fanout;
 
-import io.levee.activemq.reflect.ReplyInterceptor;
+import io.levee.activemq.host.ReplyInterceptor;
 import jakarta.jms.ResourceAllocationException;
 import java.io.IOException;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.levee.activemq.fanout;
 
-import io.levee.activemq.reflect.PrivateMembers;
+import io.levee.activemq.host.PrivateMembers;
 import java.util.Optional;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.Message;

@@ -10,7 +10,7 @@ import io.levee.activemq.scheduler.NewJob;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.Origin;
-import io.levee.activemq.schema.codec.JmsSubscriptions;
+import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.activemq.transaction.ScheduledSends;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
@@ -62,7 +62,7 @@ public final class RedeliveryJobs extends BrokerFilter {
     MessageReference failed = ownsJobs ? DeadLetterSends.original().orElse(null) : null;
     if (failed == null
         || !message.getMessageId().equals(failed.getMessageId())
-        || !ScheduledSends.isScheduled(message)) {
+        || !JobBatch.isScheduled(message)) {
       super.send(producer, message);
       return;
     }

@@ -1,10 +1,10 @@
 package io.levee.activemq.lifecycle;
 
 import io.levee.activemq.access.AdapterLog;
-import io.levee.activemq.cursor.LaneScan;
-import io.levee.activemq.queue.QueueStoreAdapter;
-import io.levee.activemq.reflect.CursorMembers;
-import io.levee.activemq.reflect.PrivateMembers;
+import io.levee.activemq.destination.LaneScan;
+import io.levee.activemq.destination.QueueStoreAdapter;
+import io.levee.activemq.host.CursorMembers;
+import io.levee.activemq.host.PrivateMembers;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
 import io.levee.store.PlainText;

@@ -1,7 +1,7 @@
 package io.levee.activemq.lifecycle;
 
 import io.levee.activemq.limit.TransactionLimits;
-import io.levee.activemq.xa.InDoubt;
+import io.levee.activemq.transaction.InDoubt;
 import io.levee.leveldb.StoreOptions;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.levee.activemq.lifecycle;
 
 import io.levee.activemq.access.AdapterLog;
-import io.levee.activemq.repair.JmsNameResolver;
+import io.levee.activemq.schema.JmsNameResolver;
 import io.levee.leveldb.InPlaceRepair;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;

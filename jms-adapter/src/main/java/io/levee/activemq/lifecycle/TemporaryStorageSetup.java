@@ -1,6 +1,6 @@
 package io.levee.activemq.lifecycle;
 
-import io.levee.activemq.temporary.TemporaryLists;
+import io.levee.activemq.limit.TemporaryLists;
 import java.io.IOException;
 import java.util.List;
 import org.apache.activemq.broker.BrokerService;

@@ -1,6 +1,6 @@
 package io.levee.activemq.limit;
 
-import io.levee.activemq.schema.codec.MessageKey;
+import io.levee.activemq.schema.MessageKey;
 import io.levee.store.StoreTransaction;
 import java.io.IOException;
 import java.util.ArrayList;

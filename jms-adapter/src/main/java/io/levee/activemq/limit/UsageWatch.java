@@ -1,7 +1,6 @@
 package io.levee.activemq.limit;
 
 import io.levee.activemq.access.AdapterLog;
-import io.levee.activemq.temporary.TemporaryLists;
 import io.levee.store.FlowControlReason;
 import io.levee.store.StoreStatus;
 import io.levee.store.worker.OomSafeLoop;

@@ -1,7 +1,4 @@
-/**
- * Enforces the size, heap and disk limits, and reports a refused send, acknowledgement or
- * transaction to its client.
- */
+/** Keeps a broker within its disk and its heap: size limits, store quotas, the memory budget and its ceiling, and the temporary store to which non-persistent messages overflow. It also reports a refusal to its client. */
 @Internal
 package io.levee.activemq.limit;
 

@@ -1,8 +1,8 @@
 package io.levee.activemq.logtopic;
 
 import io.levee.activemq.access.PlainLogger;
-import io.levee.activemq.registry.StoreHandle;
-import io.levee.activemq.schema.codec.BrokerXid;
+import io.levee.activemq.destination.StoreHandle;
+import io.levee.activemq.schema.BrokerXid;
 import io.levee.activemq.transaction.BrokerTransaction;
 import io.levee.store.BranchId;
 import io.levee.store.MessageStore;

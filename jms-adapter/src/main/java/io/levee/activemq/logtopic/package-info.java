@@ -1,7 +1,4 @@
-/**
- * Stores the messages of log topics, including the staging of large transactions. It implements
- * {@link io.levee.activemq.replay.MessageLog} for the broker-side code in {@code replay}.
- */
+/** Stores the messages of log topics ({@code StoredTopicLog}), and replays them to JMS consumers ({@code ConsumerReplay}). A replaying consumer gets both past and new messages from the log, so there is no switch to live dispatch. */
 @Internal
 package io.levee.activemq.logtopic;
 

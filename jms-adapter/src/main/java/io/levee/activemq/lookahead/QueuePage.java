@@ -1,6 +1,6 @@
 package io.levee.activemq.lookahead;
 
-import io.levee.activemq.reflect.PrivateMembers;
+import io.levee.activemq.host.PrivateMembers;
 import io.levee.store.Position;
 import java.util.List;
 import java.util.Map;

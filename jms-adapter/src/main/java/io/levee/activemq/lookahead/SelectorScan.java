@@ -1,6 +1,6 @@
 package io.levee.activemq.lookahead;
 
-import io.levee.activemq.reflect.CursorMembers;
+import io.levee.activemq.host.CursorMembers;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;

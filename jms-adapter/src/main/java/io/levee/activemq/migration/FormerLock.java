@@ -1,7 +1,7 @@
 package io.levee.activemq.migration;
 
 import io.levee.activemq.access.AdapterLog;
-import io.levee.activemq.lock.BrokerLock;
+import io.levee.activemq.access.BrokerLock;
 import java.io.IOException;
 import java.util.Set;
 import org.apache.activemq.broker.LockableServiceSupport;

@@ -1,6 +1,6 @@
 package io.levee.activemq.migration;
 
-import io.levee.activemq.reflect.FormerStoreMembers;
+import io.levee.activemq.host.FormerStoreMembers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -1,7 +1,7 @@
 package io.levee.activemq.migration;
 
-import io.levee.activemq.reflect.FormerStoreMembers;
-import io.levee.activemq.schema.codec.ScheduledPayload;
+import io.levee.activemq.host.FormerStoreMembers;
+import io.levee.activemq.schema.ScheduledPayload;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import static io.levee.activemq.schema.MigrationNotes.SOMETHING;
 import static io.levee.activemq.schema.MigrationNotes.STATE;
 
 import io.levee.activemq.access.AdapterLog;
-import io.levee.activemq.registry.BrokerStores;
+import io.levee.activemq.destination.BrokerStores;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.schema.MigrationNotes;
 import io.levee.leveldb.engine.directory.DurableFiles;

@@ -1,10 +1,10 @@
 package io.levee.activemq.migration;
 
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.registry.BrokerStores;
+import io.levee.activemq.destination.BrokerStores;
 import io.levee.activemq.schema.BrokerCollections;
 import io.levee.activemq.schema.NoLocalNote;
-import io.levee.activemq.schema.codec.JmsSubscriptions;
+import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.store.Bytes;
 import io.levee.store.StoreTransaction;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.levee.activemq.migration;
 
 import io.levee.activemq.access.AdapterLog;
-import io.levee.activemq.lock.BrokerLock;
+import io.levee.activemq.access.BrokerLock;
 import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import java.io.IOException;

@@ -2,9 +2,12 @@ package io.levee.activemq.scheduler;
 
 import io.levee.activemq.schema.StoredJob;
 import io.levee.store.MessageIdentity;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.activemq.ScheduledMessage;
+import org.apache.activemq.command.Message;
 
 /** Takes the jobs of one send from the scheduler, so that the caller can commit them. */
 public final class JobBatch {
@@ -24,6 +27,14 @@ public final class JobBatch {
 
   private JobBatch(boolean redelivers) {
     this.redelivers = redelivers;
+  }
+
+  /** Whether a broker with a scheduler stores {@code message} as a job. */
+  public static boolean isScheduled(Message message) throws IOException {
+    return message.getProperty(ScheduledMessage.AMQ_SCHEDULED_ID) == null
+        && (message.getProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY) != null
+            || message.getProperty(ScheduledMessage.AMQ_SCHEDULED_PERIOD) != null
+            || message.getProperty(ScheduledMessage.AMQ_SCHEDULED_CRON) != null);
   }
 
   /** Returns the jobs of {@code send}, one for each part of a composite name. None is stored. */

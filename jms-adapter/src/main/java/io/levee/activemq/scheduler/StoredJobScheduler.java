@@ -2,7 +2,7 @@ package io.levee.activemq.scheduler;
 
 import io.levee.activemq.schema.DueJob;
 import io.levee.activemq.schema.StoredJob;
-import io.levee.activemq.schema.codec.JobPayload;
+import io.levee.activemq.schema.JobPayload;
 import io.levee.store.CommitDurability;
 import io.levee.store.StoreTransaction;
 import jakarta.jms.MessageFormatException;

@@ -4,7 +4,7 @@ import static io.levee.activemq.schema.BrokerCollections.BROKER_SCHEDULER;
 
 import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.schema.BrokerCollections;
-import io.levee.activemq.schema.codec.JobPayload;
+import io.levee.activemq.schema.JobPayload;
 import io.levee.store.CollectionInfo;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreTransaction;

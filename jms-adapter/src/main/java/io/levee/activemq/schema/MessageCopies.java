@@ -3,10 +3,6 @@ package io.levee.activemq.schema;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.levee.activemq.access.StoreAccess;
-import io.levee.activemq.schema.codec.JmsMessages;
-import io.levee.activemq.schema.codec.JmsSubscriptions;
-import io.levee.activemq.schema.codec.MessageKey;
-import io.levee.activemq.schema.codec.RawProperties;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.MessageIdentity;

@@ -2,7 +2,6 @@ package io.levee.activemq.schema;
 
 import static io.levee.activemq.schema.BrokerCollections.MIGRATION;
 
-import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.MessageStore;

@@ -1,6 +1,5 @@
 package io.levee.activemq.schema;
 
-import io.levee.activemq.schema.codec.JmsSubscriptions;
 import io.levee.store.Bytes;
 import java.util.Optional;
 import org.apache.activemq.broker.region.DurableTopicSubscription;

@@ -1,8 +1,4 @@
-/**
- * What a broker stores, for the adapter and for the tools that work on its store: the options of
- * its destinations, the names of its collections, and their records. The subpackage {@code codec}
- * encodes messages and subscriptions.
- */
+/** What a broker stores, for the adapter and for the tools that work on its store: the options of its destinations, its collections and their records, and the OpenWire encoding of messages, subscriptions and XIDs. */
 @Internal
 package io.levee.activemq.schema;
 

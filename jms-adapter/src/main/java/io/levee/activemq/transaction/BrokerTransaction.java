@@ -5,7 +5,6 @@ import io.levee.activemq.limit.DiskSpaceCheck;
 import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.scheduler.NewJob;
 import io.levee.activemq.schema.BranchParts;
-import io.levee.activemq.xa.BranchWork;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;

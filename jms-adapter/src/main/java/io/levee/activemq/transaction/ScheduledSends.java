@@ -14,7 +14,6 @@ import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.io.IOException;
 import java.util.List;
-import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
@@ -55,14 +54,6 @@ public final class ScheduledSends extends BrokerFilter {
             : null;
   }
 
-  /** Whether a broker with a scheduler stores {@code message} as a job. */
-  public static boolean isScheduled(Message message) throws IOException {
-    return message.getProperty(ScheduledMessage.AMQ_SCHEDULED_ID) == null
-        && (message.getProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY) != null
-            || message.getProperty(ScheduledMessage.AMQ_SCHEDULED_PERIOD) != null
-            || message.getProperty(ScheduledMessage.AMQ_SCHEDULED_CRON) != null);
-  }
-
   /** Follows the recovered branches, whose jobs are unknown until they commit. */
   @Override
   public void start() throws Exception {
@@ -78,7 +69,7 @@ public final class ScheduledSends extends BrokerFilter {
 
   @Override
   public void send(ProducerBrokerExchange producer, Message message) throws Exception {
-    boolean scheduled = isScheduled(message);
+    boolean scheduled = JobBatch.isScheduled(message);
     if (scheduled && message.isPersistent()) {
       store.limits().requireSize(message);
     }

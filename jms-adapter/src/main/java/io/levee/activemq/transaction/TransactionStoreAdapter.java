@@ -2,10 +2,7 @@ package io.levee.activemq.transaction;
 
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.limit.TransactionLimits;
-import io.levee.activemq.schema.codec.BrokerXid;
-import io.levee.activemq.xa.BranchRecovery;
-import io.levee.activemq.xa.InDoubt;
-import io.levee.activemq.xa.PreparedBranches;
+import io.levee.activemq.schema.BrokerXid;
 import io.levee.store.BranchId;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;

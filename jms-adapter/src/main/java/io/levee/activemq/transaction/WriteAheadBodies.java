@@ -1,7 +1,7 @@
 package io.levee.activemq.transaction;
 
 import io.levee.activemq.access.AdapterLog;
-import io.levee.activemq.schema.codec.JmsMessages;
+import io.levee.activemq.schema.JmsMessages;
 import io.levee.store.Bytes;
 import io.levee.store.Content;
 import io.levee.store.Message;

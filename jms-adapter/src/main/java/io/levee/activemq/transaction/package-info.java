@@ -1,7 +1,4 @@
-/**
- * Collects the sends, acknowledgements and scheduled jobs of a JMS transaction and commits them as
- * one store transaction. A prepared transaction passes to {@code xa}.
- */
+/** A JMS transaction from its first send to its outcome. Start at {@code TransactionStoreAdapter} for a commit, at {@code PreparedBranches} for XA, and at {@code CompleteTransactions} for operations that flow control postpones or a connector rejects. */
 @Internal
 package io.levee.activemq.transaction;
 

@@ -3,7 +3,7 @@ package io.levee.activemq.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.StartedAdapter;
-import io.levee.activemq.schema.codec.MessageKey;
+import io.levee.activemq.schema.MessageKey;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.levee.cli.edit;
 
-import io.levee.activemq.offline.OfflineStore;
+import io.levee.activemq.admin.OfflineStore;
 import io.levee.activemq.schema.BrokerDestinations;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.Origin;
-import io.levee.activemq.schema.codec.DetachedContent;
-import io.levee.activemq.schema.codec.JmsMessages;
-import io.levee.activemq.schema.codec.JmsSubscriptions;
+import io.levee.activemq.schema.DetachedContent;
+import io.levee.activemq.schema.JmsMessages;
+import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.cli.edit.Action.Change;
 import io.levee.cli.edit.Action.Leave;
 import io.levee.cli.edit.Action.Step;

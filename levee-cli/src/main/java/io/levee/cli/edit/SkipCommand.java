@@ -1,6 +1,6 @@
 package io.levee.cli.edit;
 
-import io.levee.activemq.offline.OfflineStore;
+import io.levee.activemq.admin.OfflineStore;
 import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.OnlineEditor;
 import io.levee.cli.admin.OnlineOption;

@@ -1,13 +1,13 @@
 package io.levee.cli.message;
 
-import static io.levee.activemq.schema.codec.JmsMessages.ALL_IN_BODY;
-import static io.levee.activemq.schema.codec.JmsMessages.CONTENT_AT;
-import static io.levee.activemq.schema.codec.JmsMessages.PREFIX_BYTES;
+import static io.levee.activemq.schema.JmsMessages.ALL_IN_BODY;
+import static io.levee.activemq.schema.JmsMessages.CONTENT_AT;
+import static io.levee.activemq.schema.JmsMessages.PREFIX_BYTES;
 
 import io.levee.activemq.StoredHeader;
-import io.levee.activemq.schema.codec.DetachedContent;
-import io.levee.activemq.schema.codec.JmsMessages;
-import io.levee.activemq.schema.codec.OpenWire;
+import io.levee.activemq.schema.DetachedContent;
+import io.levee.activemq.schema.JmsMessages;
+import io.levee.activemq.schema.OpenWire;
 import io.levee.store.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;

@@ -1,7 +1,7 @@
 package io.levee.cli.message;
 
 import io.levee.activemq.schema.MessageCopies;
-import io.levee.activemq.schema.codec.RawProperties;
+import io.levee.activemq.schema.RawProperties;
 import io.levee.cli.console.Plural;
 import io.levee.cli.option.TimeRange;
 import io.levee.store.ProgressListener;

@@ -1,6 +1,6 @@
 package io.levee.cli.repair;
 
-import io.levee.activemq.offline.OfflineStore;
+import io.levee.activemq.admin.OfflineStore;
 import io.levee.cli.admin.RootGuard;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;

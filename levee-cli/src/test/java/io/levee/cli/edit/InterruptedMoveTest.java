@@ -4,9 +4,9 @@ import static io.levee.cli.BranchStore.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.levee.activemq.offline.OfflineStore;
+import io.levee.activemq.admin.OfflineStore;
 import io.levee.activemq.schema.BrokerDestinations;
-import io.levee.activemq.schema.codec.JmsMessages;
+import io.levee.activemq.schema.JmsMessages;
 import io.levee.cli.Levee;
 import io.levee.cli.Main;
 import io.levee.cli.console.Exit;

@@ -2,7 +2,7 @@ package io.levee.cli.message;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.activemq.schema.codec.JmsMessages;
+import io.levee.activemq.schema.JmsMessages;
 import io.levee.store.Bytes;
 import io.levee.store.Message;
 import java.util.Arrays;

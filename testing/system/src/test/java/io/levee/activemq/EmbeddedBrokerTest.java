@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.TransactedClient.Kind;
-import io.levee.activemq.replication.LeaderFence;
+import io.levee.activemq.lifecycle.LeaderFence;
 import io.levee.activemq.scheduler.JobsAfterStart;
 import io.levee.activemq.transaction.ScheduledSends;
 import io.levee.store.CommitDurability;

@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.levee.activemq.reflect.CursorMembers;
-import io.levee.activemq.reflect.PrivateMembers;
+import io.levee.activemq.host.CursorMembers;
+import io.levee.activemq.host.PrivateMembers;
 import io.levee.engine.Durability;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;

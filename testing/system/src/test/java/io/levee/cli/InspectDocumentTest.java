@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.BrokerSetups;
 import io.levee.Checkout;
-import io.levee.activemq.schema.codec.BrokerXid;
+import io.levee.activemq.schema.BrokerXid;
 import io.levee.cli.console.Exit;
 import io.levee.system.TestBroker;
 import io.levee.system.TestBroker.Store;

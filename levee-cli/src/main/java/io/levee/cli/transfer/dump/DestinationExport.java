@@ -1,6 +1,6 @@
 package io.levee.cli.transfer.dump;
 
-import io.levee.activemq.offline.MessageScan;
+import io.levee.activemq.admin.MessageScan;
 import io.levee.activemq.schema.PriorityBand;
 import io.levee.cli.message.Bookmark;
 import io.levee.cli.message.DelayedJobSource;

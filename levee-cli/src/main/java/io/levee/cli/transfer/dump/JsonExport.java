@@ -1,6 +1,6 @@
 package io.levee.cli.transfer.dump;
 
-import io.levee.activemq.offline.OfflineJobs;
+import io.levee.activemq.admin.OfflineJobs;
 import io.levee.cli.message.JmsDecoder;
 import io.levee.cli.message.JmsMessage;
 import io.levee.cli.message.JobSource;

@@ -1,9 +1,9 @@
 package io.levee.cli.transfer.format;
 
-import io.levee.activemq.offline.OfflineStore;
+import io.levee.activemq.admin.OfflineStore;
 import io.levee.activemq.schema.BrokerDestinations;
-import io.levee.activemq.schema.codec.DetachedContent;
-import io.levee.activemq.schema.codec.JmsMessages;
+import io.levee.activemq.schema.DetachedContent;
+import io.levee.activemq.schema.JmsMessages;
 import io.levee.cli.message.JmsDecoder;
 import io.levee.cli.message.JmsMessage;
 import io.levee.cli.message.RawBody;

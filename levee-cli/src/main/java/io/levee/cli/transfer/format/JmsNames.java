@@ -1,6 +1,6 @@
 package io.levee.cli.transfer.format;
 
-import io.levee.activemq.schema.codec.OpenWire;
+import io.levee.activemq.schema.OpenWire;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HexFormat;

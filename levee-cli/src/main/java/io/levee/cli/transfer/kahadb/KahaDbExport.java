@@ -1,6 +1,6 @@
 package io.levee.cli.transfer.kahadb;
 
-import io.levee.activemq.offline.MessageScan;
+import io.levee.activemq.admin.MessageScan;
 import io.levee.activemq.schema.PriorityBand;
 import io.levee.cli.console.Plural;
 import io.levee.cli.message.JmsMessage;

@@ -1,7 +1,7 @@
 package io.levee.cli.transfer.kahadb;
 
-import io.levee.activemq.offline.OfflineJobs;
-import io.levee.activemq.schema.codec.ScheduledPayload;
+import io.levee.activemq.admin.OfflineJobs;
+import io.levee.activemq.schema.ScheduledPayload;
 import io.levee.cli.message.JmsDecoder;
 import io.levee.cli.transfer.format.JmsCodec;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.levee.cli.transfer.kahadb;
 
-import io.levee.activemq.offline.OfflineStore;
-import io.levee.activemq.schema.codec.JmsSubscriptions;
+import io.levee.activemq.admin.OfflineStore;
+import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.cli.console.Plural;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.scan.SubscriptionScan;

@@ -1,6 +1,6 @@
 package io.levee.cli.transfer.load;
 
-import io.levee.activemq.offline.OfflineStore;
+import io.levee.activemq.admin.OfflineStore;
 import io.levee.activemq.schema.MigrationNotes;
 import io.levee.cli.admin.StorePlace;
 import io.levee.leveldb.LevelDbMessageStore;

@@ -1,7 +1,7 @@
 package io.levee.cli.transfer.load;
 
-import io.levee.activemq.offline.OfflineJobs;
-import io.levee.activemq.offline.OfflineStore;
+import io.levee.activemq.admin.OfflineJobs;
+import io.levee.activemq.admin.OfflineStore;
 import io.levee.cli.message.JmsMessage;
 import io.levee.cli.transfer.format.Fields;
 import io.levee.cli.transfer.format.JmsCodec;

@@ -1,6 +1,6 @@
 package io.levee.cli.transfer.load;
 
-import io.levee.activemq.offline.OfflineStore;
+import io.levee.activemq.admin.OfflineStore;
 import io.levee.cli.transfer.format.Address;
 import io.levee.cli.transfer.format.Fields;
 import io.levee.cli.transfer.format.JsonObject;

@@ -1,7 +1,7 @@
 package io.levee.cli.transfer.scan;
 
-import io.levee.activemq.offline.OfflineJobs;
-import io.levee.activemq.offline.OfflineStore;
+import io.levee.activemq.admin.OfflineJobs;
+import io.levee.activemq.admin.OfflineStore;
 import io.levee.activemq.schema.BrokerCollections;
 import io.levee.activemq.schema.JobEntry;
 import io.levee.activemq.schema.MigrationNotes;

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import io.levee.activemq.AdapterInternals;
 import io.levee.activemq.FailoverCase;
 import io.levee.activemq.LeveePersistenceAdapter;
-import io.levee.activemq.xa.XaOutcomes;
+import io.levee.activemq.transaction.XaOutcomes;
 import io.levee.dtx.BranchLocks;
 import io.levee.system.TestBroker.Store;
 import jakarta.jms.DeliveryMode;

@@ -1,7 +1,7 @@
 package io.levee.activemq.fanout;
 
 import static io.levee.activemq.PowerCutCase.until;
-import static io.levee.activemq.quota.Quotas.oneMessageEach;
+import static io.levee.activemq.limit.Quotas.oneMessageEach;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -3,7 +3,7 @@ package io.levee.activemq.lookahead;
 import static io.levee.activemq.AdapterInternals.handle;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.store.CommitDurability;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreTransaction;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.levee.activemq.XaBrokerCase;
-import io.levee.activemq.schema.codec.JmsSubscriptions;
+import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.MessageStore;

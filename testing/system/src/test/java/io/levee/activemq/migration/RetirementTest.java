@@ -3,7 +3,7 @@ package io.levee.activemq.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.levee.activemq.quota.Quotas;
+import io.levee.activemq.limit.Quotas;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;

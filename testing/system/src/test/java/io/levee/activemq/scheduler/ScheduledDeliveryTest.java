@@ -3,7 +3,7 @@ package io.levee.activemq.scheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.PowerCutCase;
-import io.levee.activemq.quota.Quotas;
+import io.levee.activemq.limit.Quotas;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;

@@ -14,7 +14,7 @@ import io.levee.activemq.PowerCutCase;
 import io.levee.activemq.TransactedClient;
 import io.levee.activemq.TransactedClient.Kind;
 import io.levee.activemq.XaBrokerCase;
-import io.levee.activemq.jmx.BranchControl;
+import io.levee.activemq.admin.BranchControl;
 import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.schema.BranchParts;
 import io.levee.activemq.schema.BrokerCollections;

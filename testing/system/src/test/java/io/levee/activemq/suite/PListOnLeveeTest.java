@@ -1,6 +1,6 @@
 package io.levee.activemq.suite;
 
-import io.levee.activemq.temporary.TemporaryLists;
+import io.levee.activemq.limit.TemporaryLists;
 import org.apache.activemq.store.PListStore;
 import org.apache.activemq.store.PListTestSupport;
 

@@ -10,7 +10,7 @@ import io.levee.activemq.StoredHeader;
 import io.levee.activemq.TransactedClient;
 import io.levee.activemq.TransactedClient.Kind;
 import io.levee.activemq.schema.PriorityBand;
-import io.levee.activemq.schema.codec.JmsMessages;
+import io.levee.activemq.schema.JmsMessages;
 import io.levee.store.Destination;
 import io.levee.store.DiskHolder;
 import io.levee.store.PageRequest;

@@ -3,7 +3,7 @@ package io.levee.cli.transfer;
 import static io.levee.cli.transfer.Transfers.succeed;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.activemq.schema.codec.DetachedContent;
+import io.levee.activemq.schema.DetachedContent;
 import io.levee.cli.Levee.Result;
 import io.levee.cli.admin.StorePlace;
 import io.levee.leveldb.engine.directory.BrokerLayout;

@@ -1,8 +1,8 @@
 package io.levee.faults.cluster.load;
 
-import io.levee.activemq.offline.OfflineStore;
-import io.levee.activemq.schema.codec.JmsMessages;
-import io.levee.activemq.schema.codec.JmsSubscriptions;
+import io.levee.activemq.admin.OfflineStore;
+import io.levee.activemq.schema.JmsMessages;
+import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.faults.archive.Ledger.Moment;
 import io.levee.faults.check.Delivery;
 import io.levee.faults.check.Delivery.Violation;

@@ -1,9 +1,9 @@
 package io.levee.faults.embedded.child;
 
-import io.levee.activemq.offline.OfflineJobs;
-import io.levee.activemq.offline.OfflineStore;
+import io.levee.activemq.admin.OfflineJobs;
+import io.levee.activemq.admin.OfflineStore;
 import io.levee.activemq.schema.BrokerCollections;
-import io.levee.activemq.schema.codec.JmsSubscriptions;
+import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.faults.check.Prefix.Cell;
 import io.levee.faults.history.Finding;
 import io.levee.faults.system.Child;

@@ -1,6 +1,6 @@
 package io.levee.faults.embedded.child;
 
-import io.levee.activemq.offline.OfflineStore;
+import io.levee.activemq.admin.OfflineStore;
 import io.levee.activemq.schema.BrokerCollections;
 import io.levee.engine.Engine;
 import io.levee.engine.KeyRange;

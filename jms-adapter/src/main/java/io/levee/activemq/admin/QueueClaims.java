@@ -1,0 +1,266 @@
+package io.levee.activemq.admin;
+
+import io.levee.activemq.destination.QueueStoreAdapter;
+import io.levee.activemq.host.CursorMembers;
+import io.levee.activemq.host.PrivateMembers;
+import io.levee.store.Position;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import org.apache.activemq.broker.region.IndirectMessageReference;
+import org.apache.activemq.broker.region.MessageReference;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.QueueMessageReference;
+import org.apache.activemq.broker.region.Subscription;
+import org.apache.activemq.broker.region.cursors.AbstractPendingMessageCursor;
+import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
+import org.apache.activemq.broker.region.cursors.PendingList;
+import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageId;
+
+/**
+ * Keeps stored messages of a running queue from its consumers while an edit commits. A message
+ * waits for a consumer, is in the cursor's memory, or has not been paged in. No lock of the queue
+ * is held between {@link #take} and {@link #end}, so the edit can send to any destination.
+ */
+final class QueueClaims {
+
+  private final Queue queue;
+  private final QueueStoreAdapter store;
+  private final PendingMessageCursor cursor;
+
+  /** The queue's own reference to each message, or null if it was not paged in. */
+  private final Map<MessageId, QueueMessageReference> claims = new HashMap<>();
+
+  QueueClaims(Queue queue, QueueStoreAdapter store) {
+    this.queue = queue;
+    this.store = store;
+    this.cursor = PrivateMembers.persistent(queue.getMessages());
+  }
+
+  /**
+   * Claims those of {@code messages} that no consumer has.
+   *
+   * @param part where {@link CursorScan#find} has found them, if it has. In a VM or file cursor,
+   *     the first one that has moved on ends the claims.
+   */
+  void take(List<Message> messages, Optional<PendingMessageCursor> part)
+      throws ReflectiveOperationException {
+    Map<MessageId, Message> wanted = new LinkedHashMap<>();
+    messages.stream()
+        .filter(message -> !has(message))
+        .forEach(message -> wanted.put(message.getMessageId(), message));
+    if (wanted.isEmpty()) {
+      return;
+    }
+    PrivateMembers.updateCursor(queue);
+    locked(() -> {
+      recount(); // after a reset, this is what makes the store's cursor current
+      locked(CursorMembers.pagedInLock(queue), () -> takePagedIn(wanted));
+      if (part.isEmpty() || part.get() instanceof AbstractStoreCursor) {
+        takeFrom(part.orElse(cursor), wanted);
+      } else {
+        takeFound(part.get(), wanted);
+      }
+      takeUnpaged(wanted);
+      // The message can come back as soon as the edit commits, and is no duplicate then.
+      claims.keySet().forEach(queue.getMessages()::rollback);
+      recount();
+    });
+  }
+
+  boolean has(Message message) {
+    return claims.containsKey(message.getMessageId());
+  }
+
+  private void takePagedIn(Map<MessageId, Message> wanted) {
+    PendingList pagedIn = CursorMembers.pagedIn(queue);
+    for (MessageId id : List.copyOf(wanted.keySet())) {
+      if (pagedIn.get(id) instanceof QueueMessageReference reference) {
+        wanted.remove(id);
+        if (!reference.isAcked()
+            && !reference.isDropped()
+            && CursorMembers.undispatched(queue).remove(reference) != null) {
+          pagedIn.remove(reference);
+          claims.put(id, reference);
+        }
+      }
+    }
+  }
+
+  private void takeFrom(PendingMessageCursor part, Map<MessageId, Message> wanted) {
+    if (part instanceof AbstractStoreCursor paging) {
+      for (MessageId id : List.copyOf(wanted.keySet())) {
+        CursorMembers.takeBuffered(paging, id).ifPresent(own -> claim(own, wanted));
+      }
+    } else {
+      CursorScan.take(part, message -> wanted.containsKey(message.getMessageId()), wanted.size())
+          .values()
+          .forEach(own -> claim(own, wanted));
+    }
+  }
+
+  private void takeFound(PendingMessageCursor part, Map<MessageId, Message> wanted) {
+    for (Message message : List.copyOf(wanted.values())) {
+      if (!CursorScan.remove(part, message)) {
+        return;
+      }
+      claim(message, wanted);
+    }
+  }
+
+  private void claim(MessageReference own, Map<MessageId, Message> wanted) {
+    wanted.remove(own.getMessageId());
+    claims.put(own.getMessageId(), new IndirectMessageReference(own.getMessage()));
+  }
+
+  private void takeUnpaged(Map<MessageId, Message> wanted) {
+    if (cursor instanceof AbstractStoreCursor paging) {
+      boolean cached = paging.isCacheEnabled();
+      int before = claims.size();
+      for (Message message : wanted.values()) {
+        if (message.getMessageId().getEntryLocator() instanceof Position at
+            && message.isPersistent()
+            && store.claimUnpaged(at, cached)) {
+          claims.put(message.getMessageId(), null);
+        }
+      }
+      CursorMembers.shrink(paging, claims.size() - before);
+    }
+  }
+
+  static Position position(Message stored) {
+    return (Position) stored.getMessageId().getEntryLocator();
+  }
+
+  private void recount() {
+    try {
+      queue
+          .getMessages()
+          .setMaxBatchSize(1); // a reset pages in, and each dispatch sets its own size
+      queue.getMessages().reset();
+    } finally {
+      queue.getMessages().release();
+    }
+  }
+
+  /** Ends the claim on a message that the store no longer has. */
+  void removed(Message message) {
+    QueueMessageReference reference = claims.remove(message.getMessageId());
+    if (reference == null) {
+      store.endClaim(position(message), false);
+    }
+    if (reference == null || reference.dropIfLive()) { // or it has expired meanwhile
+      countRemoval();
+    }
+  }
+
+  private void countRemoval() {
+    queue.getDestinationStatistics().getDequeues().increment();
+    queue.getDestinationStatistics().getMessages().decrement();
+  }
+
+  boolean isPagedIn(Message message) {
+    return pagedIn(message) != null;
+  }
+
+  /** The consumer to which the queue has dispatched the message, if any. */
+  Optional<Subscription> consumer(Message message) {
+    QueueMessageReference reference = pagedIn(message);
+    return reference != null && reference.getLockOwner() instanceof Subscription consumer
+        ? Optional.of(consumer)
+        : Optional.empty();
+  }
+
+  /** Pauses the queue, and waits for a dispatch that is under way. */
+  void pauseDispatch() {
+    locked(queue::pauseDispatch);
+  }
+
+  private QueueMessageReference pagedIn(Message message) {
+    Lock lock = CursorMembers.pagedInLock(queue);
+    lock.lock();
+    try {
+      return (QueueMessageReference) CursorMembers.pagedIn(queue).get(message.getMessageId());
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Drops an unclaimed message that the store no longer has. False if its consumer was first. */
+  boolean dropDispatched(Message message) {
+    QueueMessageReference reference = pagedIn(message);
+    if (reference == null || !reference.dropIfLive()) {
+      return false;
+    }
+    countRemoval();
+    locked(() -> {
+      CursorMembers.undispatched(queue).remove(reference); // its consumer may have closed
+      locked(
+          CursorMembers.pagedInLock(queue), () -> CursorMembers.pagedIn(queue).remove(reference));
+      cursor.rollback(message.getMessageId());
+    });
+    queue.wakeup();
+    return true;
+  }
+
+  /** Gives the queue those of {@code messages} back that are still claimed. */
+  void end(List<Message> messages) {
+    List<QueueMessageReference> references = new ArrayList<>();
+    int unpaged = 0;
+    boolean returns = messages.stream().anyMatch(this::has);
+    for (Message message : messages) {
+      if (has(message)) {
+        QueueMessageReference reference = claims.remove(message.getMessageId());
+        if (reference == null) {
+          store.endClaim(position(message), true);
+          unpaged++;
+        } else {
+          references.add(reference);
+        }
+      }
+    }
+    if (!references.isEmpty()) {
+      locked(() -> locked(CursorMembers.pagedInLock(queue), () -> references.forEach(this::put)));
+    }
+    if (returns) {
+      store.cursor().nextEpoch();
+    }
+    if (unpaged > 0) {
+      queue.clearPendingMessages(unpaged); // as after the rollback of a recovered branch
+    }
+    queue.wakeup();
+  }
+
+  private void put(QueueMessageReference reference) {
+    if (!reference.isDropped()) {
+      if (cursor instanceof AbstractPendingMessageCursor audited) {
+        audited.recordUniqueId(reference.getMessageId());
+      }
+      CursorMembers.pagedIn(queue).addMessageLast(reference);
+      CursorMembers.undispatched(queue).addMessageLast(reference);
+    }
+  }
+
+  private void locked(Runnable step) {
+    // Between the cursor and the waiting messages, a page is in neither.
+    synchronized (queue instanceof EditableQueue own ? own.paging() : this) {
+      locked(
+          CursorMembers.dispatchLock(queue), () -> locked(CursorMembers.cursorLock(queue), step));
+    }
+  }
+
+  private static void locked(Lock lock, Runnable step) {
+    lock.lock();
+    try {
+      step.run();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

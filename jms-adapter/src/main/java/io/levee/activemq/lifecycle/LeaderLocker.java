@@ -1,0 +1,188 @@
+package io.levee.activemq.lifecycle;
+
+import io.levee.activemq.access.AdapterLog;
+import io.levee.leveldb.AdapterHooks;
+import io.levee.leveldb.cluster.Leadership;
+import io.levee.store.MessageStore;
+import io.levee.store.Scrubber;
+import io.levee.store.cluster.ReplicaStatus;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.activemq.broker.AbstractLocker;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.BrokerStoppedException;
+import org.apache.activemq.store.PersistenceAdapter;
+import org.apache.activemq.util.ServiceStopper;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The broker's lock is the Raft leadership: {@link #start} blocks while the node is a standby. Each
+ * start of the adapter has its own locker. {@link StepDown} reacts to the loss of the lock, so
+ * there is nothing for {@link #keepAlive} to poll.
+ */
+public final class LeaderLocker extends AbstractLocker {
+
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+  private static final Duration PORT_CHECK_INTERVAL = Duration.ofSeconds(1);
+
+  private final SharedNode node;
+  private final BrokerService broker;
+  private volatile Leadership leadership;
+  private volatile StepDown stepDown;
+  private boolean released;
+  private boolean portsOpen; // used by the starting thread only
+
+  /**
+   * Starts the node, or takes over the one that a deposed broker has left running.
+   *
+   * @param broker the adapter's broker, or null
+   */
+  public LeaderLocker(NodeSettings settings, BrokerService broker) throws IOException {
+    if (broker != null) {
+      StandbyPorts.close(broker);
+    }
+    this.node = SharedNode.acquire(settings);
+    this.broker = broker;
+  }
+
+  @Override
+  public void configure(PersistenceAdapter adapter) {}
+
+  @Override
+  protected void doStart() throws Exception {
+    if (lockable.isStopped() || (broker != null && broker.isStopping())) {
+      cancelWait(); // the broker stopped its adapter before there was a locker to stop
+    }
+    LOG.info("The broker is a standby until {} becomes the leader", node);
+    ExitHook hook = ExitHook.add(broker, this::cancelWait);
+    try {
+      lead(awaitLeadership());
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      closePorts();
+      if (!release(false)) {
+        throw new BrokerStoppedException("The broker was stopped while it was a standby", e);
+      }
+      throw e;
+    } finally {
+      hook.remove();
+    }
+  }
+
+  /** Binds the client ports at the election, and closes them if the store then does not open. */
+  private Leadership awaitLeadership() throws IOException, InterruptedException {
+    while (true) {
+      Optional<Leadership> won = node.awaitLeadership(PORT_CHECK_INTERVAL, this::openPorts);
+      if (won.isPresent()) {
+        return won.get();
+      }
+      closePorts();
+    }
+  }
+
+  private void closePorts() {
+    if (portsOpen) {
+      StandbyPorts.close(broker);
+      portsOpen = false;
+    }
+  }
+
+  private synchronized void openPorts() {
+    if (broker != null && !released) {
+      StandbyPorts.open(broker);
+      portsOpen = true;
+    }
+  }
+
+  private synchronized void lead(Leadership won) throws IOException {
+    if (released) {
+      won.close();
+      throw new IOException("The node became the leader while it was being closed.");
+    }
+    AdapterHooks.makeWritesUninterruptible(
+        won.store()); // the broker treats any exception as "not stored"
+    leadership = won;
+    if (broker != null) {
+      stepDown = StepDown.watch(broker, node, won);
+    }
+    LOG.info("Starting the broker: {} is the leader in term {}", node, won.term());
+  }
+
+  /** The leader's store, once {@link #start} has returned. */
+  public MessageStore store() {
+    return leadership.store();
+  }
+
+  /** Stops the broker after a failure of the store. See {@link StepDown#report}. */
+  public void report(IOException failure) {
+    if (stepDown != null) {
+      stepDown.report(failure);
+    }
+  }
+
+  /** Whether the broker has led and may no longer answer its clients. */
+  public boolean isDeposed() {
+    StepDown current = stepDown;
+    return current != null && current.isDeposed();
+  }
+
+  /** As {@link Leadership#confirm}; does nothing on a standby. */
+  public void confirm() {
+    if (leadership != null) {
+      leadership.confirm();
+    }
+  }
+
+  public ReplicaStatus status() {
+    return node.status();
+  }
+
+  public OptionalLong leaderCommitIndex() {
+    return node.leaderCommitIndex();
+  }
+
+  public Optional<Scrubber> scrubber() {
+    return node.scrubber();
+  }
+
+  /** Closes the node of a standby, which makes {@link #start} throw. A leader is not affected. */
+  public synchronized void cancelWait() {
+    if (leadership == null) {
+      release(false);
+    }
+  }
+
+  /** Closes the node if it was left running for a restart that will not come. */
+  public void cancelRestart() {
+    node.closeIfParked();
+  }
+
+  /** Call before closing the store. See {@link StepDown#beforeStop}. */
+  public void beforeStop() {
+    if (stepDown != null) {
+      stepDown.beforeStop();
+    }
+  }
+
+  @Override
+  protected void doStop(ServiceStopper stopper) {
+    release(broker != null && broker.isRestartRequested());
+  }
+
+  /** Returns false if the node was released before. */
+  private synchronized boolean release(boolean restart) {
+    if (released) {
+      return false;
+    }
+    released = true;
+    if (restart && leadership != null) {
+      leadership.close();
+      node.park();
+    } else {
+      node.close();
+    }
+    return true;
+  }
+}

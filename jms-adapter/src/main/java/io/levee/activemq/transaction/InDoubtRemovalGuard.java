@@ -1,0 +1,221 @@
+package io.levee.activemq.transaction;
+
+import io.levee.activemq.schema.JmsSubscriptions;
+import io.levee.store.BranchId;
+import io.levee.store.BranchInfo;
+import io.levee.store.Bytes;
+import io.levee.store.Destination;
+import io.levee.store.DestinationInfo;
+import io.levee.store.MessageStore;
+import jakarta.jms.JMSException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.region.RegionBroker;
+import org.apache.activemq.broker.region.Subscription;
+import org.apache.activemq.broker.region.TopicRegion;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.ConsumerInfo;
+import org.apache.activemq.command.RemoveSubscriptionInfo;
+
+/**
+ * Rejects the removal of a destination or subscription that an in-doubt branch uses, before the
+ * broker changes anything. Otherwise the broker would purge and unregister the queue before the
+ * store refuses the removal, leaving the queue unusable until a restart. This also covers the
+ * broker's automatic removal of inactive queues. A branch that would be prepared during a removal
+ * waits for its end.
+ *
+ * <p>Under load some branch is always prepared, so a removal waits briefly for those that are.
+ */
+public final class InDoubtRemovalGuard extends BrokerFilter {
+
+  interface Removal {
+    void run() throws Exception;
+  }
+
+  /** A prepared branch that forbids a removal, and the start of the error. */
+  private record Need(BranchInfo branch, String refusal) {}
+
+  private interface Obstacle {
+    Optional<Need> find() throws IOException;
+  }
+
+  /** How long one attempt waits for each branch. Its commit can be behind a waiting prepare. */
+  private static final Duration WAIT = Duration.ofMillis(500);
+
+  /** A branch that has been prepared for so long is in doubt, and not worth a wait. */
+  private static final Duration IN_DOUBT_AFTER = Duration.ofSeconds(5);
+
+  private static final int MAX_ATTEMPTS = 5;
+  private static final long POLL_MILLIS = 5;
+
+  private final BranchAccess branches;
+
+  public InDoubtRemovalGuard(Broker next, BranchAccess branches) {
+    super(next);
+    this.branches = branches;
+  }
+
+  @Override
+  public void start() throws Exception {
+    OfflineSubscriptionSweep.install(regions(), this);
+    super.start();
+  }
+
+  private RegionBroker regions() {
+    return (RegionBroker) getAdaptor(RegionBroker.class);
+  }
+
+  @Override
+  public void removeDestination(
+      ConnectionContext context, ActiveMQDestination destination, long timeout) throws Exception {
+    remove(destination, () -> super.removeDestination(context, destination, timeout));
+  }
+
+  @Override
+  public void removeDestinationInfo(
+      ConnectionContext context, org.apache.activemq.command.DestinationInfo info)
+      throws Exception {
+    remove(info.getDestination(), () -> super.removeDestinationInfo(context, info));
+  }
+
+  private void remove(ActiveMQDestination destination, Removal removal) throws Exception {
+    if (destination.isTemporary()) {
+      removal.run();
+      return;
+    }
+    String name = destination.getPhysicalName();
+    Destination storeDestination =
+        destination.isQueue() ? Destination.queue(name) : Destination.topic(name);
+    whenNotNeeded(
+        storeDestination,
+        () ->
+            branches
+                .gate()
+                .call(store -> store.dtx().needing(storeDestination))
+                .map(branch -> new Need(branch, storeDestination + " cannot be removed")),
+        removal);
+  }
+
+  /** Holds back new prepares that use {@code name}, and runs {@code removal} if none is left. */
+  private void whenNotNeeded(Object name, Obstacle obstacle, Removal removal) throws Exception {
+    BranchId previous = null;
+    for (int attempt = 1; ; attempt++) {
+      Optional<Need> needing =
+          branches
+              .gate()
+              .removalLocks()
+              .removingFromBroker(
+                  name,
+                  () -> {
+                    Optional<Need> left = awaitCompletion(obstacle);
+                    if (left.isEmpty()) {
+                      removal.run();
+                    }
+                    return left;
+                  });
+      if (needing.isEmpty()) {
+        return;
+      }
+      if (attempt == MAX_ATTEMPTS
+          || needing.get().branch().id().equals(previous)
+          || isOld(needing.get().branch())) {
+        throw new JMSException(
+            "%s while an XA branch uses it. %s must be committed or rolled back first."
+                .formatted(
+                    needing.get().refusal(), BranchRecovery.described(needing.get().branch())));
+      }
+      previous = needing.get().branch().id();
+      Thread.sleep(
+          WAIT.toMillis() / 5); // lets the waiting prepares and the commits behind them pass
+    }
+  }
+
+  /** Returns the first branch that does not complete in time. */
+  private static Optional<Need> awaitCompletion(Obstacle obstacle)
+      throws IOException, InterruptedException {
+    BranchId awaited = null;
+    long deadline = 0;
+    Optional<Need> needing = obstacle.find();
+    while (needing.isPresent() && !isOld(needing.get().branch())) {
+      if (!needing.get().branch().id().equals(awaited)) {
+        awaited = needing.get().branch().id();
+        deadline = System.nanoTime() + WAIT.toNanos();
+      } else if (System.nanoTime() - deadline > 0) {
+        break;
+      }
+      Thread.sleep(POLL_MILLIS);
+      needing = obstacle.find();
+    }
+    return needing;
+  }
+
+  private static boolean isOld(BranchInfo branch) {
+    return System.currentTimeMillis() - branch.preparedAtMillis() > IN_DOUBT_AFTER.toMillis();
+  }
+
+  @Override
+  public void removeSubscription(ConnectionContext context, RemoveSubscriptionInfo info)
+      throws Exception {
+    whenSubscriptionNotNeeded(
+        info.getClientId(),
+        info.getSubscriptionName(),
+        "removed",
+        () -> super.removeSubscription(context, info));
+  }
+
+  /** To change a durable subscription, the broker first removes it. */
+  @Override
+  public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
+    if (!info.isDurable() || !changesSubscription(context, info)) {
+      return super.addConsumer(context, info);
+    }
+    AtomicReference<Subscription> added = new AtomicReference<>();
+    whenSubscriptionNotNeeded(
+        context.getClientId(),
+        info.getSubscriptionName(),
+        "changed",
+        () -> added.set(super.addConsumer(context, info)));
+    return added.get();
+  }
+
+  private boolean changesSubscription(ConnectionContext context, ConsumerInfo wanted) {
+    TopicRegion topics = (TopicRegion) regions().getTopicRegion();
+    Subscription existing =
+        topics.lookupSubscription(wanted.getSubscriptionName(), context.getClientId());
+    if (existing == null) {
+      return false;
+    }
+    ConsumerInfo current = existing.getConsumerInfo();
+    return !Objects.equals(current.getSelector(), wanted.getSelector())
+        || current.isNoLocal() != wanted.isNoLocal()
+        || !current.getDestination().equals(wanted.getDestination());
+  }
+
+  void whenSubscriptionNotNeeded(
+      String clientId, String subscription, String action, Removal removal) throws Exception {
+    Bytes name = JmsSubscriptions.name(clientId, subscription);
+    Function<Destination, String> refusal =
+        topic ->
+            "The durable subscription %s of %s cannot be %s".formatted(subscription, topic, action);
+    whenNotNeeded(
+        name, () -> branches.gate().call(store -> needing(store, name, refusal)), removal);
+  }
+
+  private static Optional<Need> needing(
+      MessageStore store, Bytes subscription, Function<Destination, String> refusal) {
+    for (DestinationInfo each : store.destinations()) {
+      Optional<BranchInfo> branch = store.dtx().needing(each.destination(), subscription);
+      if (branch.isPresent()) {
+        return Optional.of(new Need(branch.get(), refusal.apply(each.destination())));
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,43 @@
+package io.levee.activemq.destination;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.activemq.AdapterInternals;
+import io.levee.activemq.PowerCutCase;
+import jakarta.jms.JMSException;
+import jakarta.jms.ResourceAllocationException;
+import jakarta.jms.Session;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.activemq.ActiveMQConnection;
+import org.apache.activemq.broker.region.Queue;
+import org.junit.jupiter.api.Test;
+
+/** The asynchronous queue sends of a cluster's leader, on a simulated disk instead of Raft. */
+final class PipelinedSendsTest extends PowerCutCase {
+
+  @Test
+  void aRefusalReachesTheProducerAndLeavesNoPendingSend() throws Exception {
+    startOnSimulatedDisk();
+    StoreHandle handle = AdapterInternals.handle(adapter);
+    handle.attach(BrokerStores.replicated(handle.gate(), handle.limits()));
+    send("first");
+
+    setDiskFull(true);
+    for (int i = 0; i < 2; i++) { // the queue tolerates one pending send
+      ActiveMQConnection connection = connect();
+      CompletableFuture<JMSException> refusal = new CompletableFuture<>();
+      connection.setExceptionListener(refusal::complete);
+      connection.setUseAsyncSend(true);
+      send(connection.createSession(Session.AUTO_ACKNOWLEDGE), "refused");
+      assertThat(refusal.get(60, SECONDS)).isInstanceOf(ResourceAllocationException.class);
+    }
+    setDiskFull(false);
+    send("second");
+
+    Queue queue = (Queue) broker.getRegionBroker().getDestinationMap().get(QUEUE);
+    assertThat(queue.singlePendingSend()).as("may use its cache").isTrue();
+    assertThat(cutPower()).isEqualTo(Map.of("orders", 2L));
+  }
+}
