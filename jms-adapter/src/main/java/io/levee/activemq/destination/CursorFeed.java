@@ -17,7 +17,7 @@ import org.apache.activemq.store.IndexListener.MessageContext;
  * <p>Sequences are added on the store's committing thread and removed under the queue's locks.
  * Neither side may wait for the other's work, so nothing else runs under this object's lock.
  */
-public final class CursorFeed {
+final class CursorFeed {
 
   private final Supplier<IndexListener> queue;
   private final DeliveredWatermark delivered = new DeliveredWatermark();
@@ -25,16 +25,16 @@ public final class CursorFeed {
   private final AtomicLong unstoredSends = new AtomicLong();
 
   /** {@code queue} returns null while there is no listener, as for every topic. */
-  public CursorFeed(Supplier<IndexListener> queue) {
+  CursorFeed(Supplier<IndexListener> queue) {
     this.queue = queue;
   }
 
-  public DeliveredWatermark delivered() {
+  DeliveredWatermark delivered() {
     return delivered;
   }
 
   /** Announces a stored message. Call in the order of the sequences, before it can be read. */
-  public void announceStored(ConnectionContext context, Message message, long sequence) {
+  void announceStored(ConnectionContext context, Message message, long sequence) {
     IndexListener listener = queue.get();
     if (listener != null) {
       delivered.announced(sequence);
@@ -44,7 +44,7 @@ public final class CursorFeed {
   }
 
   /** Announces a duplicate of a stored message, so that the queue can complete the send. */
-  public void announceDuplicate(ConnectionContext context, Message message) {
+  void announceDuplicate(ConnectionContext context, Message message) {
     IndexListener listener = queue.get();
     if (listener != null) {
       listener.onAdd(new MessageContext(context, message, null));
@@ -52,22 +52,22 @@ public final class CursorFeed {
   }
 
   /** {@code cached} is false for a message that goes to a consumer and not into the cursor. */
-  public Unstored newUnstored(boolean cached) {
+  Unstored newUnstored(boolean cached) {
     return new Unstored(cached);
   }
 
   /** How many messages have reached the cursor that were announced before they were stored. */
-  public long unstoredSends() {
+  long unstoredSends() {
     return unstoredSends.get();
   }
 
   /** Whether the queue has yet to add the stored message with {@code sequence} to its cursor. */
-  public synchronized boolean awaitsCursor(long sequence) {
+  synchronized boolean awaitsCursor(long sequence) {
     return notInCursor.contains(sequence);
   }
 
   /** Whether a page may contain the message with {@code sequence}. */
-  public synchronized boolean mayPageIn(long sequence) {
+  synchronized boolean mayPageIn(long sequence) {
     return notInCursor.floor(sequence) == null;
   }
 
@@ -76,7 +76,7 @@ public final class CursorFeed {
    * {@code last} cached message need not have the highest sequence: the queue has every message
    * before the first one that is not yet in its cursor.
    */
-  public long resumeAfter(long last) {
+  long resumeAfter(long last) {
     Long first;
     synchronized (this) {
       first = notInCursor.ceiling(Long.MIN_VALUE);
@@ -98,7 +98,7 @@ public final class CursorFeed {
    * A message that is announced before it is stored. It can reach the cursor and the store in
    * either order.
    */
-  public final class Unstored {
+  final class Unstored {
     private final boolean cached;
     private boolean inCursor;
     private long sequence;

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * page or from its cache. Unlike {@link QueueCursor} it never moves back. Lock-free, because the
  * commit thread updates it.
  */
-public final class DeliveredWatermark {
+final class DeliveredWatermark {
 
   private final AtomicLongArray lanes = new AtomicLongArray(PriorityBand.SERVED.length);
   private final AtomicLong lastAnnounced = new AtomicLong();
@@ -20,7 +20,7 @@ public final class DeliveredWatermark {
     lastAnnounced.accumulateAndGet(sequence, Math::max);
   }
 
-  public void raise(Position position) {
+  void raise(Position position) {
     lanes.accumulateAndGet(position.lane(), position.sequence(), Math::max);
   }
 
@@ -31,12 +31,12 @@ public final class DeliveredWatermark {
   }
 
   /** Call when a cursor drops its cache without reporting the last message in it. */
-  public void raiseToLastAnnounced() {
+  void raiseToLastAnnounced() {
     raiseAll(lastAnnounced.get());
   }
 
   /** The highest sequence that was announced or delivered in any lane. */
-  public long highest() {
+  long highest() {
     long highest = lastAnnounced.get();
     for (int lane = 0; lane < lanes.length(); lane++) {
       highest = Math.max(highest, lanes.get(lane));
@@ -44,7 +44,7 @@ public final class DeliveredWatermark {
     return highest;
   }
 
-  public boolean covers(Position position) {
+  boolean covers(Position position) {
     return position.sequence() <= lanes.get(position.lane());
   }
 }

@@ -144,7 +144,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     return acks;
   }
 
-  protected final CursorFeed feed() {
+  final CursorFeed feed() {
     return feed;
   }
 

@@ -12,7 +12,7 @@ import org.apache.activemq.store.MessageStoreStatistics;
  * would drift from the store; these cannot, and are exact after a restart. Once the store is closed
  * they keep their last values.
  */
-public final class LiveStatistics extends MessageStoreStatistics {
+final class LiveStatistics extends MessageStoreStatistics {
 
   private final Supplier<Optional<DestinationInfo>> figures;
 
@@ -39,7 +39,7 @@ public final class LiveStatistics extends MessageStoreStatistics {
    * Sets the total size and then the count, because the size setter increments the count from which
    * the average is computed.
    */
-  public static void show(SizeStatisticImpl size, long messages, long bytes) {
+  static void show(SizeStatisticImpl size, long messages, long bytes) {
     size.setTotalSize(bytes);
     size.setCount(messages);
   }

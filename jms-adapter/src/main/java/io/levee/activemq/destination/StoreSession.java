@@ -42,7 +42,7 @@ public record StoreSession(
     boolean replicated,
     boolean archived) {
 
-  public static StoreSession over(
+  static StoreSession over(
       StoreGate gate,
       InDoubt inDoubt,
       TransactionLimits limits,

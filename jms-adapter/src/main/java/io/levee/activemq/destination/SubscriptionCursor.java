@@ -19,15 +19,15 @@ import org.apache.activemq.store.MessageRecoveryListener;
  * therefore scans it once per band, and keeps a position for each. A page then costs only the
  * messages that it reads after that position.
  */
-public final class SubscriptionCursor {
+final class SubscriptionCursor {
 
   /** Scans the subscription's unacknowledged messages after a sequence. */
-  public interface Pending {
+  interface Pending {
     LaneScan after(long sequence);
   }
 
   /** Passes a message to a listener, and returns whether the listener accepted it. */
-  public interface Delivery {
+  interface Delivery {
     boolean handOut(StoredMessage stored, MessageRecoveryListener listener) throws Exception;
   }
 
@@ -37,12 +37,12 @@ public final class SubscriptionCursor {
   private final ReadPause pause = new ReadPause();
   private long damagedSequence; // while paused
 
-  public SubscriptionCursor(boolean byPriority) {
+  SubscriptionCursor(boolean byPriority) {
     this.byPriority = byPriority;
   }
 
   /** Delivers messages until the listener has accepted {@code wanted} or has no space. */
-  public void pageIn(
+  void pageIn(
       Pending pending, int wanted, MessageRecoveryListener listener, Delivery delivery)
       throws Exception {
     synchronized (pagedIn) {
@@ -95,13 +95,13 @@ public final class SubscriptionCursor {
   }
 
   /** Whether the message with {@code sequence} may have been paged in. */
-  public boolean hasPassed(long sequence) {
+  boolean hasPassed(long sequence) {
     synchronized (pagedIn) {
       return bands().stream().anyMatch(band -> pagedIn.after(band.lane()) >= sequence);
     }
   }
 
-  public void reset() {
+  void reset() {
     pagedIn.reset();
     pause.forget();
   }

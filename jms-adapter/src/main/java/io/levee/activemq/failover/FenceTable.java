@@ -25,7 +25,7 @@ import org.apache.activemq.command.ConnectionId;
  * Stores the {@link ReplayFence} of each connection, so that it survives a restart and fails over.
  * Clients that crash leave their fences behind, so a full table evicts the oldest. Thread-safe.
  */
-public final class FenceTable {
+final class FenceTable {
 
   static final int CAPACITY = 100_000;
 

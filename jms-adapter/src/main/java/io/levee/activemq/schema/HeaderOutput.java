@@ -11,10 +11,10 @@ import org.apache.activemq.util.ByteSequence;
  * own array; it is recognised by that, left out, and its place is remembered. So the broker's live
  * message needs neither a copy nor a change.
  */
-public final class HeaderOutput extends OutputStream {
+final class HeaderOutput extends OutputStream {
 
   /** The place of the content in a message that has none. */
-  public static final int NO_CONTENT = -1;
+  static final int NO_CONTENT = -1;
 
   private final ByteSequence content;
   // A marshaller writes byte by byte, and a ByteArrayOutputStream would lock for each.
