@@ -26,7 +26,7 @@
     <module>engines/rocksdb</module>
     <module>testing/testkit</module>
     <module>store-leveldb</module>
-    <module>engines/ratis</module>
+    <module>replication</module>
     <module>dtx</module>
     <module>integrations/narayana</module>
     <module>integrations/micrometer</module>

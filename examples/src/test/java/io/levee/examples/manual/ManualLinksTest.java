@@ -25,7 +25,7 @@ final class ManualLinksTest {
             "RELEASING.md",
             "testing/README.md",
             "testing/compatibility/README.md",
-            "engines/ratis/README.md");
+            "replication/README.md");
 
     List<String> dead = new ArrayList<>();
     for (MarkdownPage page : pages) {

@@ -12,7 +12,7 @@ public final class ReplicationFormat {
   /** The oldest format of a node that may be in one cluster with this node. */
   public static final int OLDEST = 3;
 
-  /** The newest format that this node understands. engines/ratis/README.md lists the formats. */
+  /** The newest format that this node understands. replication/README.md lists the formats. */
   public static final int CURRENT = 4;
 
   private ReplicationFormat() {}

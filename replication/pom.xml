@@ -8,7 +8,6 @@
     <groupId>io.levee</groupId>
     <artifactId>levee-parent</artifactId>
     <version>2.0.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>levee-store-ratis</artifactId>
