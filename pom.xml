@@ -25,6 +25,7 @@
     <module>engines/api</module>
     <module>engines/rocksdb</module>
     <module>testing/testkit</module>
+    <module>engines/leveldb</module>
     <module>store-leveldb</module>
     <module>replication</module>
     <module>dtx</module>
@@ -140,6 +141,11 @@
       <dependency>
         <groupId>io.levee</groupId>
         <artifactId>levee-test-brokers</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.levee</groupId>
+        <artifactId>levee-store-commit-log</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

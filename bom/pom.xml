@@ -34,6 +34,11 @@
       </dependency>
       <dependency>
         <groupId>io.levee</groupId>
+        <artifactId>levee-store-commit-log</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.levee</groupId>
         <artifactId>levee-store-leveldb</artifactId>
         <version>${project.version}</version>
       </dependency>

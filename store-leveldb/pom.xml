@@ -28,8 +28,8 @@
       <artifactId>levee-store-engine</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.fusesource.leveldbjni</groupId>
-      <artifactId>leveldbjni-all</artifactId>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-store-commit-log</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

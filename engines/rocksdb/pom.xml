@@ -19,7 +19,7 @@
     <levee.module.name>io.levee.rocksdb</levee.module.name>
   </properties>
 
-  <!-- The tests are in store-leveldb, which needs this module to run on machines without LevelDB. -->
+  <!-- The tests are in engines/leveldb, which needs this module to run on machines without LevelDB. -->
   <dependencies>
     <dependency>
       <groupId>io.levee</groupId>

@@ -80,6 +80,7 @@ final class ArchiveTest {
             "lib/extra/levee-jms-adapter.jar",
             "lib/extra/levee-monitor.jar",
             "lib/extra/levee-store-api.jar",
+            "lib/extra/levee-store-commit-log.jar",
             "lib/extra/levee-store-engine.jar",
             "lib/extra/levee-store-leveldb.jar",
             "lib/extra/leveldbjni-all.jar");
@@ -87,7 +88,7 @@ final class ArchiveTest {
 
   /** A service account must be able to run what root has built. */
   @ParameterizedTest
-  @ValueSource(strings = {"store-api", "engines/api", "store-leveldb"})
+  @ValueSource(strings = {"store-api", "engines/api", "engines/leveldb", "store-leveldb"})
   void aJarWithAModuleDescriptorIsReadableByOtherUsers(String module) throws IOException {
     try (Stream<Path> files = Files.list(Path.of("..", module, "target"))) {
       List<Path> jars = files.filter(file -> file.toString().endsWith(".jar")).toList();

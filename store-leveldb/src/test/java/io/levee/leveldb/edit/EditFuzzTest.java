@@ -2,7 +2,7 @@ package io.levee.leveldb.edit;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.levee.leveldb.fuzz.Mutations;
+import io.levee.testkit.fuzz.Mutations;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

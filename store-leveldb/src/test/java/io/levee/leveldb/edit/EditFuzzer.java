@@ -1,6 +1,6 @@
 package io.levee.leveldb.edit;
 
-import static io.levee.leveldb.fuzz.Outcomes.check;
+import static io.levee.testkit.fuzz.Outcomes.check;
 
 import io.levee.leveldb.edit.Operation.Action;
 import io.levee.store.BranchId;

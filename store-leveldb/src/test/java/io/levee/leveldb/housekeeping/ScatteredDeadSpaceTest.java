@@ -6,7 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
-import io.levee.leveldb.engine.index.IndexAssumptions;
+import io.levee.testkit.process.Platform;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
@@ -53,7 +54,7 @@ final class ScatteredDeadSpaceTest {
   void aFewMessagesInEachOfManyQueues(IndexType index) {
     List<Destination> queues =
         IntStream.range(0, 300).mapToObj(n -> Destination.queue("q" + n)).toList();
-    fill(IN_INDEX.withIndex(IndexAssumptions.available(index)), queues, 10, 4_000);
+    fill(IN_INDEX.withIndex(available(index)), queues, 10, 4_000);
     try (LevelDbMessageStore store = LevelDbMessageStore.open(directory, IN_INDEX)) {
       store.runHousekeeping();
       assertThat(store.status().diskBytes()).isGreaterThan(11 * MIB);
@@ -131,7 +132,7 @@ final class ScatteredDeadSpaceTest {
   void deadKeysInTheFirstTableAreFreedWithoutAnotherCommit(IndexType index, @TempDir Path copy) {
     try (LevelDbMessageStore store =
         LevelDbMessageStore.open(
-            directory, IN_INDEX.withIndex(IndexAssumptions.available(index)))) {
+            directory, IN_INDEX.withIndex(available(index)))) {
       store.declare(QUEUE);
       StoreTransaction transaction = store.begin();
       for (int i = 0; i < 150; i++) {
@@ -218,5 +219,10 @@ final class ScatteredDeadSpaceTest {
     byte[] bytes = new byte[length];
     random.nextBytes(bytes);
     return Bytes.wrap(bytes);
+  }
+
+  private static IndexType available(IndexType type) {
+    assumeTrue(type != IndexType.LEVELDB || Platform.hasLevelDb(), Platform.NEEDS_LEVELDB);
+    return type;
   }
 }

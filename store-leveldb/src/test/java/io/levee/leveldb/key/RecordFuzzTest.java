@@ -3,7 +3,7 @@ package io.levee.leveldb.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.levee.leveldb.fuzz.Mutations;
+import io.levee.testkit.fuzz.Mutations;
 import io.levee.store.StoreException;
 import org.junit.jupiter.api.Test;
 

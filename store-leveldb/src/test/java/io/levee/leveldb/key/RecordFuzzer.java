@@ -1,7 +1,7 @@
 package io.levee.leveldb.key;
 
-import static io.levee.leveldb.fuzz.Outcomes.allowCorrupt;
-import static io.levee.leveldb.fuzz.Outcomes.check;
+import static io.levee.testkit.fuzz.Outcomes.allowCorrupt;
+import static io.levee.testkit.fuzz.Outcomes.check;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -37,7 +37,7 @@ class TestKitLayeringTest {
   @Test
   void subpackagesUseOnlyFixtureTypesOfTheRoot() {
     var fixtureTypes =
-        belongToAnyOf(ManualClock.class, StoreFixture.class, StoreLimits.class, StoreText.class);
+        belongToAnyOf(ManualClock.class, Seeds.class, StoreFixture.class, StoreLimits.class, StoreText.class);
 
     noClasses()
         .that()

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.levee.leveldb.StoreArchive;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.archive.RestorePoint;
-import io.levee.leveldb.fuzz.Mutations;
+import io.levee.testkit.fuzz.Mutations;
 import io.levee.leveldb.key.TimelineRecord.Commit;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;

@@ -1,12 +1,12 @@
 package io.levee.leveldb.archive.read;
 
-import static io.levee.leveldb.fuzz.Outcomes.check;
+import static io.levee.testkit.fuzz.Outcomes.check;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.levee.leveldb.archive.RestorePoint;
 import io.levee.leveldb.archive.RestoredState;
-import io.levee.leveldb.fuzz.Outcomes;
-import io.levee.leveldb.fuzz.Scratch;
+import io.levee.testkit.fuzz.Outcomes;
+import io.levee.testkit.fuzz.Scratch;
 import io.levee.store.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;

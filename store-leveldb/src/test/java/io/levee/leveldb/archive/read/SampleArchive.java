@@ -1,6 +1,6 @@
 package io.levee.leveldb.archive.read;
 
-import static io.levee.leveldb.fuzz.Outcomes.check;
+import static io.levee.testkit.fuzz.Outcomes.check;
 
 import io.levee.engine.EngineException;
 import io.levee.leveldb.StoreArchive;

@@ -2,7 +2,7 @@ package io.levee.leveldb.archive.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.leveldb.fuzz.Mutations;
+import io.levee.testkit.fuzz.Mutations;
 import io.levee.leveldb.key.Seal;
 import io.levee.leveldb.key.TimelineRecord;
 import java.util.Optional;

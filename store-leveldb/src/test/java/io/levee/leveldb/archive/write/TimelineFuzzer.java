@@ -1,6 +1,6 @@
 package io.levee.leveldb.archive.write;
 
-import static io.levee.leveldb.fuzz.Outcomes.check;
+import static io.levee.testkit.fuzz.Outcomes.check;
 
 import io.levee.leveldb.archive.files.ArchiveFile;
 import io.levee.leveldb.key.Seal;
