@@ -13,6 +13,8 @@ module io.levee.leveldb.engine {
       io.levee.leveldb;
   exports io.levee.leveldb.engine.salvage to
       io.levee.leveldb;
+  exports io.levee.leveldb.engine.session to
+      io.levee.leveldb;
 
   uses io.levee.engine.spi.DatabaseProvider;
 }

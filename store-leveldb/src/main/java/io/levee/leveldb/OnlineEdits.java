@@ -4,7 +4,7 @@ import io.levee.engine.Engine;
 import io.levee.leveldb.edit.ArchiveHint;
 import io.levee.leveldb.edit.EditRequests;
 import io.levee.leveldb.edit.Editor;
-import io.levee.leveldb.engine.backup.EditEndpoint;
+import io.levee.leveldb.engine.session.EditEndpoint;
 import io.levee.leveldb.engine.directory.BrokerLayout;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -11,9 +11,10 @@ import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.OpenedEngine;
 import io.levee.leveldb.engine.ReplicaKey;
 import io.levee.leveldb.engine.backup.BackupReader;
-import io.levee.leveldb.engine.backup.EditEndpoint;
+import io.levee.leveldb.engine.session.EditEndpoint;
 import io.levee.leveldb.engine.backup.LocalSnapshot;
-import io.levee.leveldb.engine.backup.RemoteSnapshot;
+import io.levee.leveldb.engine.session.RemoteSnapshot;
+import io.levee.leveldb.engine.session.CatchUp;
 import io.levee.leveldb.engine.backup.Rescue;
 import io.levee.leveldb.engine.backup.Snapshot;
 import io.levee.leveldb.engine.directory.BrokerLayout;
@@ -154,7 +155,7 @@ public final class StoreBackup {
       throws IOException {
     Instant now = now(StoreOptions.DEFAULT);
     Path store = BrokerLayout.storeIn(directory);
-    Optional<Rescue> rescue = Rescue.unlessCurrent(store, mayRescue);
+    Optional<Rescue> rescue = CatchUp.rescueUnlessCurrent(store, mayRescue);
     OpenedEngine opened;
     try {
       opened = LevelDbEngine.openReadOnly(store, StoreOptions.DEFAULT.engineOptions());
@@ -182,7 +183,7 @@ public final class StoreBackup {
   private static Optional<Rescue> catchUp(Engine engine, boolean mayRescue) {
     return engine
         .get(ReplicaKey.bytes())
-        .flatMap(replica -> Rescue.unlessCurrent(engine, mayRescue));
+        .flatMap(replica -> CatchUp.rescueUnlessCurrent(engine, mayRescue));
   }
 
   /** A close waits for the scan, so {@code requireOpen} ends it. */

@@ -6,7 +6,7 @@ import io.levee.engine.EngineException;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.archive.select.SelectedMessages;
 import io.levee.leveldb.engine.backup.BackupManifest;
-import io.levee.leveldb.engine.backup.OpenedSnapshot;
+import io.levee.leveldb.engine.session.OpenedSnapshot;
 import io.levee.leveldb.engine.directory.BrokerLayout;
 import java.io.IOException;
 import java.nio.file.Path;

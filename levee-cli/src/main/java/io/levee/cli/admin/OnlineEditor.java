@@ -5,7 +5,7 @@ import io.levee.engine.EngineException;
 import io.levee.leveldb.edit.Edit;
 import io.levee.leveldb.edit.EditCodec;
 import io.levee.leveldb.edit.UnknownEditOutcomeException;
-import io.levee.leveldb.engine.backup.RemoteSession;
+import io.levee.leveldb.engine.session.RemoteSession;
 import io.levee.leveldb.key.EditMark;
 import java.io.IOException;
 import java.util.List;

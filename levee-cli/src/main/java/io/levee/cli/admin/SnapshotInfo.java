@@ -1,7 +1,7 @@
 package io.levee.cli.admin;
 
 import io.levee.leveldb.archive.select.SelectedMessages;
-import io.levee.leveldb.engine.backup.OpenedSnapshot;
+import io.levee.leveldb.engine.session.OpenedSnapshot;
 import java.nio.file.Path;
 
 /**

@@ -24,6 +24,7 @@ import io.levee.cli.transfer.kahadb.Retirement;
 import io.levee.cli.transfer.scan.ExportSource;
 import io.levee.cli.transfer.scan.AssumedOutcome;
 import io.levee.engine.EngineException;
+import io.levee.leveldb.engine.session.CatchUp;
 import io.levee.leveldb.engine.backup.Rescue;
 import io.levee.leveldb.engine.directory.StagedTarget;
 import io.levee.leveldb.engine.directory.TargetChecks;
@@ -196,7 +197,7 @@ public final class ExportCommand implements Callable<Integer> {
     Path target;
     List<String> leftOut;
     Optional<Retirement> retirement;
-    Optional<Rescue> rescued = Rescue.unlessCurrent(place.path(), rescue);
+    Optional<Rescue> rescued = CatchUp.rescueUnlessCurrent(place.path(), rescue);
     Inspection inspection =
         archived
             ? archive.open(place, destinations, selection.times(), output::progressBar)

@@ -1,6 +1,6 @@
 package io.levee.ratis.node;
 
-import io.levee.leveldb.engine.backup.CatchUp;
+import io.levee.leveldb.engine.session.CatchUp;
 import io.levee.leveldb.engine.backup.Rescue;
 import io.levee.ratis.control.ControlClient;
 import io.levee.ratis.control.ControlException;

@@ -2,8 +2,8 @@ package io.levee.ratis.node;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
-import io.levee.leveldb.engine.backup.CatchUp;
-import io.levee.leveldb.engine.backup.EditEndpoint;
+import io.levee.leveldb.engine.session.CatchUp;
+import io.levee.leveldb.engine.session.EditEndpoint;
 import io.levee.ratis.control.Control;
 import io.levee.ratis.directory.Identity;
 import io.levee.ratis.directory.MemberList;

@@ -5,7 +5,7 @@ import io.levee.engine.EngineException.Code;
 import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
 import io.levee.leveldb.engine.ReadViews.View;
-import io.levee.leveldb.engine.backup.SessionSource;
+import io.levee.leveldb.engine.session.SessionSource;
 import io.levee.leveldb.engine.index.IndexReader;
 import io.levee.leveldb.engine.log.DamagedSegmentException;
 import io.levee.leveldb.engine.log.SegmentFiles;

@@ -64,7 +64,7 @@ public final class BackupReader implements AutoCloseable {
   }
 
   /** The blocks in any order. Closing the result closes this reader. */
-  BlockSource blocks() {
+  public BlockSource blocks() {
     return new BlockSource() {
       @Override
       public byte[] read(SnapshotBlock block) {

@@ -3,7 +3,7 @@ package io.levee.leveldb.engine.backup;
 import java.io.Closeable;
 
 /** Reads the blocks of one snapshot in any order. Thread-safe. */
-interface BlockSource extends Closeable {
+public interface BlockSource extends Closeable {
 
   /** Reads and verifies a block. */
   byte[] read(SnapshotBlock block);

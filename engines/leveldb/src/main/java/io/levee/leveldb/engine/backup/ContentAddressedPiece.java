@@ -24,7 +24,7 @@ import java.util.zip.CRC32C;
  */
 public final class ContentAddressedPiece {
 
-  static final Pattern NAME = StoreDirectory.PIECE_NAME;
+  public static final Pattern NAME = StoreDirectory.PIECE_NAME;
 
   private final String name;
   private final byte[] bytes;
@@ -60,7 +60,7 @@ public final class ContentAddressedPiece {
     return HexFormat.of().toHexDigits((int) crc.getValue());
   }
 
-  String name() {
+  public String name() {
     return name;
   }
 

@@ -69,11 +69,11 @@ public record LocalSnapshot(
     });
   }
 
-  long reserveBytes() {
+  public long reserveBytes() {
     return RESERVE_FLOORS * floorBytes;
   }
 
-  void requireRoom(long usableAtStart) {
+  public void requireRoom(long usableAtStart) {
     long usable = usableBytes.getAsLong();
     if (usable / LOW_FLOORS < Math.max(floorBytes, TOLERATED_LOSS_BYTES / 2)
         && usableAtStart - usable > TOLERATED_LOSS_BYTES) {

@@ -9,7 +9,7 @@ import java.util.zip.CRC32C;
  * Content-defined chunking of a sorted stream of entries. Whether a piece ends after an entry
  * depends on that entry alone, so entries that come or go elsewhere do not move the boundary.
  */
-final class PieceCutter {
+public final class PieceCutter {
 
   private static final int AVERAGE_BYTES = 512 << 10;
   private static final int FULL_BYTES = 4 * AVERAGE_BYTES;
@@ -19,11 +19,11 @@ final class PieceCutter {
   private ByteBuffer buffer = ByteBuffer.allocate(64 << 10);
   private int family = -1;
 
-  PieceCutter(Consumer<ContentAddressedPiece> pieces) {
+  public PieceCutter(Consumer<ContentAddressedPiece> pieces) {
     this.pieces = pieces;
   }
 
-  void add(byte[] key, byte[] value) {
+  public void add(byte[] key, byte[] value) {
     int first = key.length == 0 ? 0 : key[0] & 0xFF;
     if (first != family) { // keeps counters, which every commit changes, away from messages
       cut();
@@ -48,7 +48,7 @@ final class PieceCutter {
   }
 
   /** Ends the current piece, unless it is empty. */
-  void cut() {
+  public void cut() {
     if (buffer.position() > 0) {
       ContentAddressedPiece piece =
           ContentAddressedPiece.of(Arrays.copyOf(buffer.array(), buffer.position()));

@@ -12,15 +12,15 @@ import java.util.zip.CRC32C;
  * @param length its bytes
  * @param checksum their CRC-32C, taken from the verified piece
  */
-record SnapshotBlock(int piece, int offsetInPiece, long offset, int length, int checksum) {
+public record SnapshotBlock(int piece, int offsetInPiece, long offset, int length, int checksum) {
 
-  static int checksum(byte[] bytes, int from, int length) {
+  public static int checksum(byte[] bytes, int from, int length) {
     CRC32C crc = new CRC32C();
     crc.update(bytes, from, length);
     return (int) crc.getValue();
   }
 
-  boolean matches(byte[] bytes) {
+  public boolean matches(byte[] bytes) {
     return checksum(bytes, 0, bytes.length) == checksum;
   }
 }

@@ -11,7 +11,7 @@ import io.levee.faults.history.Item;
 import io.levee.faults.history.Rule;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
-import io.levee.leveldb.engine.backup.OpenedSnapshot;
+import io.levee.leveldb.engine.session.OpenedSnapshot;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;

@@ -1,4 +1,7 @@
-package io.levee.leveldb.engine.backup;
+package io.levee.leveldb.engine.session;
+import io.levee.leveldb.engine.backup.BackupReader;
+import io.levee.leveldb.engine.backup.BlockSource;
+import io.levee.leveldb.engine.backup.BackupManifest;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;

@@ -1,4 +1,5 @@
-package io.levee.leveldb.engine.backup;
+package io.levee.leveldb.engine.session;
+import io.levee.leveldb.engine.backup.LocalSnapshot;
 
 import io.levee.engine.EngineException;
 import io.levee.leveldb.engine.directory.FileSystemSupport;

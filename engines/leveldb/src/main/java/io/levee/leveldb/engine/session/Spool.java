@@ -1,4 +1,4 @@
-package io.levee.leveldb.engine.backup;
+package io.levee.leveldb.engine.session;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;

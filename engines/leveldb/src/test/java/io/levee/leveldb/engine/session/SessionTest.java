@@ -1,4 +1,5 @@
-package io.levee.leveldb.engine.backup;
+package io.levee.leveldb.engine.session;
+import io.levee.leveldb.engine.backup.LocalSnapshot;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,6 +1,8 @@
-package io.levee.leveldb.engine.backup;
+package io.levee.leveldb.engine.session;
+import io.levee.leveldb.engine.backup.ContentAddressedPiece;
+import io.levee.leveldb.engine.backup.LocalSnapshot;
 
-import static io.levee.leveldb.engine.backup.SessionFrame.writeBytes;
+import static io.levee.leveldb.engine.session.SessionFrame.writeBytes;
 import static io.levee.testkit.fuzz.Outcomes.check;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 

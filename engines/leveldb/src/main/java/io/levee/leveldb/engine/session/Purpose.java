@@ -1,4 +1,4 @@
-package io.levee.leveldb.engine.backup;
+package io.levee.leveldb.engine.session;
 
 import java.util.List;
 import java.util.Locale;

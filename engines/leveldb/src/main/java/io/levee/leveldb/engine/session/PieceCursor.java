@@ -1,6 +1,9 @@
-package io.levee.leveldb.engine.backup;
+package io.levee.leveldb.engine.session;
+import io.levee.leveldb.engine.backup.PieceCutter;
+import io.levee.leveldb.engine.backup.ContentAddressedPiece;
+import io.levee.leveldb.engine.backup.PieceId;
 
-import static io.levee.leveldb.engine.backup.SessionFrame.writeBytes;
+import static io.levee.leveldb.engine.session.SessionFrame.writeBytes;
 
 import io.levee.engine.KeyRange;
 import java.io.DataOutputStream;

@@ -1,4 +1,4 @@
-package io.levee.leveldb.engine.backup;
+package io.levee.leveldb.engine.session;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;

@@ -1,4 +1,5 @@
-package io.levee.leveldb.engine.backup;
+package io.levee.leveldb.engine.session;
+import io.levee.leveldb.engine.backup.BlockSource;
 
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;

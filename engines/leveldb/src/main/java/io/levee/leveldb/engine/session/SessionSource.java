@@ -1,4 +1,4 @@
-package io.levee.leveldb.engine.backup;
+package io.levee.leveldb.engine.session;
 
 import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;

@@ -1,4 +1,9 @@
-package io.levee.leveldb.engine.backup;
+package io.levee.leveldb.engine.session;
+import io.levee.leveldb.engine.backup.BlockSource;
+import io.levee.leveldb.engine.backup.SnapshotBlock;
+import io.levee.leveldb.engine.backup.ContentAddressedPiece;
+import io.levee.leveldb.engine.backup.Snapshot;
+import io.levee.leveldb.engine.backup.PieceId;
 
 import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.READ;

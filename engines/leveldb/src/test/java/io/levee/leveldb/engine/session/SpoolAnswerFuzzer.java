@@ -1,8 +1,11 @@
-package io.levee.leveldb.engine.backup;
+package io.levee.leveldb.engine.session;
+import io.levee.leveldb.engine.backup.ContentAddressedPiece;
+import io.levee.leveldb.engine.backup.Snapshot;
+import io.levee.leveldb.engine.backup.PieceId;
 
-import static io.levee.leveldb.engine.backup.SessionFrame.writeBytes;
-import static io.levee.leveldb.engine.backup.SpoolRequestFuzzer.frame;
-import static io.levee.leveldb.engine.backup.SpoolRequestFuzzer.seed;
+import static io.levee.leveldb.engine.session.SessionFrame.writeBytes;
+import static io.levee.leveldb.engine.session.SpoolRequestFuzzer.frame;
+import static io.levee.leveldb.engine.session.SpoolRequestFuzzer.seed;
 import static io.levee.testkit.fuzz.Outcomes.check;
 
 import io.levee.engine.EngineException;

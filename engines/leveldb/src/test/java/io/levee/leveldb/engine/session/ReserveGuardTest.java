@@ -1,6 +1,6 @@
-package io.levee.leveldb.engine.backup;
+package io.levee.leveldb.engine.session;
 
-import static io.levee.leveldb.engine.backup.ReserveGuard.MARGIN_BYTES;
+import static io.levee.leveldb.engine.session.ReserveGuard.MARGIN_BYTES;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

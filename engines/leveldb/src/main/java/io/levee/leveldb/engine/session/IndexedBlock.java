@@ -1,11 +1,11 @@
-package io.levee.leveldb.engine.backup;
+package io.levee.leveldb.engine.session;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * Entries in the format of a {@link ContentAddressedPiece} with their offsets, for binary search.
+ * Entries in the format of a {@link io.levee.leveldb.engine.backup.ContentAddressedPiece} with their offsets, for binary search.
  * Immutable.
  */
 final class IndexedBlock {

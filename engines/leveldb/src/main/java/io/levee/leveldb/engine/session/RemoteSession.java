@@ -1,7 +1,10 @@
-package io.levee.leveldb.engine.backup;
+package io.levee.leveldb.engine.session;
+import io.levee.leveldb.engine.backup.ContentAddressedPiece;
+import io.levee.leveldb.engine.backup.Snapshot;
+import io.levee.leveldb.engine.backup.PieceId;
 
-import static io.levee.leveldb.engine.backup.SessionFrame.readBytes;
-import static io.levee.leveldb.engine.backup.SessionFrame.writeBytes;
+import static io.levee.leveldb.engine.session.SessionFrame.readBytes;
+import static io.levee.leveldb.engine.session.SessionFrame.writeBytes;
 
 import io.levee.engine.EngineException;
 import io.levee.engine.KeyRange;

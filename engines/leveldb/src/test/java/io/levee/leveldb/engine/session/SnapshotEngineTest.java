@@ -1,4 +1,7 @@
-package io.levee.leveldb.engine.backup;
+package io.levee.leveldb.engine.session;
+import io.levee.leveldb.engine.backup.PieceCutter;
+import io.levee.leveldb.engine.backup.BlockSource;
+import io.levee.leveldb.engine.backup.SnapshotBlock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

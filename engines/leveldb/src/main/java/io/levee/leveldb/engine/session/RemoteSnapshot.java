@@ -1,4 +1,5 @@
-package io.levee.leveldb.engine.backup;
+package io.levee.leveldb.engine.session;
+import io.levee.leveldb.engine.backup.Snapshot;
 
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,8 @@
-package io.levee.leveldb.engine.backup;
+package io.levee.leveldb.engine.session;
+import io.levee.leveldb.engine.backup.PieceId;
 
-import static io.levee.leveldb.engine.backup.SpoolAnswerFuzzer.page;
-import static io.levee.leveldb.engine.backup.SpoolAnswerFuzzer.partWith;
+import static io.levee.leveldb.engine.session.SpoolAnswerFuzzer.page;
+import static io.levee.leveldb.engine.session.SpoolAnswerFuzzer.partWith;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 

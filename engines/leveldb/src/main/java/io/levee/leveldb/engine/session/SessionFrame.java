@@ -1,4 +1,5 @@
-package io.levee.leveldb.engine.backup;
+package io.levee.leveldb.engine.session;
+import io.levee.leveldb.engine.backup.SnapshotBlock;
 
 import io.levee.engine.KeyRange;
 import java.io.ByteArrayInputStream;

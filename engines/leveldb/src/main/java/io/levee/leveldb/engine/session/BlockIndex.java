@@ -1,4 +1,6 @@
-package io.levee.leveldb.engine.backup;
+package io.levee.leveldb.engine.session;
+import io.levee.leveldb.engine.backup.SnapshotBlock;
+import io.levee.leveldb.engine.backup.ContentAddressedPiece;
 
 import java.util.ArrayList;
 import java.util.Arrays;

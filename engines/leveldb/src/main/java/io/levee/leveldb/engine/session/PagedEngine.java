@@ -1,6 +1,6 @@
-package io.levee.leveldb.engine.backup;
+package io.levee.leveldb.engine.session;
 
-import static io.levee.leveldb.engine.backup.SessionFrame.ALL_KEYS;
+import static io.levee.leveldb.engine.session.SessionFrame.ALL_KEYS;
 
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
