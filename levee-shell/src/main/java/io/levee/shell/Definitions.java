@@ -24,8 +24,8 @@ final class Definitions {
     this.store = shell.store();
   }
 
-  static ObjectNode defined(boolean anew) {
-    return Json.object().put("defined", anew);
+  static ObjectNode defined(boolean created) {
+    return Json.object().put("defined", created);
   }
 
   static ObjectNode dropped(boolean there) {

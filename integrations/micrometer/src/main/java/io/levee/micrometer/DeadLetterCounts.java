@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * Counts dead letters by their origin, which the store does not. It reads each letter once, and a
- * channel anew only after letters have left it. An unchanged channel costs no read.
+ * channel again only after letters have left it. An unchanged channel costs no read.
  */
 final class DeadLetterCounts {
 

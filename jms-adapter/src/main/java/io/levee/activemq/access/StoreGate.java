@@ -26,7 +26,7 @@ import org.slf4j.Logger;
  */
 public final class StoreGate implements StoreAccess, AutoCloseable {
 
-  /** Opens the store anew. */
+  /** Opens the store again. */
   public interface Reopening {
     MessageStore open() throws IOException;
   }

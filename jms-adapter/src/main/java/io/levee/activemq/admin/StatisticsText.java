@@ -27,7 +27,7 @@ final class StatisticsText {
         .formatted(since(writesBefore, metrics.commits()), since(readsBefore, metrics.pages()));
   }
 
-  /** Answers what they were, and begins anew. */
+  /** Returns what they were, and resets them. */
   synchronized String reset(StoreMetrics metrics) {
     String before = of(metrics);
     writesBefore = metrics.commits();
@@ -37,7 +37,7 @@ final class StatisticsText {
   }
 
   private String since(Latency reset, Latency now) {
-    boolean reopened = now.count() < reset.count(); // after a failure: it counts anew
+    boolean reopened = now.count() < reset.count(); // after a failure: it counts again
     Latency before = reopened ? Latency.NONE : reset;
     long count = now.count() - before.count();
     double totalMillis = (now.totalNanos() - before.totalNanos()) / 1e6;

@@ -245,7 +245,7 @@ public final class DeadLetterAddresses extends BrokerFilter {
     return copies.deadLetter(letter, attempt.origin(), target);
   }
 
-  /** The broker has encoded all properties anew to add its own, which damages some text. */
+  /** The broker has encoded all properties again to add its own, which damages some text. */
   private static void keepPropertyBytes(Message letter, Attempt attempt) throws IOException {
     ByteSequence bytes = attempt.original().getMarshalledProperties();
     if (bytes == null) {

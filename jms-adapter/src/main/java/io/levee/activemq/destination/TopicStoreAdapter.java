@@ -219,7 +219,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     }
   }
 
-  /** One that is there stays as it is; one that is there with another content starts anew. */
+  /** Keeps an equal subscription, and replaces one with other settings. */
   @Override
   public synchronized void addSubscription(SubscriptionInfo subscription, boolean retroactive)
       throws IOException {

@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The new store records in its {@link MigrationNotes} that it is being copied to, and then the
  * checksum of what it has. What a copy has left that was cut off is deleted, and the next one
- * begins anew. The former store is marked as copied, and nobody else can open it until this is
+ * starts over. The former store is marked as copied, and nobody else can open it until this is
  * closed. Its retirement keeps them out for good, at the latest before the first commit of a
  * client.
  */

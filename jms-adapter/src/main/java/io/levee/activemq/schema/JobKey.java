@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
  *   I id, 0, number u64             due-at u64
  *   S number u64                    due-at u64, and the destinations u32 that a job which is
  *                                   being fired was stored in so far
- *   N                               how often jobs were numbered anew
+ *   N                               how often jobs were renumbered
  * </pre>
  */
 public record JobKey(long dueAtMillis, long number) {

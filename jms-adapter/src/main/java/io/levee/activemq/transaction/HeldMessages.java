@@ -223,7 +223,7 @@ public final class HeldMessages {
           });
     }
 
-    /** Makes a durable subscription page anew from the store, which knows what is held. */
+    /** Makes a durable subscription page again from the store, which knows what is held. */
     private void reread(List<MessageReference> messages) throws IOException {
       synchronized (CursorMembers.pendingLock(subscription)) {
         for (MessageReference message : messages) {

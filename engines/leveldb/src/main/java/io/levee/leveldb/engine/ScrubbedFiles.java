@@ -400,7 +400,7 @@ final class ScrubbedFiles {
       }
     }
 
-    /** Opens the file anew, because the engine's handle would still read a deleted one. */
+    /** Opens the file again, because the engine's handle would still read a deleted one. */
     private boolean isReadable(byte[] key, ValuePointer pointer) throws IOException {
       try (SegmentFiles files = new SegmentFiles(location.fencedPath(), sources.storeId())) {
         files.newReader().read(key, pointer);

@@ -399,7 +399,7 @@ final class DeadLetterCopiesTest extends PowerCutCase {
     assertThat(drain(broker, DLQ)).containsExactly("m0");
   }
 
-  /** A queue reads its store anew after a failed send, as on a full disk. */
+  /** A queue reads its store again after a failed send, as on a full disk. */
   @Test
   void aMessageThatWaitsForItsDeadLetterIsNotPagedInAgain() throws Exception {
     broker.setPlugins(new BrokerPlugin[] {new RefusingPlugin()});

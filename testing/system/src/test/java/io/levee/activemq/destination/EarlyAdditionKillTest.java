@@ -82,7 +82,7 @@ final class EarlyAdditionKillTest {
     }
   }
 
-  /** Connects anew by itself, so that it knows which of its acknowledgements were answered. */
+  /** Connects again by itself, so that it knows which of its acknowledgements were answered. */
   private void receive() {
     while (receiving) {
       try (Connection connection = BrokerSetups.syncClients(broker).createConnection()) {

@@ -98,7 +98,7 @@ final class SubscriptionPagingTest extends FaultCase {
     }
   }
 
-  /** The cursor never counts that message, so it counts anew, and then pages with its cache on. */
+  /** The cursor never counts that message, so it counts again, and then pages with its cache on. */
   @Test
   void aMessageThatExpiredAtItsCommitDoublesNoLaterOne() throws Exception {
     restartWith("backlog");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A client receives every second message, for another one has those between. Then the broker is
- * started anew and hands it all of them.
+ * started again and hands it all of them.
  */
 final class AcknowledgedRangesTest extends XaBrokerCase {
 
