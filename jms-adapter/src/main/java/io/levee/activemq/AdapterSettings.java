@@ -1,13 +1,13 @@
 package io.levee.activemq;
 
+import io.levee.activemq.admin.MonitorAddress;
 import io.levee.activemq.host.BadProperty;
 import io.levee.activemq.host.ByteSize;
 import io.levee.activemq.host.Choice;
 import io.levee.activemq.host.Millis;
 import io.levee.activemq.lifecycle.OtherBroker;
-import io.levee.activemq.limit.TransactionLimits;
-import io.levee.activemq.admin.MonitorAddress;
 import io.levee.activemq.limit.QuotaRule;
+import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.transaction.InDoubt;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.StoreOptions;

@@ -1,10 +1,10 @@
 package io.levee.activemq;
 
 import io.levee.activemq.admin.AdapterMBean;
-import io.levee.activemq.lifecycle.OtherBroker;
 import io.levee.activemq.lifecycle.LeaderFence;
 import io.levee.activemq.lifecycle.LeaderLocker;
 import io.levee.activemq.lifecycle.NodeSettings;
+import io.levee.activemq.lifecycle.OtherBroker;
 import io.levee.store.cluster.ReplicaStatus;
 import java.io.IOException;
 import java.util.Optional;

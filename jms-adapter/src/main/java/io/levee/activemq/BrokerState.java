@@ -1,8 +1,8 @@
 package io.levee.activemq;
 
-import io.levee.activemq.limit.DiskSpaceCheck;
 import io.levee.activemq.admin.MonitoredBroker;
 import io.levee.activemq.destination.StoreHandle;
+import io.levee.activemq.limit.DiskSpaceCheck;
 import io.levee.store.FlowControlReason;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreMetrics;

@@ -1,9 +1,9 @@
 package io.levee.activemq;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.host.ActiveMqVersion;
 import io.levee.activemq.host.BadProperty;
 import io.levee.activemq.host.Millis;
-import io.levee.activemq.host.ActiveMqVersion;
 import io.levee.activemq.host.MixedVersions;
 import java.io.IOException;
 import java.util.Locale;

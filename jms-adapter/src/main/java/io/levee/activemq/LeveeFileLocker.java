@@ -1,8 +1,8 @@
 package io.levee.activemq;
 
+import io.levee.activemq.access.BrokerLock;
 import io.levee.activemq.host.Millis;
 import io.levee.activemq.lifecycle.JvmShutdown;
-import io.levee.activemq.access.BrokerLock;
 import java.io.File;
 import java.io.IOException;
 import org.apache.activemq.store.SharedFileLocker;

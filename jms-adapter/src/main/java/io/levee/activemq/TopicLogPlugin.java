@@ -1,10 +1,10 @@
 package io.levee.activemq;
 
-import io.levee.activemq.host.Millis;
 import io.levee.activemq.fanout.FanOutFilter;
+import io.levee.activemq.host.Millis;
 import io.levee.activemq.logtopic.AppendLimits;
-import io.levee.activemq.logtopic.StoredTopicLog;
 import io.levee.activemq.logtopic.ReplayBroker;
+import io.levee.activemq.logtopic.StoredTopicLog;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,20 +1,20 @@
 package io.levee.activemq;
 
-import io.levee.activemq.transaction.CompleteTransactions;
-import io.levee.activemq.transaction.RefusedJoins;
+import io.levee.activemq.destination.StoreHandle;
 import io.levee.activemq.failover.AcknowledgedRanges;
 import io.levee.activemq.failover.Client;
 import io.levee.activemq.failover.Clients;
-import io.levee.activemq.failover.FailedReconnects;
 import io.levee.activemq.failover.CompletedBranchReplays;
+import io.levee.activemq.failover.FailedReconnects;
 import io.levee.activemq.failover.ReplayedTransactions;
 import io.levee.activemq.failover.SendsOutsideBranches;
 import io.levee.activemq.failover.TransactionPart;
 import io.levee.activemq.limit.Protocols;
 import io.levee.activemq.limit.StoreQuotas;
-import io.levee.activemq.destination.StoreHandle;
+import io.levee.activemq.transaction.CompleteTransactions;
 import io.levee.activemq.transaction.HeldMessages;
 import io.levee.activemq.transaction.OverlappingAcks;
+import io.levee.activemq.transaction.RefusedJoins;
 import io.levee.activemq.transaction.XaOutcomes;
 import io.levee.dtx.BranchLocks;
 import java.io.IOException;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.limit.TemporaryLists;
+import io.levee.activemq.scheduler.StoredJobSchedulers;
 import jakarta.jms.Connection;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;

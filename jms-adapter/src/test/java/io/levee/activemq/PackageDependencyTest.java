@@ -2,30 +2,29 @@ package io.levee.activemq;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.StoreAccess;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
-import com.tngtech.archunit.core.domain.JavaPackage;
 import io.levee.activemq.admin.MessageScan;
 import io.levee.activemq.admin.OfflineJobs;
 import io.levee.activemq.admin.OfflineStore;
-import java.util.List;
 import io.levee.store.Internal;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The dependency rules between the adapter's packages. */
@@ -67,8 +66,20 @@ final class PackageDependencyTest {
   void eachPackageUsesOnlyThoseBelowIt() {
     List<String> order =
         List.of(
-            "access", "host", "schema", "scheduler", "limit", "transaction", "destination",
-            "lookahead", "failover", "fanout", "logtopic", "migration", "lifecycle", "admin");
+            "access",
+            "host",
+            "schema",
+            "scheduler",
+            "limit",
+            "transaction",
+            "destination",
+            "lookahead",
+            "failover",
+            "fanout",
+            "logtopic",
+            "migration",
+            "lifecycle",
+            "admin");
     assertThat(MAIN.getPackage(ROOT).getSubpackagesInTree())
         .extracting(JavaPackage::getRelativeName)
         .containsExactlyInAnyOrderElementsOf(order);

@@ -2,9 +2,6 @@ package io.levee.cli;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
-import io.levee.activemq.admin.MessageScan;
-import io.levee.activemq.admin.OfflineJobs;
-import io.levee.activemq.admin.OfflineStore;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -13,6 +10,9 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.levee.activemq.admin.MessageScan;
+import io.levee.activemq.admin.OfflineJobs;
+import io.levee.activemq.admin.OfflineStore;
 import org.junit.jupiter.api.Test;
 
 /** The dependency directions between the command's packages. */
@@ -45,10 +45,8 @@ final class LayeringTest {
         .should()
         .dependOnClassesThat(
             resideInAPackage("io.levee.activemq..")
-                .and(
-                    resideOutsideOfPackages(
-                        "io.levee.activemq",
-                        "io.levee.activemq.schema")).and(not(belongToAnyOf(OfflineStore.class, OfflineJobs.class, MessageScan.class))))
+                .and(resideOutsideOfPackages("io.levee.activemq", "io.levee.activemq.schema"))
+                .and(not(belongToAnyOf(OfflineStore.class, OfflineJobs.class, MessageScan.class))))
         .check(CLI);
   }
 

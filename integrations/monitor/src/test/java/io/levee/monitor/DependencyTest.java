@@ -14,15 +14,17 @@ final class DependencyTest {
   void monitorSeesTheBrokerOnlyThroughTheAdaptersMonitorTypes() {
     classes()
         .should()
-        .onlyDependOnClassesThat(resideInAnyPackage(
-            "java..",
-            "com.sun.net.httpserver",
-            "io.levee.monitor",
-            "io.levee.store..",
-            "io.levee.micrometer",
-            "io.micrometer..",
-            "io.prometheus..",
-            "org.slf4j").or(nameMatching("io\\.levee\\.activemq\\.admin\\.Monitor.*")))
+        .onlyDependOnClassesThat(
+            resideInAnyPackage(
+                    "java..",
+                    "com.sun.net.httpserver",
+                    "io.levee.monitor",
+                    "io.levee.store..",
+                    "io.levee.micrometer",
+                    "io.micrometer..",
+                    "io.prometheus..",
+                    "org.slf4j")
+                .or(nameMatching("io\\.levee\\.activemq\\.admin\\.Monitor.*")))
         .check(
             new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)

@@ -17,8 +17,8 @@ public final class AdapterMBean {
     this.name = name;
   }
 
-  public static AdapterMBean register(BrokerService broker, String adapterName, StoreMetricsReader view)
-      throws Exception {
+  public static AdapterMBean register(
+      BrokerService broker, String adapterName, StoreMetricsReader view) throws Exception {
     ObjectName name =
         BrokerMBeanSupport.createPersistenceAdapterName(
             broker.getBrokerObjectName().toString(), adapterName);

@@ -1,10 +1,10 @@
 package io.levee.activemq.admin;
 
-import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.destination.StoreHandle;
+import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.schema.BranchParts;
-import io.levee.activemq.schema.PartIndex;
 import io.levee.activemq.schema.BrokerXid;
+import io.levee.activemq.schema.PartIndex;
 import io.levee.activemq.transaction.BranchRecovery;
 import io.levee.activemq.transaction.PreparedBranches;
 import io.levee.store.BranchId;

@@ -3,13 +3,13 @@ package io.levee.activemq.admin;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
+import io.levee.activemq.destination.BrokerStores;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.destination.QueueStoreAdapter;
-import io.levee.activemq.host.CursorMembers;
-import io.levee.activemq.destination.BrokerStores;
 import io.levee.activemq.destination.StoreHandle;
-import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.destination.TopicStoreAdapter;
+import io.levee.activemq.host.CursorMembers;
+import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.leveldb.AdapterHooks;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.edit.Edit;

@@ -2,8 +2,8 @@ package io.levee.activemq.admin;
 
 import io.levee.activemq.destination.RedeliveryFilter;
 import io.levee.activemq.failover.DeliveryAlias;
-import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.host.PrivateMembers;
+import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.logtopic.WeakIdentitySet;
 import io.levee.leveldb.edit.Edit;
 import jakarta.jms.JMSException;

@@ -2,13 +2,13 @@ package io.levee.activemq.admin;
 
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.destination.SendPath;
+import io.levee.activemq.destination.TopicStoreAdapter;
 import io.levee.activemq.fanout.FanOutFilter;
 import io.levee.activemq.fanout.FanOutTransaction;
 import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.Origin;
-import io.levee.activemq.destination.TopicStoreAdapter;
 import io.levee.activemq.transaction.TransactionStoreAdapter;
 import io.levee.leveldb.edit.Editor;
 import io.levee.store.CommitDurability;

@@ -1,10 +1,10 @@
 package io.levee.activemq.admin;
 
 import io.levee.activemq.admin.EditTransaction.Route;
-import io.levee.activemq.lookahead.Lookahead;
-import io.levee.activemq.limit.BudgetedQueue;
 import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.activemq.host.CursorMembers;
+import io.levee.activemq.limit.BudgetedQueue;
+import io.levee.activemq.lookahead.Lookahead;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.Origin;
 import io.levee.leveldb.edit.Subject;

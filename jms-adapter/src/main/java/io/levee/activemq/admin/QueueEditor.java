@@ -1,9 +1,9 @@
 package io.levee.activemq.admin;
 
-import io.levee.activemq.destination.LaneScan;
 import io.levee.activemq.admin.EditTransaction.Route;
 import io.levee.activemq.admin.QueueBatch.Item;
 import io.levee.activemq.admin.QueueBatch.Outcome;
+import io.levee.activemq.destination.LaneScan;
 import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.leveldb.edit.Edit;
 import io.levee.leveldb.edit.Editor;

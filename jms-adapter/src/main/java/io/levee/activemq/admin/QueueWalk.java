@@ -2,10 +2,10 @@ package io.levee.activemq.admin;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
-import io.levee.activemq.destination.LaneScan;
 import io.levee.activemq.admin.EditTransaction.Route;
 import io.levee.activemq.admin.QueueBatch.Item;
 import io.levee.activemq.admin.QueueBatch.Outcome;
+import io.levee.activemq.destination.LaneScan;
 import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.activemq.schema.PriorityBand;
 import io.levee.store.DestinationInfo;

@@ -1,10 +1,10 @@
 package io.levee.activemq.admin;
 
+import io.levee.activemq.destination.BrokerStores;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.host.PrivateMembers;
-import io.levee.activemq.destination.BrokerStores;
 import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.damage.DamagedRecords;

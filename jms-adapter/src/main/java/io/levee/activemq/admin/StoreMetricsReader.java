@@ -19,7 +19,8 @@ import org.apache.activemq.broker.jmx.PersistenceAdapterView;
 import org.apache.activemq.store.PersistenceAdapter;
 
 /** Reads the figures of the adapter's store, each at the moment that it is asked for. */
-public abstract class StoreMetricsReader extends PersistenceAdapterView implements StoreFiguresMBean {
+public abstract class StoreMetricsReader extends PersistenceAdapterView
+    implements StoreFiguresMBean {
 
   private static final int HOLDERS_SHOWN = 20;
 

@@ -1,14 +1,14 @@
 package io.levee.activemq.admin;
 
-import io.levee.activemq.destination.LaneScan;
 import io.levee.activemq.admin.EditTransaction.Route;
-import io.levee.activemq.limit.ReportedSize;
+import io.levee.activemq.destination.LaneScan;
+import io.levee.activemq.destination.TopicStoreAdapter;
 import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.host.PrivateMembers;
-import io.levee.activemq.schema.Origin;
+import io.levee.activemq.limit.ReportedSize;
 import io.levee.activemq.schema.JmsMessages;
 import io.levee.activemq.schema.JmsSubscriptions;
-import io.levee.activemq.destination.TopicStoreAdapter;
+import io.levee.activemq.schema.Origin;
 import io.levee.leveldb.edit.Edit;
 import io.levee.leveldb.edit.Editor;
 import io.levee.leveldb.edit.Subject;

@@ -2,11 +2,11 @@ package io.levee.activemq.destination;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
+import io.levee.activemq.limit.BudgetedQueue;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.InternalSend;
-import io.levee.activemq.limit.BudgetedQueue;
-import io.levee.activemq.schema.Origin;
 import io.levee.activemq.schema.JmsMessages;
+import io.levee.activemq.schema.Origin;
 import io.levee.store.Bytes;
 import io.levee.store.MessageIdentity;
 import io.levee.store.Position;

@@ -1,7 +1,7 @@
 package io.levee.activemq.destination;
 
-import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.JmsSubscriptions;
+import io.levee.activemq.schema.MessageCopies;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.StoredMessage;

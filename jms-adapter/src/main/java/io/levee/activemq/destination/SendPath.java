@@ -2,14 +2,14 @@ package io.levee.activemq.destination;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
-import io.levee.activemq.transaction.PostponableSend;
+import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.limit.CommitPart;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.RefusalFilter;
-import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.schema.JmsMessages;
 import io.levee.activemq.transaction.BrokerTransaction;
+import io.levee.activemq.transaction.PostponableSend;
 import io.levee.store.CommitDurability;
 import io.levee.store.Content;
 import io.levee.store.Message.Inline;

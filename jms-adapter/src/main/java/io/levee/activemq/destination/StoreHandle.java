@@ -2,13 +2,13 @@ package io.levee.activemq.destination;
 
 import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.limit.StoreQuotas;
+import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.schema.JmsMessages;
-import io.levee.activemq.transaction.ScheduledSends;
-import io.levee.activemq.transaction.TransactionStoreAdapter;
 import io.levee.activemq.transaction.BranchAccess;
 import io.levee.activemq.transaction.PreparedBranches;
+import io.levee.activemq.transaction.ScheduledSends;
+import io.levee.activemq.transaction.TransactionStoreAdapter;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreMetrics;

@@ -2,12 +2,12 @@ package io.levee.activemq.destination;
 
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.limit.DiskSpaceCheck;
-import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.limit.MemoryBudget;
+import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.schema.JmsMessages;
-import io.levee.activemq.transaction.TransactionStoreAdapter;
 import io.levee.activemq.transaction.InDoubt;
 import io.levee.activemq.transaction.PreparedBranches;
+import io.levee.activemq.transaction.TransactionStoreAdapter;
 
 /**
  * The components that belong to one open store, until the adapter is stopped.

@@ -2,8 +2,8 @@ package io.levee.activemq.destination;
 
 import io.levee.activemq.access.DamagedMessageException;
 import io.levee.activemq.access.ReadPause;
-import io.levee.activemq.schema.PriorityBand;
 import io.levee.activemq.schema.JmsMessages;
+import io.levee.activemq.schema.PriorityBand;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,8 +42,7 @@ final class SubscriptionCursor {
   }
 
   /** Delivers messages until the listener has accepted {@code wanted} or has no space. */
-  void pageIn(
-      Pending pending, int wanted, MessageRecoveryListener listener, Delivery delivery)
+  void pageIn(Pending pending, int wanted, MessageRecoveryListener listener, Delivery delivery)
       throws Exception {
     synchronized (pagedIn) {
       int left = wanted;

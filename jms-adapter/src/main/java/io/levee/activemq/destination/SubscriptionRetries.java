@@ -1,8 +1,8 @@
 package io.levee.activemq.destination;
 
+import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.Origin;
-import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.store.Bytes;
 import java.io.IOException;
 import java.util.Optional;

@@ -1,15 +1,15 @@
 package io.levee.activemq.destination;
 
 import io.levee.activemq.access.DamagedMessageException;
+import io.levee.activemq.host.CursorMembers;
+import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.MemoryCeiling;
 import io.levee.activemq.limit.Pager;
 import io.levee.activemq.limit.TopicMemory;
-import io.levee.activemq.host.CursorMembers;
-import io.levee.activemq.host.PrivateMembers;
 import io.levee.activemq.scheduler.FiredJob;
-import io.levee.activemq.schema.NoLocalNote;
 import io.levee.activemq.schema.JmsSubscriptions;
+import io.levee.activemq.schema.NoLocalNote;
 import io.levee.activemq.transaction.BrokerTransaction;
 import io.levee.store.Bytes;
 import io.levee.store.DestinationInfo;

@@ -1,7 +1,7 @@
 package io.levee.activemq.failover;
 
-import io.levee.activemq.limit.Protocols;
 import io.levee.activemq.destination.StoreHandle;
+import io.levee.activemq.limit.Protocols;
 import java.io.IOException;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.ConnectionContext;

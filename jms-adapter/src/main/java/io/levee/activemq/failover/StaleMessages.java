@@ -1,8 +1,8 @@
 package io.levee.activemq.failover;
 
 import io.levee.activemq.access.AdapterLog;
-import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.host.PrivateMembers;
+import io.levee.activemq.limit.BrokerTransactions;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.List;

@@ -1,9 +1,8 @@
 package io.levee.activemq.fanout;
 
-import io.levee.activemq.scheduler.JobBatch;
 import io.levee.activemq.limit.DeadLetterSends;
+import io.levee.activemq.scheduler.JobBatch;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
-import io.levee.activemq.transaction.ScheduledSends;
 import java.io.IOException;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.Broker;

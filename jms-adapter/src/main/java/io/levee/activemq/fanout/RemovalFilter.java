@@ -1,10 +1,10 @@
 package io.levee.activemq.fanout;
 
 import io.levee.activemq.access.PlainLogger;
-import io.levee.activemq.limit.DestinationSettings;
-import io.levee.activemq.limit.StrandedSends;
 import io.levee.activemq.destination.QueueStoreAdapter;
+import io.levee.activemq.limit.DestinationSettings;
 import io.levee.activemq.limit.StoreQuotas;
+import io.levee.activemq.limit.StrandedSends;
 import java.io.IOException;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;

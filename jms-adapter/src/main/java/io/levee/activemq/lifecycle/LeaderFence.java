@@ -1,7 +1,7 @@
 package io.levee.activemq.lifecycle;
 
-import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.destination.StoreHandle;
+import io.levee.activemq.limit.BrokerTransactions;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import org.apache.activemq.broker.Broker;

@@ -81,7 +81,9 @@ public final class StoreOpening {
             + " restart the process with createIfMissing=true to begin with an empty store.",
         storeDirectory);
     while (hasVanished(storeDirectory)) {
-      if (givenUp.getAsBoolean() || JvmShutdown.hasBegun() || Thread.currentThread().isInterrupted()) {
+      if (givenUp.getAsBoolean()
+          || JvmShutdown.hasBegun()
+          || Thread.currentThread().isInterrupted()) {
         throw new BrokerStoppedException(STOPPED_WAITING + storeDirectory);
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ASK_AGAIN_MILLIS));

@@ -1,10 +1,9 @@
 package io.levee.activemq.limit;
 
-import io.levee.activemq.scheduler.JobBatch;
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.access.StoreAccess;
-import io.levee.activemq.transaction.ScheduledSends;
+import io.levee.activemq.scheduler.JobBatch;
 import io.levee.store.DestinationInfo;
 import io.levee.store.StoreException;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.levee.activemq.logtopic;
 
-import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.destination.StoreHandle;
+import io.levee.activemq.limit.TransactionLimits;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.topic.TopicMessage;

@@ -38,7 +38,9 @@ final class LoggedTopicInstaller implements DestinationInterceptor {
     CompositeDestinationInterceptor all =
         (CompositeDestinationInterceptor) regions.getDestinationInterceptor();
     DestinationInterceptor[] current = all.getInterceptors();
-    if (Stream.of(current).takeWhile(LoggedTopicInstaller.class::isInstance).noneMatch(this::equals)) {
+    if (Stream.of(current)
+        .takeWhile(LoggedTopicInstaller.class::isInstance)
+        .noneMatch(this::equals)) {
       all.setInterceptors(
           Stream.concat(Stream.of(this), Stream.of(current).filter(other -> !equals(other)))
               .toArray(DestinationInterceptor[]::new));

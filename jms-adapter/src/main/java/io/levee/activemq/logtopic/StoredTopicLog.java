@@ -2,14 +2,14 @@ package io.levee.activemq.logtopic;
 
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.destination.DestinationStore;
+import io.levee.activemq.destination.StoreHandle;
+import io.levee.activemq.destination.TopicStoreAdapter;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.InternalSend;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.limit.Refusals;
-import io.levee.activemq.destination.StoreHandle;
 import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.schema.MessageCopies;
-import io.levee.activemq.destination.TopicStoreAdapter;
 import io.levee.leveldb.heap.OomSafeFuture;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;

@@ -1,11 +1,11 @@
 package io.levee.activemq.lookahead;
 
 import io.levee.activemq.destination.QueueCursor;
-import io.levee.activemq.destination.Shortcut;
-import io.levee.activemq.limit.BudgetedCursor;
 import io.levee.activemq.destination.QueueStoreAdapter;
+import io.levee.activemq.destination.Shortcut;
 import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.host.PrivateMembers;
+import io.levee.activemq.limit.BudgetedCursor;
 import io.levee.store.Position;
 import io.levee.store.StoredMessage;
 import java.io.IOException;

@@ -14,7 +14,9 @@ import org.apache.activemq.filter.MessageEvaluationContext;
 import org.apache.activemq.filter.NonCachedMessageEvaluationContext;
 import org.slf4j.Logger;
 
-/** The consumers of one {@link SelectorScan} that had room at the start of the last {@link Pass}. */
+/**
+ * The consumers of one {@link SelectorScan} that had room at the start of the last {@link Pass}.
+ */
 final class Demand {
 
   private static final Logger LOG = PlainLogger.of(Demand.class);

@@ -3,8 +3,8 @@ package io.levee.activemq.lookahead;
 import io.levee.activemq.access.DamagedMessageException;
 import io.levee.activemq.access.PlainLogger;
 import io.levee.activemq.access.ReadPause;
-import io.levee.activemq.destination.Shortcut;
 import io.levee.activemq.destination.QueueStoreAdapter;
+import io.levee.activemq.destination.Shortcut;
 import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.host.PrivateMembers;
 import io.levee.store.DestinationInfo;
@@ -70,7 +70,8 @@ public final class Lookahead implements Shortcut {
   private final AtomicBoolean retryIsPending = new AtomicBoolean();
 
   /** The least recently used one is first. */
-  private final Map<SelectorScan.Key, SelectorScan> selections = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<SelectorScan.Key, SelectorScan> selections =
+      new LinkedHashMap<>(16, 0.75f, true);
 
   private volatile boolean started;
   private boolean running;
@@ -365,7 +366,8 @@ public final class Lookahead implements Shortcut {
     int known = selections.size();
     List<Demand> demands = new ArrayList<>();
     starved.stream()
-        .collect(Collectors.groupingBy(SelectorScan.Key::of, LinkedHashMap::new, Collectors.toList()))
+        .collect(
+            Collectors.groupingBy(SelectorScan.Key::of, LinkedHashMap::new, Collectors.toList()))
         .forEach((key, consumers) ->
             demands.add(
                 new Demand(queue, selections.computeIfAbsent(key, SelectorScan::new), consumers)));

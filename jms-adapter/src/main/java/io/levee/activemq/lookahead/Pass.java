@@ -1,13 +1,13 @@
 package io.levee.activemq.lookahead;
 
 import io.levee.activemq.destination.LaneScan;
-import io.levee.activemq.destination.Shortcut;
 import io.levee.activemq.destination.QueueStoreAdapter;
+import io.levee.activemq.destination.Shortcut;
 import io.levee.activemq.host.CursorMembers;
-import io.levee.activemq.schema.PriorityBand;
 import io.levee.activemq.schema.DetachedContent;
 import io.levee.activemq.schema.DetachedContent.Layout;
 import io.levee.activemq.schema.JmsMessages;
+import io.levee.activemq.schema.PriorityBand;
 import io.levee.store.Position;
 import io.levee.store.StoredMessage;
 import java.io.IOException;

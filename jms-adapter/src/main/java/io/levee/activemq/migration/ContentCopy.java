@@ -3,8 +3,8 @@ package io.levee.activemq.migration;
 import static io.levee.activemq.schema.BrokerCollections.BROKER_SCHEDULER;
 
 import io.levee.activemq.access.AdapterLog;
-import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.activemq.destination.BrokerStores;
+import io.levee.activemq.destination.QueueStoreAdapter;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import java.io.File;
 import java.io.IOException;

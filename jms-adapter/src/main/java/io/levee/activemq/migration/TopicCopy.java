@@ -1,9 +1,9 @@
 package io.levee.activemq.migration;
 
 import io.levee.activemq.destination.LaneScan;
+import io.levee.activemq.destination.TopicStoreAdapter;
 import io.levee.activemq.schema.JmsMessages;
 import io.levee.activemq.schema.JmsSubscriptions;
-import io.levee.activemq.destination.TopicStoreAdapter;
 import io.levee.store.Bytes;
 import io.levee.store.MessageIdentity;
 import io.levee.store.Position;

@@ -1,8 +1,8 @@
 package io.levee.activemq.scheduler;
 
 import io.levee.activemq.schema.DueJob;
-import io.levee.activemq.schema.StoredJob;
 import io.levee.activemq.schema.JobPayload;
+import io.levee.activemq.schema.StoredJob;
 import io.levee.store.CommitDurability;
 import io.levee.store.StoreTransaction;
 import jakarta.jms.MessageFormatException;

@@ -1,8 +1,8 @@
 package io.levee.activemq.transaction;
 
-import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.host.CursorMembers;
 import io.levee.activemq.host.PrivateMembers;
+import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.store.StoreException;
 import java.io.IOException;
 import java.util.ArrayList;

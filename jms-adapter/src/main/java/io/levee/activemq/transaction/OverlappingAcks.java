@@ -1,7 +1,7 @@
 package io.levee.activemq.transaction;
 
-import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.host.PrivateMembers;
+import io.levee.activemq.limit.BrokerTransactions;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -2,9 +2,9 @@ package io.levee.activemq.transaction;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.PlainLogger;
+import io.levee.activemq.host.ReplyInterceptor;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.limit.Refusals;
-import io.levee.activemq.host.ReplyInterceptor;
 import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.TransactionRolledBackException;
 import java.io.IOException;

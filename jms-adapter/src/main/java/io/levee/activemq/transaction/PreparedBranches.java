@@ -1,10 +1,10 @@
 package io.levee.activemq.transaction;
 
 import io.levee.activemq.access.StoreGate;
-import io.levee.dtx.BranchLocks.Step;
 import io.levee.activemq.schema.BranchParts;
 import io.levee.activemq.schema.PartIndex;
 import io.levee.dtx.BranchLocks;
+import io.levee.dtx.BranchLocks.Step;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.DtxStore;
@@ -40,7 +40,9 @@ public final class PreparedBranches {
     /** Records a message that was stored without being announced, so the broker has to read it. */
     void appeared(Position position);
 
-    /** Runs {@code step} with paging paused for these queues, and then runs their deferred pages. */
+    /**
+     * Runs {@code step} with paging paused for these queues, and then runs their deferred pages.
+     */
     <T, E extends Exception> T whilePaused(Set<Integer> destinationIds, Step<T, E> step) throws E;
 
     /** Call before a rollback returns the message at {@code position} to its queue. */

@@ -1,7 +1,7 @@
 package io.levee.activemq.transaction;
 
-import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.host.BranchOwners;
+import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.schema.BranchParts;
 import io.levee.activemq.schema.BrokerXid;
 import io.levee.dtx.BranchLocks;

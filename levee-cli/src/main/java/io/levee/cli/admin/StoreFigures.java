@@ -89,8 +89,7 @@ public record StoreFigures(
       for (DestinationInfo info : store.destinations()) {
         boolean channel = info.destination().kind() == Kind.DEAD_LETTER_CHANNEL;
         destinations.add(
-            figuresOf(
-                store, info, channel ? DeadLetterScan.of(engine, info, progress) : Map.of()));
+            figuresOf(store, info, channel ? DeadLetterScan.of(engine, info, progress) : Map.of()));
       }
       DiskUse use = store.diskUse(HOLDERS);
       Map<String, Long> disk =

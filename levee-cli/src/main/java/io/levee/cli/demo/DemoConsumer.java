@@ -1,8 +1,8 @@
 package io.levee.cli.demo;
 
+import io.levee.cli.client.ClientThreads;
 import io.levee.cli.client.GeneratedBody;
 import io.levee.cli.client.Target;
-import io.levee.cli.client.ClientThreads;
 import io.levee.cli.demo.Ledger.Delivery;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;

@@ -2,11 +2,11 @@ package io.levee.cli.edit;
 
 import io.levee.activemq.admin.OfflineStore;
 import io.levee.activemq.schema.BrokerDestinations;
-import io.levee.activemq.schema.MessageCopies;
-import io.levee.activemq.schema.Origin;
 import io.levee.activemq.schema.DetachedContent;
 import io.levee.activemq.schema.JmsMessages;
 import io.levee.activemq.schema.JmsSubscriptions;
+import io.levee.activemq.schema.MessageCopies;
+import io.levee.activemq.schema.Origin;
 import io.levee.cli.edit.Action.Change;
 import io.levee.cli.edit.Action.Leave;
 import io.levee.cli.edit.Action.Step;

@@ -1,7 +1,7 @@
 package io.levee.cli.edit;
 
-import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.JmsSubscriptions;
+import io.levee.activemq.schema.MessageCopies;
 import io.levee.cli.message.Selector;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;

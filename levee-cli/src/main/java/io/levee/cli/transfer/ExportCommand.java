@@ -16,18 +16,18 @@ import io.levee.cli.option.DestinationNames;
 import io.levee.cli.option.StoreConverter;
 import io.levee.cli.transfer.dump.ExportFilter;
 import io.levee.cli.transfer.dump.JsonExport;
-import io.levee.cli.transfer.format.StorePlacement;
 import io.levee.cli.transfer.format.JsonLinesWriter;
+import io.levee.cli.transfer.format.StorePlacement;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.kahadb.KahaDbExport;
 import io.levee.cli.transfer.kahadb.Retirement;
-import io.levee.cli.transfer.scan.ExportSource;
 import io.levee.cli.transfer.scan.AssumedOutcome;
+import io.levee.cli.transfer.scan.ExportSource;
 import io.levee.engine.EngineException;
-import io.levee.leveldb.engine.session.CatchUp;
 import io.levee.leveldb.engine.backup.Rescue;
 import io.levee.leveldb.engine.directory.StagedTarget;
 import io.levee.leveldb.engine.directory.TargetChecks;
+import io.levee.leveldb.engine.session.CatchUp;
 import io.levee.store.PlainText;
 import io.levee.store.ProgressListener;
 import java.io.BufferedOutputStream;
@@ -383,7 +383,8 @@ public final class ExportCommand implements Callable<Integer> {
       Totals totals,
       ProgressListener progress)
       throws IOException {
-    StorePlacement layout = inspection.isBrokers() ? StorePlacement.BROKER : StorePlacement.EMBEDDED;
+    StorePlacement layout =
+        inspection.isBrokers() ? StorePlacement.BROKER : StorePlacement.EMBEDDED;
     new JsonExport(
             source,
             filter,

@@ -1,13 +1,13 @@
 package io.levee.perf.sample;
 
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.destination.DestinationStore;
-import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.destination.BrokerStores;
+import io.levee.activemq.destination.DestinationStore;
+import io.levee.activemq.destination.TopicStoreAdapter;
+import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.activemq.schema.ScheduledPayload;
-import io.levee.activemq.destination.TopicStoreAdapter;
 import io.levee.activemq.transaction.InDoubt;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;

@@ -1,7 +1,7 @@
 package io.levee.ratis.node;
 
-import io.levee.leveldb.engine.session.CatchUp;
 import io.levee.leveldb.engine.backup.Rescue;
+import io.levee.leveldb.engine.session.CatchUp;
 import io.levee.ratis.control.ControlClient;
 import io.levee.ratis.control.ControlException;
 import io.levee.ratis.log.ReplicaStore;

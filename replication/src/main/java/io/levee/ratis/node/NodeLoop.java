@@ -289,7 +289,8 @@ final class NodeLoop {
               own,
               () -> {
                 peers
-                    .flatMap(all -> MemberChecks.forgotten(joining.identity(), all, own.lastIndex()))
+                    .flatMap(
+                        all -> MemberChecks.forgotten(joining.identity(), all, own.lastIndex()))
                     .ifPresent(own::forgot);
                 if (bound.isEmpty()) {
                   own.requireWholeTail();

@@ -9,7 +9,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Finds out why Ratis took the leader's role from this node. Ratis passes no reason on, and has
- * forgotten the followers by then, so the {@link LeaderWatchdog} samples them. Used only for the log.
+ * forgotten the followers by then, so the {@link LeaderWatchdog} samples them. Used only for the
+ * log.
  */
 final class StepDownCause {
 

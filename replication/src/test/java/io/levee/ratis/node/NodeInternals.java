@@ -66,7 +66,8 @@ final class NodeInternals {
               batch.delete(key);
               return true;
             });
-    TermLease lease = new TermLease(member.raft()::submit, "test", member.raft().readyTerm().orElseThrow());
+    TermLease lease =
+        new TermLease(member.raft()::submit, "test", member.raft().readyTerm().orElseThrow());
     lease.commit(new Command.Barrier(lease.term()));
     new ReplicatedEngine(engine(), lease, () -> Long.MAX_VALUE, this::format)
         .write(batch, Durability.SYNC);

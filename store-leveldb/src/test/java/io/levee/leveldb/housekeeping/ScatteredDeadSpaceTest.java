@@ -2,12 +2,11 @@ package io.levee.leveldb.housekeeping;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.levee.engine.IndexType;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
-import io.levee.testkit.process.Platform;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
@@ -16,6 +15,7 @@ import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
 import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
+import io.levee.testkit.process.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -131,8 +131,7 @@ final class ScatteredDeadSpaceTest {
   @EnumSource(IndexType.class)
   void deadKeysInTheFirstTableAreFreedWithoutAnotherCommit(IndexType index, @TempDir Path copy) {
     try (LevelDbMessageStore store =
-        LevelDbMessageStore.open(
-            directory, IN_INDEX.withIndex(available(index)))) {
+        LevelDbMessageStore.open(directory, IN_INDEX.withIndex(available(index)))) {
       store.declare(QUEUE);
       StoreTransaction transaction = store.begin();
       for (int i = 0; i < 150; i++) {

@@ -3,8 +3,8 @@ package io.levee.leveldb.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.levee.testkit.fuzz.Mutations;
 import io.levee.store.StoreException;
+import io.levee.testkit.fuzz.Mutations;
 import org.junit.jupiter.api.Test;
 
 /** A short run of the record decoders' fuzz target, and regression tests for its findings. */

@@ -37,7 +37,8 @@ class TestKitLayeringTest {
   @Test
   void subpackagesUseOnlyFixtureTypesOfTheRoot() {
     var fixtureTypes =
-        belongToAnyOf(ManualClock.class, Seeds.class, StoreFixture.class, StoreLimits.class, StoreText.class);
+        belongToAnyOf(
+            ManualClock.class, Seeds.class, StoreFixture.class, StoreLimits.class, StoreText.class);
 
     noClasses()
         .that()

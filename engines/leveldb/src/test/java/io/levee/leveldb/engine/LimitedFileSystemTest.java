@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
-import io.levee.leveldb.engine.session.OpenedSnapshot;
 import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.leveldb.engine.index.IndexAssumptions;
+import io.levee.leveldb.engine.session.OpenedSnapshot;
 import io.levee.store.ProgressListener;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;

@@ -55,7 +55,11 @@ final class BranchFaults {
 
   /** {@code beginNanos} is the time before the connection was borrowed. */
   BranchFaults(
-      String database, ServerSession session, DatabaseHealth health, IdleTimer idle, long beginNanos) {
+      String database,
+      ServerSession session,
+      DatabaseHealth health,
+      IdleTimer idle,
+      long beginNanos) {
     this.database = database;
     this.dialect = session.dialect();
     this.connectedReadOnly = session.isReadOnly();

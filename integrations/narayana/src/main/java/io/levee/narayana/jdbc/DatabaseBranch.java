@@ -195,7 +195,8 @@ public final class DatabaseBranch extends NamedResource {
       faults.note(e);
       throw e;
     }
-    idle.answered(session.dialect() == XaDialect.MARIADB); // PostgreSQL begins at the first statement
+    idle.answered(
+        session.dialect() == XaDialect.MARIADB); // PostgreSQL begins at the first statement
     networkTimeout.set(workSeconds);
   }
 

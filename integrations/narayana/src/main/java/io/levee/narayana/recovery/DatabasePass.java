@@ -43,7 +43,8 @@ final class DatabasePass {
     this.decisions = decisions;
     this.log = log;
     kept = new KeptDecisions(log);
-    surveys = databases.stream().flatMap(db -> InDoubtSurvey.take(db, node, decisions).stream()).toList();
+    surveys =
+        databases.stream().flatMap(db -> InDoubtSurvey.take(db, node, decisions).stream()).toList();
   }
 
   Map<BranchId, Problem> problems() {
@@ -298,7 +299,8 @@ final class DatabasePass {
                         "run %s or %s"
                             .formatted(sql, session.completion("ROLLBACK", xid).orElseThrow()))
                     .orElse(
-                        "end the XID %s with the database's tools.".formatted(InDoubtSurvey.idOf(xid)))));
+                        "end the XID %s with the database's tools."
+                            .formatted(InDoubtSurvey.idOf(xid)))));
   }
 
   private static boolean isWritable(InDoubtSurvey survey) {
@@ -328,7 +330,8 @@ final class DatabasePass {
         || (error.errorCode >= XAException.XA_RBBASE && error.errorCode <= XAException.XA_RBEND);
   }
 
-  private static Problem refusal(String action, BranchId id, InDoubtSurvey survey, Exception failure) {
+  private static Problem refusal(
+      String action, BranchId id, InDoubtSurvey survey, Exception failure) {
     return new Problem(
         Kind.FAILED,
         ("Cannot %s the XA branch %s in %s, and keep trying. If the session that prepared it still"

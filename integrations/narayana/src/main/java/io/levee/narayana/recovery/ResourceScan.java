@@ -11,8 +11,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import javax.transaction.xa.XAResource;
 
 /**
- * Narayana's scan of the resources of all running instances, except that each {@link TransactionRecovery}
- * answers for its databases.
+ * Narayana's scan of the resources of all running instances, except that each {@link
+ * TransactionRecovery} answers for its databases.
  */
 public final class ResourceScan extends XARecoveryModule {
 

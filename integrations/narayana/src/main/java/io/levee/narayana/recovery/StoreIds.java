@@ -35,7 +35,8 @@ public final class StoreIds {
   /** Returns false if a prepared branch only acknowledges, and so need not wait for a database. */
   public static boolean publishes(MessageStore store, Xid branch) {
     try {
-      List<BranchOperation> first = store.dtx().operations(InDoubtSurvey.idOf(branch), -1, 2).items();
+      List<BranchOperation> first =
+          store.dtx().operations(InDoubtSurvey.idOf(branch), -1, 2).items();
       return first.size() != 1 || first.get(0).kind() != BranchOperation.Kind.ACKNOWLEDGE;
     } catch (StoreException reportedByItsCommit) {
       return true;

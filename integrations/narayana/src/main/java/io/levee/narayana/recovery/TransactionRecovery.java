@@ -60,7 +60,8 @@ public final class TransactionRecovery {
   private volatile XaRecoveryStatus branches = new XaRecoveryStatus(List.of(), 0, List.of());
 
   /** {@code entries} is the open transaction log in the directory {@code log}. */
-  public TransactionRecovery(Path log, RecoveryStore entries, String node, Collection<DatabasePool> pools) {
+  public TransactionRecovery(
+      Path log, RecoveryStore entries, String node, Collection<DatabasePool> pools) {
     this.log = log;
     this.entries = entries;
     this.node = node;
@@ -109,7 +110,8 @@ public final class TransactionRecovery {
   private void connectAll() {
     CompletableFuture<?>[] attempts =
         databases.stream()
-            .map(database -> CompletableFuture.runAsync(database::connect, TransactionRecovery::startDaemon))
+            .map(database ->
+                CompletableFuture.runAsync(database::connect, TransactionRecovery::startDaemon))
             .toArray(CompletableFuture<?>[]::new);
     CompletableFuture.allOf(attempts)
         .completeOnTimeout(null, CONNECT_SECONDS, TimeUnit.SECONDS)

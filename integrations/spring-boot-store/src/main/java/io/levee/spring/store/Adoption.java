@@ -47,9 +47,9 @@ import org.springframework.transaction.TransactionException;
  * replaces the message. A receipt outlives its job, and its key is the same in every copy of the
  * directory. So neither a crash nor a copy gives the job a second row.
  *
- * <p>The key is a hash of the message with its position and time. Each copy assigns those again when
- * a delayed job becomes due or an XA branch commits. Such a message has instead its queue's state
- * at the opening of the store, and its ordinal among the messages of equal content.
+ * <p>The key is a hash of the message with its position and time. Each copy assigns those again
+ * when a delayed job becomes due or an XA branch commits. Such a message has instead its queue's
+ * state at the opening of the store, and its ordinal among the messages of equal content.
  */
 final class Adoption {
 

@@ -26,8 +26,8 @@ final class DefaultPayloadConverter implements PayloadConverter {
 
   DefaultPayloadConverter(OptionalTypes types) {
     mapper =
-        SingletonSupplier.of(
-            () -> ApplicationMapper.find(types).map(json -> new Mapper(json, new PayloadClasses(json))));
+        SingletonSupplier.of(() ->
+            ApplicationMapper.find(types).map(json -> new Mapper(json, new PayloadClasses(json))));
   }
 
   @Override

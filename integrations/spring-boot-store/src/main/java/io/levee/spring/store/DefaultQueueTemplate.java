@@ -58,7 +58,8 @@ final class DefaultQueueTemplate implements QueueTemplate {
     return observations.enqueue(
         name,
         options.headers(),
-        headers -> jobs.get().enqueue(new OutgoingJob(name, JobHeaders.encode(headers), body, hashed)));
+        headers ->
+            jobs.get().enqueue(new OutgoingJob(name, JobHeaders.encode(headers), body, hashed)));
   }
 
   @Override

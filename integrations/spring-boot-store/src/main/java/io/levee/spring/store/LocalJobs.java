@@ -80,7 +80,8 @@ final class LocalJobs implements JobStore, SmartLifecycle {
         });
   }
 
-  private static void put(StoreTransaction writes, Destination queue, Message message, OutgoingJob job) {
+  private static void put(
+      StoreTransaction writes, Destination queue, Message message, OutgoingJob job) {
     long millis = job.dueMillis(0); // the time, or else the delay
     if (millis == 0) {
       writes.enqueue(queue, message);

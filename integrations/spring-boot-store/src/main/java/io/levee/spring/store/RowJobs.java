@@ -298,7 +298,8 @@ final class RowJobs implements JobStore, SmartLifecycle, DisposableBean {
   private void connect(MessageStore opened) {
     synchronized (connecting) {
       if (rows == null) {
-        ApplicationDatabase database = new ApplicationDatabase(source, manager, settings.jobs().createTables());
+        ApplicationDatabase database =
+            new ApplicationDatabase(source, manager, settings.jobs().createTables());
         Duration takeoverAfter = settings.jobs().takeoverAfter();
         Rows open =
             Rows.of(

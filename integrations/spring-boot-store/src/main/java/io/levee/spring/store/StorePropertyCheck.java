@@ -74,7 +74,9 @@ final class StorePropertyCheck implements BeanFactoryPostProcessor {
     List<String> unknown =
         names()
             .check(
-                environment.getPropertySources().stream().flatMap(StorePropertyCheck::sources).toList());
+                environment.getPropertySources().stream()
+                    .flatMap(StorePropertyCheck::sources)
+                    .toList());
     if (!unknown.isEmpty()) {
       throw new IllegalStateException(
           String.join(" ", unknown)

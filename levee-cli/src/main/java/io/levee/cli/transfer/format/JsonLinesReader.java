@@ -1,5 +1,7 @@
 package io.levee.cli.transfer.format;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParser;
@@ -14,15 +16,14 @@ import io.levee.cli.message.RawBody;
 import io.levee.store.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PushbackInputStream;
 import java.nio.charset.CharacterCodingException;
-import java.util.HexFormat;
-import static java.nio.charset.StandardCharsets.UTF_16;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,14 +71,14 @@ public final class JsonLinesReader implements Closeable {
   public JsonLinesReader(InputStream in, Path spoolDirectory) throws IOException {
     spool = new BodySpool(spoolDirectory);
     PushbackInputStream content =
-            new PushbackInputStream(GzipInput.decompressed(in), 2) {
-              @Override
-              public int read(byte[] target, int offset, int length) throws IOException {
-                int count = super.read(target, offset, length);
-                exhausted = count < 0;
-                return count;
-              }
-            };
+        new PushbackInputStream(GzipInput.decompressed(in), 2) {
+          @Override
+          public int read(byte[] target, int offset, int length) throws IOException {
+            int count = super.read(target, offset, length);
+            exhausted = count < 0;
+            return count;
+          }
+        };
     byte[] start = content.readNBytes(2);
     content.unread(start);
     // Jackson reads UTF-16 too, but would silently replace an unpaired surrogate.

@@ -3,8 +3,8 @@ package io.levee.cli.transfer.load;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.levee.activemq.admin.OfflineJobs;
-import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.JmsMessages;
+import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.RawProperties;
 import io.levee.cli.console.Plural;
 import io.levee.cli.message.JmsMessage;

@@ -6,8 +6,8 @@ import static io.levee.leveldb.engine.directory.BrokerLayout.STORE;
 
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.ErrorLine;
-import io.levee.cli.transfer.format.StorePlacement;
 import io.levee.cli.transfer.format.JsonLinesReader;
+import io.levee.cli.transfer.format.StorePlacement;
 import io.levee.cli.transfer.format.ToolCollections;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.load.RecordSequence.Line;
@@ -51,7 +51,8 @@ public final class JsonImport {
   /** Whether an import into {@code directory} would create a store. */
   public static boolean createsStore(Path directory) throws IOException {
     return !Files.isRegularFile(directory)
-        && isVacant(isBrokers(directory, StorePlacement.EMBEDDED) ? directory.resolve(STORE) : directory);
+        && isVacant(
+            isBrokers(directory, StorePlacement.EMBEDDED) ? directory.resolve(STORE) : directory);
   }
 
   /** Removes what an interrupted import left. Returns whether there was one. */
@@ -72,7 +73,8 @@ public final class JsonImport {
    * @param layout that of a new store; empty for what the header says
    * @param again whether to accept an input that the store has imported before
    */
-  public Path run(ImportInput input, Optional<StorePlacement> layout, boolean again) throws IOException {
+  public Path run(ImportInput input, Optional<StorePlacement> layout, boolean again)
+      throws IOException {
     if (Files.exists(directory) && !Files.isDirectory(directory)) {
       throw new IOException(
           directory + " is not a directory. The arguments are FILE DIR, in this order.");

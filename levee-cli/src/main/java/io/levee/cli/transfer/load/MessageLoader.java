@@ -1,7 +1,7 @@
 package io.levee.cli.transfer.load;
 
-import io.levee.activemq.schema.PriorityBand;
 import io.levee.activemq.schema.JmsMessages;
+import io.levee.activemq.schema.PriorityBand;
 import io.levee.cli.message.JmsMessage;
 import io.levee.cli.message.RawBody;
 import io.levee.cli.transfer.format.Address;

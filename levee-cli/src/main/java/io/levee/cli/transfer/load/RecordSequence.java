@@ -2,9 +2,9 @@ package io.levee.cli.transfer.load;
 
 import io.levee.cli.console.Plural;
 import io.levee.cli.transfer.format.Fields;
-import io.levee.cli.transfer.format.StorePlacement;
 import io.levee.cli.transfer.format.JsonLinesReader;
 import io.levee.cli.transfer.format.RecordType;
+import io.levee.cli.transfer.format.StorePlacement;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.format.Value;
 import java.io.Closeable;
@@ -107,7 +107,10 @@ public final class RecordSequence implements Closeable {
     }
     exported = fields.time("exportedAt") != 0;
     layout =
-        fields.optional("layout").map(value -> value.constant(StorePlacement.class)).orElse(StorePlacement.BROKER);
+        fields
+            .optional("layout")
+            .map(value -> value.constant(StorePlacement.class))
+            .orElse(StorePlacement.BROKER);
     if (fields.flag("partial")) {
       totals.warn(
           "The input is a partial export: it has only the messages that its filters chose.");

@@ -1,7 +1,7 @@
 package io.levee.cli.transfer.load;
 
-import io.levee.activemq.schema.NoLocalNote;
 import io.levee.activemq.schema.JmsSubscriptions;
+import io.levee.activemq.schema.NoLocalNote;
 import io.levee.cli.admin.StoreFigures;
 import io.levee.cli.console.Plural;
 import io.levee.cli.transfer.format.Address;

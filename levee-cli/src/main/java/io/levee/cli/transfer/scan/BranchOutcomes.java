@@ -19,7 +19,8 @@ final class BranchOutcomes {
 
   private BranchOutcomes() {}
 
-  static void assume(OverlayEngine overlay, AssumedOutcome outcome, Totals totals) throws IOException {
+  static void assume(OverlayEngine overlay, AssumedOutcome outcome, Totals totals)
+      throws IOException {
     StoreOptions options =
         StoreOptions.DEFAULT
             .withDiskReserveBytes(0)

@@ -105,7 +105,8 @@ public final class ExportSource implements AutoCloseable {
   }
 
   private static LevelDbMessageStore openOver(
-      OverlayEngine overlay, Engine engine, AssumedOutcome inDoubt, Totals totals) throws IOException {
+      OverlayEngine overlay, Engine engine, AssumedOutcome inDoubt, Totals totals)
+      throws IOException {
     // With a running clock, retention could remove messages between two pages.
     StoreOptions options = StoreOptions.DEFAULT.withClock(InstantSource.fixed(Instant.now()));
     try {

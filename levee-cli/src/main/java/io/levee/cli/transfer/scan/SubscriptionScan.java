@@ -1,7 +1,7 @@
 package io.levee.cli.transfer.scan;
 
-import io.levee.activemq.schema.NoLocalNote;
 import io.levee.activemq.schema.JmsSubscriptions;
+import io.levee.activemq.schema.NoLocalNote;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;

@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.levee.leveldb.archive.RestorePoint;
 import io.levee.leveldb.archive.RestoredState;
+import io.levee.store.Bytes;
 import io.levee.testkit.fuzz.Outcomes;
 import io.levee.testkit.fuzz.Scratch;
-import io.levee.store.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -2,9 +2,9 @@ package io.levee.leveldb.archive.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.testkit.fuzz.Mutations;
 import io.levee.leveldb.key.Seal;
 import io.levee.leveldb.key.TimelineRecord;
+import io.levee.testkit.fuzz.Mutations;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.levee.BrokerSetups;
 import io.levee.activemq.destination.DestinationStore;
+import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.activemq.schema.MessageCopies;
 import io.levee.activemq.schema.Origin;
-import io.levee.activemq.schema.JmsSubscriptions;
 import io.levee.cli.Levee;
 import io.levee.cli.console.Exit;
 import io.levee.store.Bytes;

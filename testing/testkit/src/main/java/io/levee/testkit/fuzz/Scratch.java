@@ -1,10 +1,10 @@
 package io.levee.testkit.fuzz;
 
-import java.util.Comparator;
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.stream.Stream;
 
 /** A directory for the files of one input. */
 public record Scratch(Path directory) implements AutoCloseable {

@@ -2,19 +2,11 @@ package io.levee.leveldb.engine.backup;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
-import io.levee.engine.Engine;
-import io.levee.engine.EngineException;
-import io.levee.leveldb.engine.directory.BrokerLayout;
-import io.levee.leveldb.engine.directory.DirectoryLock;
-import io.levee.store.StoreException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.levee.leveldb.engine.session;
-import io.levee.leveldb.engine.backup.SnapshotBlock;
-import io.levee.leveldb.engine.backup.ContentAddressedPiece;
 
+import io.levee.leveldb.engine.backup.ContentAddressedPiece;
+import io.levee.leveldb.engine.backup.SnapshotBlock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

@@ -1,20 +1,18 @@
 package io.levee.leveldb.engine.session;
-import io.levee.leveldb.engine.backup.Rescue;
 
 import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
+import io.levee.leveldb.engine.backup.Rescue;
 import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.engine.directory.DirectoryLock;
 import io.levee.store.StoreException;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.time.Duration;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
-import java.time.temporal.ChronoUnit;
-import io.levee.engine.EngineException;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -63,13 +61,13 @@ public final class CatchUp {
    * @return empty if the store has all that was confirmed, or is not in a node's directory
    * @throws StoreException {@code CLUSTER_UNAVAILABLE} for a rescue that is not allowed
    */
-  public static Optional<Rescue> rescueUnlessCurrent(Path store, boolean allowed) throws IOException {
+  public static Optional<Rescue> rescueUnlessCurrent(Path store, boolean allowed)
+      throws IOException {
     if (!Files.isDirectory(store)
         || !Files.exists(store.toRealPath().resolveSibling(BrokerLayout.NODE_FILE))) {
       return Optional.empty();
     }
-    Optional<String> obstacle =
-        isOpen(store) ? await(store) : Optional.of(NOT_RUNNING);
+    Optional<String> obstacle = isOpen(store) ? await(store) : Optional.of(NOT_RUNNING);
     if (obstacle.isEmpty()) {
       return Optional.empty();
     }

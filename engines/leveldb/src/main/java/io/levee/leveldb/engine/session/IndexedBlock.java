@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * Entries in the format of a {@link io.levee.leveldb.engine.backup.ContentAddressedPiece} with their offsets, for binary search.
- * Immutable.
+ * Entries in the format of a {@link io.levee.leveldb.engine.backup.ContentAddressedPiece} with
+ * their offsets, for binary search. Immutable.
  */
 final class IndexedBlock {
 

@@ -1,12 +1,12 @@
 package io.levee.leveldb.engine.session;
-import io.levee.leveldb.engine.backup.BackupReader;
-import io.levee.leveldb.engine.backup.BlockSource;
-import io.levee.leveldb.engine.backup.BackupManifest;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.GuardedEngine;
+import io.levee.leveldb.engine.backup.BackupManifest;
+import io.levee.leveldb.engine.backup.BackupReader;
+import io.levee.leveldb.engine.backup.BlockSource;
 import io.levee.store.ProgressListener;
 import java.io.IOException;
 import java.nio.file.Path;

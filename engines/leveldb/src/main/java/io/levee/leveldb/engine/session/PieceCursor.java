@@ -1,11 +1,11 @@
 package io.levee.leveldb.engine.session;
-import io.levee.leveldb.engine.backup.PieceCutter;
-import io.levee.leveldb.engine.backup.ContentAddressedPiece;
-import io.levee.leveldb.engine.backup.PieceId;
 
 import static io.levee.leveldb.engine.session.SessionFrame.writeBytes;
 
 import io.levee.engine.KeyRange;
+import io.levee.leveldb.engine.backup.ContentAddressedPiece;
+import io.levee.leveldb.engine.backup.PieceCutter;
+import io.levee.leveldb.engine.backup.PieceId;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package io.levee.leveldb.engine.session;
-import io.levee.leveldb.engine.backup.ContentAddressedPiece;
-import io.levee.leveldb.engine.backup.Snapshot;
-import io.levee.leveldb.engine.backup.PieceId;
 
 import static io.levee.leveldb.engine.session.SessionFrame.readBytes;
 import static io.levee.leveldb.engine.session.SessionFrame.writeBytes;
 
 import io.levee.engine.EngineException;
 import io.levee.engine.KeyRange;
+import io.levee.leveldb.engine.backup.ContentAddressedPiece;
+import io.levee.leveldb.engine.backup.PieceId;
+import io.levee.leveldb.engine.backup.Snapshot;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Path;

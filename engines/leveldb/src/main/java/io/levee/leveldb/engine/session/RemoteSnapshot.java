@@ -1,6 +1,6 @@
 package io.levee.leveldb.engine.session;
-import io.levee.leveldb.engine.backup.Snapshot;
 
+import io.levee.leveldb.engine.backup.Snapshot;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;

@@ -1,5 +1,4 @@
 package io.levee.leveldb.engine.session;
-import io.levee.leveldb.engine.backup.LocalSnapshot;
 
 import static io.levee.leveldb.engine.session.SessionFrame.readBytes;
 import static io.levee.leveldb.engine.session.SessionFrame.writeBytes;
@@ -9,6 +8,7 @@ import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
+import io.levee.leveldb.engine.backup.LocalSnapshot;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

@@ -1,5 +1,4 @@
 package io.levee.leveldb.engine.session;
-import io.levee.leveldb.engine.backup.BlockSource;
 
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
@@ -8,6 +7,7 @@ import io.levee.engine.EngineException.Code;
 import io.levee.engine.KeyRange;
 import io.levee.engine.RawEngine;
 import io.levee.engine.ScanVisitor;
+import io.levee.leveldb.engine.backup.BlockSource;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

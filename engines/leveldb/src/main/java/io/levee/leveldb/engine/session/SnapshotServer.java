@@ -1,7 +1,7 @@
 package io.levee.leveldb.engine.session;
-import io.levee.leveldb.engine.backup.LocalSnapshot;
 
 import io.levee.engine.EngineException;
+import io.levee.leveldb.engine.backup.LocalSnapshot;
 import io.levee.leveldb.engine.directory.FileSystemSupport;
 import java.io.IOException;
 import java.nio.file.Files;

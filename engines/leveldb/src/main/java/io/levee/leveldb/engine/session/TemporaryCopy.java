@@ -1,9 +1,4 @@
 package io.levee.leveldb.engine.session;
-import io.levee.leveldb.engine.backup.BlockSource;
-import io.levee.leveldb.engine.backup.SnapshotBlock;
-import io.levee.leveldb.engine.backup.ContentAddressedPiece;
-import io.levee.leveldb.engine.backup.Snapshot;
-import io.levee.leveldb.engine.backup.PieceId;
 
 import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.READ;
@@ -11,6 +6,11 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
+import io.levee.leveldb.engine.backup.BlockSource;
+import io.levee.leveldb.engine.backup.ContentAddressedPiece;
+import io.levee.leveldb.engine.backup.PieceId;
+import io.levee.leveldb.engine.backup.Snapshot;
+import io.levee.leveldb.engine.backup.SnapshotBlock;
 import io.levee.leveldb.engine.directory.DiskSpace;
 import io.levee.leveldb.engine.directory.PositionalFile;
 import io.levee.store.ProgressListener;

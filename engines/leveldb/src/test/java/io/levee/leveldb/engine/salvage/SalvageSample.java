@@ -199,7 +199,11 @@ public final class SalvageSample {
     Findings findings;
     try (Salvage salvage =
         Salvage.open(
-            store, scratch, TestSeal::isIntact, FIRST_KEY.getBytes(US_ASCII), ProgressListener.NONE)) {
+            store,
+            scratch,
+            TestSeal::isIntact,
+            FIRST_KEY.getBytes(US_ASCII),
+            ProgressListener.NONE)) {
       salvage
           .engine()
           .scan(

@@ -13,7 +13,10 @@ public final class TestSeal {
     CRC32C crc = new CRC32C();
     crc.update(key);
     crc.update(value);
-    return ByteBuffer.allocate(value.length + Integer.BYTES).put(value).putInt((int) crc.getValue()).array();
+    return ByteBuffer.allocate(value.length + Integer.BYTES)
+        .put(value)
+        .putInt((int) crc.getValue())
+        .array();
   }
 
   public static boolean isIntact(byte[] key, byte[] stored) {

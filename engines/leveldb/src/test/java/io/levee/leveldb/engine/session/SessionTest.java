@@ -1,5 +1,4 @@
 package io.levee.leveldb.engine.session;
-import io.levee.leveldb.engine.backup.LocalSnapshot;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +11,7 @@ import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
+import io.levee.leveldb.engine.backup.LocalSnapshot;
 import io.levee.leveldb.engine.directory.DirectoryLock;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -1,7 +1,4 @@
 package io.levee.leveldb.engine.session;
-import io.levee.leveldb.engine.backup.PieceCutter;
-import io.levee.leveldb.engine.backup.BlockSource;
-import io.levee.leveldb.engine.backup.SnapshotBlock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
 import io.levee.engine.KeyRange;
+import io.levee.leveldb.engine.backup.BlockSource;
+import io.levee.leveldb.engine.backup.PieceCutter;
+import io.levee.leveldb.engine.backup.SnapshotBlock;
 import io.levee.store.ProgressListener;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,4 @@
 package io.levee.leveldb.engine.session;
-import io.levee.leveldb.engine.backup.ContentAddressedPiece;
-import io.levee.leveldb.engine.backup.Snapshot;
-import io.levee.leveldb.engine.backup.PieceId;
 
 import static io.levee.leveldb.engine.session.SessionFrame.writeBytes;
 import static io.levee.leveldb.engine.session.SpoolRequestFuzzer.frame;
@@ -11,6 +8,9 @@ import static io.levee.testkit.fuzz.Outcomes.check;
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.KeyRange;
+import io.levee.leveldb.engine.backup.ContentAddressedPiece;
+import io.levee.leveldb.engine.backup.PieceId;
+import io.levee.leveldb.engine.backup.Snapshot;
 import io.levee.leveldb.engine.directory.DirectoryLock;
 import io.levee.testkit.fuzz.Outcomes;
 import io.levee.testkit.fuzz.Scratch;

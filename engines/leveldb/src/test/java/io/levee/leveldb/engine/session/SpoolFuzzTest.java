@@ -1,5 +1,4 @@
 package io.levee.leveldb.engine.session;
-import io.levee.leveldb.engine.backup.PieceId;
 
 import static io.levee.leveldb.engine.session.SpoolAnswerFuzzer.page;
 import static io.levee.leveldb.engine.session.SpoolAnswerFuzzer.partWith;
@@ -7,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.engine.EngineException;
+import io.levee.leveldb.engine.backup.PieceId;
 import io.levee.testkit.fuzz.Mutations;
 import java.io.DataInputStream;
 import java.io.IOException;

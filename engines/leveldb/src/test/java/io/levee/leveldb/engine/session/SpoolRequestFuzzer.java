@@ -1,6 +1,4 @@
 package io.levee.leveldb.engine.session;
-import io.levee.leveldb.engine.backup.ContentAddressedPiece;
-import io.levee.leveldb.engine.backup.LocalSnapshot;
 
 import static io.levee.leveldb.engine.session.SessionFrame.writeBytes;
 import static io.levee.testkit.fuzz.Outcomes.check;
@@ -8,6 +6,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
+import io.levee.leveldb.engine.backup.ContentAddressedPiece;
+import io.levee.leveldb.engine.backup.LocalSnapshot;
 import io.levee.testkit.fuzz.Outcomes;
 import io.levee.testkit.fuzz.Scratch;
 import java.io.Closeable;

@@ -1,14 +1,14 @@
 package io.levee.leveldb.engine.session;
-import io.levee.leveldb.engine.backup.ContentAddressedPiece;
-import io.levee.leveldb.engine.backup.Snapshot;
-import io.levee.leveldb.engine.backup.LocalSnapshot;
-import io.levee.leveldb.engine.backup.PieceId;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
+import io.levee.leveldb.engine.backup.ContentAddressedPiece;
+import io.levee.leveldb.engine.backup.LocalSnapshot;
+import io.levee.leveldb.engine.backup.PieceId;
+import io.levee.leveldb.engine.backup.Snapshot;
 import io.levee.leveldb.engine.directory.DirectoryLock;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.testkit.process.ChildProcess;
