@@ -102,13 +102,7 @@ final class InstalledBrokerTest {
     Path extra = Files.createDirectories(installation.home().resolve("lib/extra"));
     List<String> leftovers = new ArrayList<>();
     for (String module :
-        List.of(
-            "dtx",
-            "jms-adapter",
-            "store-api",
-            "store-commit-log",
-            "store-engine",
-            "store-leveldb")) {
+        List.of("dtx", "jms-adapter", "store-api", "store-engine", "store-leveldb")) {
       Path jar =
           Path.of(
               "../testing/compatibility/src/test/resources/jars/bf85793",

@@ -45,7 +45,7 @@ final class ScriptReader extends Reader {
     } catch (CharacterCodingException e) {
       throw new ShellException(
           Refusal.SYNTAX_ERROR,
-          "This line is not valid UTF-8. Save the script as UTF-8. Nothing after it was run.",
+          "This line or the next is not valid UTF-8. Save the script as UTF-8. Nothing after it was run.",
           line);
     }
     for (int i = 0; i < count; i++) {

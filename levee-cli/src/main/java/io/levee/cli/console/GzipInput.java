@@ -25,18 +25,41 @@ public final class GzipInput {
       return whole;
     }
     try {
-      return new GZIPInputStream(whole, BUFFER_BYTES) {
-        @Override
-        public int read(byte[] target, int offset, int length) throws IOException {
-          try {
-            return super.read(target, offset, length);
-          } catch (EOFException | ZipException e) {
-            throw damaged(e);
-          }
-        }
-      };
+      return new Strict(new CountingInput(whole, _ -> {}));
     } catch (EOFException | ZipException e) {
       throw damaged(e);
+    }
+  }
+
+  /** The JDK silently ends at anything after a member that is not the start of another. */
+  private static final class Strict extends GZIPInputStream {
+    private static final int TRAILER_BYTES = 8;
+
+    private final CountingInput source;
+    private long filledTo;
+
+    Strict(CountingInput source) throws IOException {
+      super(source, BUFFER_BYTES);
+      this.source = source;
+    }
+
+    @Override
+    protected void fill() throws IOException {
+      super.fill();
+      filledTo = source.count();
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+      try {
+        int count = super.read(target, offset, length);
+        if (count < 0 && source.count() > filledTo - inf.getRemaining() + TRAILER_BYTES) {
+          throw new ZipException("Other bytes follow its end.");
+        }
+        return count;
+      } catch (EOFException | ZipException e) {
+        throw damaged(e);
+      }
     }
   }
 

@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.testkit.ForkedJvm;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -240,9 +241,10 @@ final class ImportTest {
         .isEqualTo("\u00e9\ud83d\ude00");
   }
 
-  @Test
-  void anUnpairedSurrogateInUtf16IsRefused() {
-    String text = "\ufeff{\"destination\":\"q\",\"body\":\"a\ud83db\"}";
+  @ParameterizedTest
+  @ValueSource(strings = {"", "\ufeff"})
+  void anUnpairedSurrogateInUtf16IsRefused(String mark) {
+    String text = mark + "{\"destination\":\"q\",\"body\":\"a\ud83db\"}";
     ByteBuffer bytes = ByteBuffer.allocate(2 * text.length());
     bytes.asCharBuffer().put(text);
 
@@ -263,6 +265,31 @@ final class ImportTest {
           .contains("gzip input is truncated");
     }
     assertThat(succeed("import", file, store()).text()).contains("Imported 1 message");
+  }
+
+  /** The largest of the tails is more than the decompressor reads ahead. */
+  @Test
+  void gzipMembersAreJoinedAndAnyOtherTailIsRefused() throws IOException {
+    byte[] plain = "{\"destination\":\"q\"}\n".getBytes(UTF_8);
+    ByteArrayOutputStream member = new ByteArrayOutputStream();
+    try (OutputStream out = new GZIPOutputStream(member)) {
+      out.write(plain);
+    }
+    byte[] gzip = member.toByteArray();
+
+    for (byte[] tail :
+        List.of(plain, Arrays.copyOf(gzip, 1), Arrays.copyOf(gzip, 9), new byte[100_000])) {
+      assertThat(withInput(join(gzip, tail), () -> fail("import", "-", store())))
+          .contains("gzip input is truncated or damaged");
+    }
+    assertThat(withInput(join(gzip, gzip), () -> succeed("import", "-", store())).text())
+        .contains("Imported 2 messages");
+    assertThat(withInput(join(plain, plain), () -> fail("import", "-", store())))
+        .contains("imported the same input");
+  }
+
+  private static byte[] join(byte[] first, byte[] second) {
+    return ByteBuffer.allocate(first.length + second.length).put(first).put(second).array();
   }
 
   @Test

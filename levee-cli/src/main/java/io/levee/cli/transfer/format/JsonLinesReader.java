@@ -1,6 +1,8 @@
 package io.levee.cli.transfer.format;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
@@ -21,6 +23,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PushbackInputStream;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -82,10 +85,17 @@ public final class JsonLinesReader implements Closeable {
     byte[] start = content.readNBytes(2);
     content.unread(start);
     // Jackson reads UTF-16 too, but would silently replace an unpaired surrogate.
+    Charset wide =
+        switch (HexFormat.of().formatHex(start)) {
+          case "feff", "fffe" -> UTF_16;
+          case String first when first.matches("00..") -> UTF_16BE;
+          case String first when first.matches("..00") -> UTF_16LE;
+          default -> null;
+        };
     json =
-        HexFormat.of().formatHex(start).matches("feff|fffe")
-            ? JSON.createParser(new InputStreamReader(content, UTF_16.newDecoder()))
-            : JSON.createParser(content);
+        wide == null
+            ? JSON.createParser(content)
+            : JSON.createParser(new InputStreamReader(content, wide.newDecoder()));
   }
 
   /** Reads what {@link JsonLinesWriter#toBytes} wrote, which has no streamed field. */

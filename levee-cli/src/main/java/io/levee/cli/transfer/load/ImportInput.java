@@ -1,32 +1,32 @@
 package io.levee.cli.transfer.load;
 
+import io.levee.cli.console.CountingInput;
+import io.levee.cli.console.GzipInput;
 import io.levee.cli.transfer.format.ContentDigest;
 import io.levee.store.Bytes;
 import io.levee.store.ProgressListener;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
+import java.security.DigestInputStream;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/** The bytes of an import, with their SHA-256 and a progress report. */
-public final class ImportInput extends FilterInputStream {
+/** The decompressed bytes of an import, with their SHA-256 and a progress report. */
+public final class ImportInput extends DigestInputStream {
 
   private final Optional<Path> file;
-  private final long size;
-  private final MessageDigest digest = ContentDigest.sha256();
   private final ProgressListener progress;
-  private long done;
 
   private ImportInput(InputStream in, Optional<Path> file, ProgressListener progress)
       throws IOException {
-    super(in);
+    long size = file.isPresent() ? Files.size(file.get()) : 0;
+    String phase = size > 0 ? "Importing" : "Bytes imported";
+    InputStream counted = new CountingInput(in, done -> progress.progress(phase, done, size));
+    super(GzipInput.decompressed(counted), ContentDigest.sha256());
     this.file = file;
-    this.size = file.isPresent() ? Files.size(file.get()) : 0;
     this.progress = progress;
   }
 
@@ -46,23 +46,6 @@ public final class ImportInput extends FilterInputStream {
         new java.io.FileInputStream(path.toFile()),
         Optional.of(path).filter(Files::isRegularFile),
         progress);
-  }
-
-  @Override
-  public int read(byte[] target, int offset, int length) throws IOException {
-    int count = in.read(target, offset, length);
-    if (count > 0) {
-      digest.update(target, offset, count);
-      done += count;
-      progress.progress(size > 0 ? "Importing" : "Bytes imported", done, size);
-    }
-    return count;
-  }
-
-  @Override
-  public int read() throws IOException {
-    byte[] one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
   }
 
   /** Empty for a stream. */
