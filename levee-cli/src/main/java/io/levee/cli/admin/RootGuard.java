@@ -60,13 +60,29 @@ public final class RootGuard {
     while (!Files.exists(place)) {
       place = place.getParent();
     }
-    // No opening replaces the lock file, and the directory may be a mount point of root's.
-    Path lock = BrokerLayout.storeIn(place).resolve(DirectoryLock.FILE);
-    String owner =
-        Files.getOwner(Files.isRegularFile(lock, NOFOLLOW_LINKS) ? lock : place).getName();
+    String owner = owner(place);
     if (!owner.equals(ROOT)) {
       throw new WrongUserException(place, owner);
     }
+  }
+
+  /**
+   * The same for a backup of {@code store} that belongs to the store's user. Any other may be
+   * root's own, on a mount that maps root to another user.
+   */
+  public static void requireOwnBackup(Path backup, Path store) throws IOException {
+    if (runsAsRoot()
+        && Files.exists(backup)
+        && Files.exists(store)
+        && owner(backup).equals(owner(store))) {
+      requireOwn(backup);
+    }
+  }
+
+  private static String owner(Path place) throws IOException {
+    // No opening replaces the lock file, and the directory may be a mount point of root's.
+    Path lock = BrokerLayout.storeIn(place).resolve(DirectoryLock.FILE);
+    return Files.getOwner(Files.isRegularFile(lock, NOFOLLOW_LINKS) ? lock : place).getName();
   }
 
   private static boolean runsAsRoot() {

@@ -93,9 +93,7 @@ public final class BackupCommand implements Callable<Integer> {
           "The backup in " + verified + " is complete and intact.",
           progress -> BackupReport.of(verified, StoreBackup.verify(verified, progress)));
     }
-    if (Files.exists(destination)) { // a new backup can be root's, wherever it is
-      RootGuard.requireOwn(destination);
-    }
+    RootGuard.requireOwnBackup(destination, directory);
     return BackupReport.run(
         spec.qualifiedName(),
         output,

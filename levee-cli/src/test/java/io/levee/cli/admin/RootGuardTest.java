@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -101,5 +102,16 @@ final class RootGuardTest {
     succeed(line);
 
     assertThat(FileTree.state(root.resolve("data/levee"))).isEqualTo(before);
+  }
+
+  /** An NFS mount with root_squash gives root's files to another user. */
+  @Test
+  void rootUpdatesABackupOfAThirdUser(@TempDir Path mount) throws IOException {
+    succeed("backup ~/data/levee " + mount);
+    for (Path path : FileTree.paths(mount)) {
+      Files.setAttribute(path, "unix:uid", 65_534);
+    }
+
+    succeed("backup ~/data/levee " + mount);
   }
 }
