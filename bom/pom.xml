@@ -34,7 +34,7 @@
       </dependency>
       <dependency>
         <groupId>io.levee</groupId>
-        <artifactId>levee-store-commit-log</artifactId>
+        <artifactId>levee-store-commitlog</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

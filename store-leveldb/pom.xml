@@ -29,7 +29,7 @@
     </dependency>
     <dependency>
       <groupId>io.levee</groupId>
-      <artifactId>levee-store-commit-log</artifactId>
+      <artifactId>levee-store-commitlog</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

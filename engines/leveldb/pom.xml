@@ -11,7 +11,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>levee-store-commit-log</artifactId>
+  <artifactId>levee-store-commitlog</artifactId>
   <name>Levee storage engine</name>
   <description>An ordered key-value map: a commit log with a LevelDB index.</description>
 

@@ -80,7 +80,7 @@ final class ArchiveTest {
             "lib/extra/levee-jms-adapter.jar",
             "lib/extra/levee-monitor.jar",
             "lib/extra/levee-store-api.jar",
-            "lib/extra/levee-store-commit-log.jar",
+            "lib/extra/levee-store-commitlog.jar",
             "lib/extra/levee-store-engine.jar",
             "lib/extra/levee-store-leveldb.jar",
             "lib/extra/leveldbjni-all.jar");

@@ -70,7 +70,7 @@ final class WrongInputTest {
         new Object[] {"xa commit d --al --yes", "Invalid XA branch id --al"},
         new Object[] {"cluster status --peers mq1:61700", "Write id=host:port"},
         new Object[] {"cluster status --peers a=localhost:1,a=localhost:2", "Duplicate node id"},
-        new Object[] {"cluster status --peers a=\u001b[2J:1", "Invalid host '?[2J'"},
+        new Object[] {"cluster status --peers a=\u001b[2J:1", "Invalid host '\\u001b[2J'"},
         new Object[] {"cluster status --peers a=localhost:1 --key-store k", "both --key-store and"},
         new Object[] {
           "cluster transfer a --peers a=localhost:1 --timeout 0", "'0' is not an integer"

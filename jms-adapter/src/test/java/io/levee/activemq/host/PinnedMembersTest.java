@@ -67,7 +67,7 @@ final class PinnedMembersTest {
   @Test
   void theAdapterNamesOnlyThePinnedMembers() throws IOException {
     Path sources =
-        Path.of(System.getProperty("basedir", ""), "src/main/java/io/levee/activemq/reflect");
+        Path.of(System.getProperty("basedir", ""), "src/main/java/io/levee/activemq/host");
     Set<String> named = new TreeSet<>();
     try (Stream<Path> files = Files.list(sources)) {
       for (Path file : files.toList()) {

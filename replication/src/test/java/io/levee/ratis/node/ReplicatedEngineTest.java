@@ -255,7 +255,7 @@ final class ReplicatedEngineTest {
   void aRefusalDoesNotFailACommitThatAlreadyAwaitsItsReply() {
     openSlowStore();
     CompletableFuture<Receipt> first = send("1", 1);
-    waitFor(() -> waitsIn("levee-sync", "Lease"));
+    waitFor(() -> waitsIn("levee-sync", "TermLease"));
     raft.refuseNext();
     CompletableFuture<Receipt> refused = send("2");
     waitFor(() -> !raft.willRefuse());
