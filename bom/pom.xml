@@ -34,7 +34,7 @@
       </dependency>
       <dependency>
         <groupId>io.levee</groupId>
-        <artifactId>levee-store-commitlog</artifactId>
+        <artifactId>levee-store-log</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

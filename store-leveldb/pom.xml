@@ -29,7 +29,7 @@
     </dependency>
     <dependency>
       <groupId>io.levee</groupId>
-      <artifactId>levee-store-commitlog</artifactId>
+      <artifactId>levee-store-log</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -11,7 +11,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>levee-store-commitlog</artifactId>
+  <!-- ActiveMQ loads jars by name. This one must follow a leftover levee-store-leveldb of 1.x, which has the same classes. -->
+  <artifactId>levee-store-log</artifactId>
   <name>Levee storage engine</name>
   <description>An ordered key-value map: a commit log with a LevelDB index.</description>
 

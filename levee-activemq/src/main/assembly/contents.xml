@@ -63,7 +63,7 @@
         <exclude>bin/**</exclude>
         <exclude>README.md</exclude>
         <exclude>lib/levee-store-api-*</exclude>
-        <exclude>lib/levee-store-commitlog-*</exclude>
+        <exclude>lib/levee-store-log-*</exclude>
         <exclude>lib/levee-store-engine-*</exclude>
         <exclude>lib/levee-store-leveldb-*</exclude>
         <exclude>lib/levee-dtx-*</exclude>
@@ -83,7 +83,7 @@
       <directoryMode>0755</directoryMode>
       <includes>
         <include>io.levee:levee-store-api</include>
-        <include>io.levee:levee-store-commitlog</include>
+        <include>io.levee:levee-store-log</include>
         <include>io.levee:levee-store-engine</include>
         <include>io.levee:levee-store-leveldb</include>
         <include>io.levee:levee-dtx</include>

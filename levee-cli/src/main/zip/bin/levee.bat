@@ -16,7 +16,7 @@ rem Names the jars of other versions. Java cannot do it, because it may load the
 pushd "%LEVEE_LIB%"
 for %%j in (levee-cli*.jar) do set "LEVEE_VERSION=%%~nj"
 set "LEVEE_VERSION=%LEVEE_VERSION:levee-cli-=%"
-for %%m in (cli shell dtx jms-adapter monitor store-api store-commitlog store-engine store-leveldb store-ratis store-rocksdb) do call :otherVersions %%m
+for %%m in (cli shell dtx jms-adapter monitor store-api store-log store-engine store-leveldb store-ratis store-rocksdb) do call :otherVersions %%m
 popd
 
 set "LEVEE_JAVA=java"

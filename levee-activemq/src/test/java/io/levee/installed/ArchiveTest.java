@@ -80,9 +80,9 @@ final class ArchiveTest {
             "lib/extra/levee-jms-adapter.jar",
             "lib/extra/levee-monitor.jar",
             "lib/extra/levee-store-api.jar",
-            "lib/extra/levee-store-commitlog.jar",
             "lib/extra/levee-store-engine.jar",
             "lib/extra/levee-store-leveldb.jar",
+            "lib/extra/levee-store-log.jar",
             "lib/extra/leveldbjni-all.jar");
   }
 

@@ -56,7 +56,7 @@ final class StatedDependenciesTest {
         .containsExactlyInAnyOrder(
             "levee-store-leveldb",
             "levee-store-api",
-            "levee-store-commitlog",
+            "levee-store-log",
             "levee-store-engine",
             "leveldbjni-all",
             "slf4j-api");
