@@ -306,6 +306,7 @@ final class MemoryCeilingTest extends MemoryCase {
         session.createDurableSubscriber(topic, name);
       }
       for (var each : ((Topic) broker.getDestination(topic)).getDurableTopicSubs().values()) {
+        await(() -> !each.isActive()); // the close is asynchronous, and a send would load a page
         each.getPending().setUseCache(false); // the policy does not reach it
         each.getPending().gc();
       }

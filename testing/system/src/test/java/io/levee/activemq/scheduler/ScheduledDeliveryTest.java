@@ -281,7 +281,7 @@ final class ScheduledDeliveryTest extends PowerCutCase {
     List<String> texts = scheduleBacklog(VIRTUAL, 120, 4_000);
 
     until(() -> jobs() == 0);
-    assertThat(List.of(enqueued(A), enqueued(B))).containsOnly(120L);
+    until(() -> enqueued(A) == 120 && enqueued(B) == 120); // counted after the commit
     assertThat(receive(B, texts.size())).isEqualTo(texts);
   }
 

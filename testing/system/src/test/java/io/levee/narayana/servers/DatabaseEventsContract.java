@@ -107,7 +107,11 @@ abstract class DatabaseEventsContract<S extends SqlServer> extends ServerCase<S>
       query.execute("select * from stock");
       ResultSet own = query.executeQuery(ownSessionQuery());
       own.next();
-      await().pollInSameThread().until(() -> !admin(sessionsQuery()).contains(own.getString(1)));
+      // The server's timer starts first, so the client must see its whole second pass too.
+      await()
+          .pollInSameThread()
+          .pollDelay(Duration.ofSeconds(1))
+          .until(() -> !admin(sessionsQuery()).contains(own.getString(1)));
     }
   }
 
