@@ -22,9 +22,13 @@ final class Outages {
                         .anyMatch(Objects.toString(sql.getSQLState(), "")::startsWith)));
   }
 
-  /** Whether a call of the database has failed, for whatever reason. */
+  /**
+   * Whether a call of the database has failed, for whatever reason. The listener may have swallowed
+   * that error, so a failed rollback counts too, which is a suppressed exception.
+   */
   static boolean involvesDatabase(Throwable failure) {
     return ListenerMethod.causes(failure)
+        .flatMap(cause -> Stream.concat(Stream.of(cause), Stream.of(cause.getSuppressed())))
         .anyMatch(cause ->
             cause instanceof SQLException
                 || cause instanceof DataAccessException

@@ -38,6 +38,29 @@ abstract class ServerContract extends RowsCase {
     assertThat(attempts("job")).containsExactly(1, 1);
   }
 
+  /**
+   * Hibernate's {@code find} returns null for a lost connection, so the listener blames the job.
+   */
+  @Test
+  void aRestartCostsNoAttemptIfTheListenersExceptionHidesIt() throws IOException {
+    Gate running =
+        hold(
+            "job",
+            () -> {
+              throw new IllegalStateException("There is no order 7.");
+            });
+    start("a").enqueue("job");
+    running.awaitArrivals(1);
+
+    databases.server().stop();
+    databases.server().start();
+    outside = new JdbcTemplate(pool(url));
+    running.open();
+
+    awaitOnly("job");
+    assertThat(attempts("job")).containsExactly(1, 1);
+  }
+
   @Test
   void aRestartBetweenTheClaimAndTheListenerCostsNoAttempt() throws IOException {
     HikariDataSource pool = pool(url);
