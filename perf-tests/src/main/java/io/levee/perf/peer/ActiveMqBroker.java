@@ -1,8 +1,6 @@
 package io.levee.perf.peer;
 
 import io.levee.activemq.LeveePersistenceAdapter;
-import jakarta.jms.ConnectionFactory;
-import jakarta.jms.XAConnectionFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -22,11 +20,10 @@ import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.usage.SystemUsage;
 
 /** ActiveMQ with one of its stores. */
-final class ActiveMqBroker implements BrokerPeer {
+final class ActiveMqBroker extends BrokerPeer {
 
-  private final BrokerService broker = new BrokerService();
+  private final BrokerService broker;
   private final PersistenceAdapter store;
-  private final RemoteBroker clientSide;
 
   ActiveMqBroker(
       String name,
@@ -36,7 +33,7 @@ final class ActiveMqBroker implements BrokerPeer {
       QueuePolicy policy,
       List<BrokerPlugin> plugins)
       throws Exception {
-    this.store = store;
+    BrokerService broker = new BrokerService();
     store.setDirectory(directory.resolve("data").toFile());
     broker.setBrokerName(name);
     broker.setDataDirectoryFile(directory.toFile());
@@ -59,7 +56,9 @@ final class ActiveMqBroker implements BrokerPeer {
     broker.start();
     broker.waitUntilStarted();
     int port = broker.getTransportConnectors().get(0).getConnectUri().getPort();
-    clientSide = RemoteBroker.activeMq("tcp://127.0.0.1:" + port);
+    super(Endpoint.activeMq("tcp://127.0.0.1:" + port));
+    this.broker = broker;
+    this.store = store;
   }
 
   private static PolicyMap policies(BrokerMode mode, QueuePolicy policy) {
@@ -108,21 +107,6 @@ final class ActiveMqBroker implements BrokerPeer {
         (QueueViewMBean)
             broker.getManagementContext().newProxyInstance(name, QueueViewMBean.class, false);
     return queue.moveMatchingMessagesTo("", toQueue);
-  }
-
-  @Override
-  public String address() {
-    return clientSide.address();
-  }
-
-  @Override
-  public ConnectionFactory clients() {
-    return clientSide.clients();
-  }
-
-  @Override
-  public XAConnectionFactory xaClients() {
-    return clientSide.xaClients();
   }
 
   @Override

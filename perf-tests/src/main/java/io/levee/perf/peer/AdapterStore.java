@@ -6,11 +6,15 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.command.ActiveMQBytesMessage;
 import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.ProducerId;
 import org.apache.activemq.store.MessageStore;
 import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
+import org.apache.activemq.util.ByteSequence;
 
 /** A persistence adapter with its default settings, called as a broker's queue calls it. */
 final class AdapterStore implements StorePeer {
@@ -49,11 +53,29 @@ final class AdapterStore implements StorePeer {
   public Producer producer(int number) {
     ProducerId id = new ProducerId(Payload.producerName(number));
     id.setSessionId(sessions.incrementAndGet());
-    BrokerMessages messages = new BrokerMessages(QUEUE, payload, id);
-    return () -> {
-      store.asyncAddQueueMessage(CONTEXT, messages.next()).get();
-      return 1;
+    return new Producer() {
+      private long sequence;
+
+      @Override
+      public int send() throws Exception {
+        store.asyncAddQueueMessage(CONTEXT, message(id, ++sequence)).get();
+        return 1;
+      }
     };
+  }
+
+  /** Returns a message as a broker passes it to its store, with a sender that waits for a reply. */
+  private Message message(ProducerId producer, long sequence) {
+    ActiveMQBytesMessage message = new ActiveMQBytesMessage();
+    message.setMessageId(new MessageId(producer, sequence));
+    message.setProducerId(producer);
+    message.setDestination(QUEUE);
+    message.setPersistent(true);
+    message.setResponseRequired(true);
+    message.setPriority((byte) jakarta.jms.Message.DEFAULT_PRIORITY);
+    message.setTimestamp(sequence);
+    message.setContent(new ByteSequence(payload.body(sequence)));
+    return message;
   }
 
   @Override

@@ -1,7 +1,5 @@
 package io.levee.perf.peer;
 
-import jakarta.jms.ConnectionFactory;
-import jakarta.jms.XAConnectionFactory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -16,7 +14,7 @@ import org.apache.activemq.artemis.core.server.embedded.EmbeddedActiveMQ;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 
 /** ActiveMQ Artemis with its file journal and its default syncs. */
-final class ArtemisBroker implements BrokerPeer {
+final class ArtemisBroker extends BrokerPeer {
 
   private static final String ACCEPTOR = "clients";
   private static final int BLOCK_BYTES = 4096;
@@ -28,15 +26,17 @@ final class ArtemisBroker implements BrokerPeer {
     System.setProperty("io.netty.noUnsafe", "false");
   }
 
-  private final EmbeddedActiveMQ broker = new EmbeddedActiveMQ();
-  private final RemoteBroker clientSide;
+  private final EmbeddedActiveMQ broker;
 
   ArtemisBroker(Path directory, BrokerMode mode) throws Exception {
     Configuration configuration = configuration(directory);
     configuration.setJMXManagementEnabled(mode == BrokerMode.STOCK);
     configuration.addAcceptorConfiguration(ACCEPTOR, "tcp://127.0.0.1:0");
-    broker.setConfiguration(configuration).start();
-    clientSide = RemoteBroker.artemis("tcp://127.0.0.1:" + port());
+    EmbeddedActiveMQ broker = new EmbeddedActiveMQ().setConfiguration(configuration).start();
+    int port =
+        broker.getActiveMQServer().getRemotingService().getAcceptor(ACCEPTOR).getActualPort();
+    super(Endpoint.artemis("tcp://127.0.0.1:" + port));
+    this.broker = broker;
   }
 
   private static Configuration configuration(Path directory) throws IOException {
@@ -85,28 +85,9 @@ final class ArtemisBroker implements BrokerPeer {
     }
   }
 
-  private int port() {
-    return broker.getActiveMQServer().getRemotingService().getAcceptor(ACCEPTOR).getActualPort();
-  }
-
-  @Override
-  public String address() {
-    return clientSide.address();
-  }
-
-  @Override
-  public ConnectionFactory clients() {
-    return clientSide.clients();
-  }
-
-  @Override
-  public XAConnectionFactory xaClients() {
-    return clientSide.xaClients();
-  }
-
   @Override
   public void close() throws IOException {
-    clientSide.close();
+    super.close();
     try {
       broker.stop();
     } catch (Exception e) {

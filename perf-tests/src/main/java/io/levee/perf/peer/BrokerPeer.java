@@ -3,18 +3,49 @@ package io.levee.perf.peer;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.XAConnectionFactory;
 import java.io.IOException;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.ActiveMQXAConnectionFactory;
 
-/** A broker that JMS clients connect to. */
-public interface BrokerPeer extends AutoCloseable {
+/** A broker that JMS clients connect to. A subclass also runs the broker, in this JVM. */
+public class BrokerPeer implements AutoCloseable {
+  /** The client library's side of the broker at {@code address}. */
+  record Endpoint(
+      String address, ConnectionFactory clients, XAConnectionFactory xaClients, Runnable release) {
+    static Endpoint activeMq(String address) {
+      ActiveMQConnectionFactory clients = new ActiveMQConnectionFactory(address);
+      clients.setWatchTopicAdvisories(false);
+      clients.getRedeliveryPolicy().setMaximumRedeliveries(0); // dead-letter at once
+      ActiveMQXAConnectionFactory xaClients = new ActiveMQXAConnectionFactory(address);
+      xaClients.setWatchTopicAdvisories(false);
+      return new Endpoint(address, clients, xaClients, () -> {});
+    }
+
+    static Endpoint artemis(String address) {
+      var clients = new org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory(address);
+      return new Endpoint(address, clients, clients, clients::close);
+    }
+  }
+
+  private final Endpoint endpoint;
+
+  BrokerPeer(Endpoint endpoint) {
+    this.endpoint = endpoint;
+  }
 
   /** Returns the URL for {@link BrokerPeers#connect}. */
-  String address();
+  public String address() {
+    return endpoint.address();
+  }
 
   /** Returns a factory for clients, which connect over loopback TCP. */
-  ConnectionFactory clients();
+  public ConnectionFactory clients() {
+    return endpoint.clients();
+  }
 
   /** Returns a factory for XA clients. */
-  XAConnectionFactory xaClients();
+  public XAConnectionFactory xaClients() {
+    return endpoint.xaClients();
+  }
 
   /**
    * Moves all messages of a queue through JMX, in {@link BrokerMode#JMX}.
@@ -22,7 +53,7 @@ public interface BrokerPeer extends AutoCloseable {
    * @return how many were moved
    * @throws UnsupportedOperationException when the broker is not ActiveMQ Classic
    */
-  default int moveAll(String fromQueue, String toQueue) throws Exception {
+  public int moveAll(String fromQueue, String toQueue) throws Exception {
     throw new UnsupportedOperationException("only ActiveMQ Classic has a QueueView");
   }
 
@@ -31,11 +62,13 @@ public interface BrokerPeer extends AutoCloseable {
    *
    * @throws UnsupportedOperationException when the broker is not ActiveMQ Classic
    */
-  default BrokerStatus status() throws Exception {
+  public BrokerStatus status() throws Exception {
     throw new UnsupportedOperationException("only ActiveMQ Classic reports its status");
   }
 
-  /** Stops the broker. Its store can be opened again. */
+  /** Stops a broker of this JVM. Its store can be opened again. */
   @Override
-  void close() throws IOException;
+  public void close() throws IOException {
+    endpoint.release().run();
+  }
 }

@@ -1,6 +1,7 @@
 package io.levee.perf.peer;
 
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.perf.peer.BrokerPeer.Endpoint;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.activemq.broker.BrokerPlugin;
@@ -35,7 +36,7 @@ public enum BrokerPeers {
     if (!policy.equals(QueuePolicy.DEFAULT)) {
       requireActiveMq(name, "a queue policy");
     }
-    BrokerPeers peer = Named.find(List.of(values()), name, "broker");
+    BrokerPeers peer = named(name);
     return switch (peer) {
       case ARTEMIS -> new ArtemisBroker(directory, mode);
       default ->
@@ -46,9 +47,8 @@ public enum BrokerPeers {
 
   /** Returns the client side of a broker that another process runs at {@code address}. */
   public static BrokerPeer connect(String name, String address) {
-    return Named.find(List.of(values()), name, "broker") == ARTEMIS
-        ? RemoteBroker.artemis(address)
-        : RemoteBroker.activeMq(address);
+    boolean artemis = named(name) == ARTEMIS;
+    return new BrokerPeer(artemis ? Endpoint.artemis(address) : Endpoint.activeMq(address));
   }
 
   /**
@@ -57,8 +57,7 @@ public enum BrokerPeers {
    * @param feature what needs ActiveMQ Classic, for the error message
    */
   public static void requireActiveMq(String name, String feature) {
-    BrokerPeers peer = Named.find(List.of(values()), name, "broker");
-    if (peer == ARTEMIS) {
+    if (named(name) == ARTEMIS) {
       throw new IllegalArgumentException(
           "%s needs ActiveMQ Classic; remove the peer '%s' from the trial"
               .formatted(feature, name));
@@ -68,6 +67,10 @@ public enum BrokerPeers {
   /** Returns the archive of a {@link #LEVEE_ARCHIVE} that was opened in {@code directory}. */
   public static Path archiveIn(Path directory) {
     return directory.resolve("archive");
+  }
+
+  private static BrokerPeers named(String name) {
+    return Named.find(List.of(values()), name, "broker");
   }
 
   private List<BrokerPlugin> plugins(Path directory) {

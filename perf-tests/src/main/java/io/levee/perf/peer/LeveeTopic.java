@@ -15,9 +15,23 @@ import io.levee.store.topic.TopicOptions;
 import io.levee.store.topic.TopicPage;
 import io.levee.store.topic.Visibility;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.function.IntSupplier;
 
-/** A log topic. The messages of one commit are stored as one record batch. */
-final class LeveeTopic implements LogPeer {
+/**
+ * A log topic that never syncs. The messages of one commit are stored as one record batch. Not
+ * thread-safe.
+ */
+public final class LeveeTopic implements AutoCloseable {
+  /** The peers that can be measured. */
+  private enum Peer {
+    /** A hundred messages in each commit. */
+    LEVEE_PACKED,
+    /** One message in each commit. */
+    LEVEE_SINGLE
+  }
+
+  private static final int PACKED = 100;
 
   private static final int PAGE = 10_000;
   private static final int POLL_MILLIS = 10_000;
@@ -30,20 +44,22 @@ final class LeveeTopic implements LogPeer {
   private final int together;
   private long appended;
 
-  LeveeTopic(Path directory, Payload payload, int together) {
+  /** Opens the topic of the named peer in a directory that does not exist yet. */
+  public LeveeTopic(String peer, Path directory, Payload payload) {
+    this.together =
+        Named.find(List.of(Peer.values()), peer, "log") == Peer.LEVEE_PACKED ? PACKED : 1;
     this.store = LevelDbMessageStore.open(directory, StoreOptions.DEFAULT);
     this.topic = store.topics().createIfAbsent("events", TopicOptions.KEEP_ALL);
     this.payload = payload;
-    this.together = together;
   }
 
-  @Override
+  /** Appends messages, which are readable when this returns. */
   public void append(long messages) {
     Load.append(topic, payload, together, appended, messages);
     appended += messages;
   }
 
-  @Override
+  /** Reads from the oldest message to the newest, bodies included, and returns their number. */
   public long replay() {
     long read = 0;
     TopicPage page = topic.read(Seek.beginning(), PAGE);
@@ -56,7 +72,7 @@ final class LeveeTopic implements LogPeer {
     return read;
   }
 
-  @Override
+  /** Calls {@code arrived} on another thread for each message that is appended from now on. */
   public AutoCloseable follow(Runnable arrived) {
     return topic.subscribe(
         Seek.end(),
@@ -68,13 +84,16 @@ final class LeveeTopic implements LogPeer {
         });
   }
 
-  @Override
+  /** Deletes all messages. */
   public void clear() {
     topic.removeBefore(topic.info().last() + 1);
   }
 
-  @Override
-  public GroupMember member() {
+  /**
+   * Returns a new member of the consumer group, for one thread. Each call appends some messages,
+   * consumes as many, and returns the number consumed.
+   */
+  public IntSupplier member() {
     ConsumerGroup group = topic.createGroupIfAbsent("workers", GROUP);
     return () -> {
       topic.append(payload.topicMessages(0, together), CommitDurability.BUFFERED);

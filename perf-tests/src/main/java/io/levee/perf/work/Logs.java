@@ -1,7 +1,6 @@
 package io.levee.perf.work;
 
-import io.levee.perf.peer.LogPeer;
-import io.levee.perf.peer.LogPeers;
+import io.levee.perf.peer.LeveeTopic;
 import io.levee.perf.peer.Payload;
 import io.levee.perf.result.Setting;
 import java.io.IOException;
@@ -21,7 +20,7 @@ final class Logs implements Work {
   private final long messages;
   private final int members;
   private final int bodyBytes;
-  private LogPeer log;
+  private LeveeTopic log;
 
   private Logs(String contestant, Path directory, Setting setting, long messages, int members) {
     this.contestant = contestant;
@@ -46,7 +45,7 @@ final class Logs implements Work {
 
   @Override
   public void prepare() throws Exception {
-    log = LogPeers.open(contestant, directory, new Payload(bodyBytes));
+    log = new LeveeTopic(contestant, directory, new Payload(bodyBytes));
   }
 
   @Override
@@ -63,8 +62,7 @@ final class Logs implements Work {
   private Done share(double seconds) throws Exception {
     List<Clients.Client> clients = new ArrayList<>();
     for (int number = 0; number < members; number++) {
-      LogPeer.GroupMember member = log.member();
-      clients.add(member::work);
+      clients.add(log.member()::getAsInt);
     }
     return Clients.run(clients, Plan.seconds(seconds), bodyBytes);
   }
