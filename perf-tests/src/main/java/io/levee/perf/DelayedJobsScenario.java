@@ -7,14 +7,18 @@ import io.levee.perf.result.Spread;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
+import io.levee.store.QueueConsumer;
 import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
+import io.levee.store.WorkQueueOptions;
+import io.levee.store.topic.Settlement;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.LongAdder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -22,11 +26,18 @@ import picocli.CommandLine.Option;
 @Command(
     name = "delayed-jobs",
     description = "Measures the heap that delayed jobs need, and what they cost ready jobs.")
-final class DelayedJobsScenario extends SmallHeapScenario {
+final class DelayedJobsScenario extends Scenario {
 
-  private static final Destination JOBS = WorkerRound.JOBS;
+  private static final Destination JOBS = WorkQueueScenario.JOBS;
+  private static final int WORKERS = 16;
   private static final double MAX_SLOWDOWN = 1.2;
   private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
+
+  @Option(names = "--heap", description = "Maximum heap of the child JVM.", defaultValue = "256m")
+  private String heap;
+
+  @Option(names = "--here", description = "Measures in this JVM instead of a child JVM.")
+  private boolean here;
 
   @Option(names = "--delayed", description = "Delayed jobs.", defaultValue = "5000000")
   private int delayed;
@@ -44,6 +55,18 @@ final class DelayedJobsScenario extends SmallHeapScenario {
   private int rounds;
 
   private volatile long clockAheadMillis;
+
+  /** Repeats the command line in a child JVM with a limited heap. */
+  @Override
+  public Integer call() throws Exception {
+    if (here) {
+      return super.call();
+    }
+    Workplace.below(directory()).close(); // an unusable --dir is a failure, not a missed limit
+    List<String> arguments = new ArrayList<>(commandLine());
+    arguments.add(1, "--here");
+    return runInChild(heap, arguments) == 0 ? 0 : NOT_HELD;
+  }
 
   @Override
   void measure(Workplace workplace) {
@@ -84,7 +107,7 @@ final class DelayedJobsScenario extends SmallHeapScenario {
   }
 
   private void postpone(MessageStore store) {
-    WorkerRound.send(store, retries, bodyBytes);
+    WorkQueueScenario.enqueue(store, new Payload(bodyBytes), 0, retries);
     WorkQueue queue = store.workQueue(JOBS);
     for (int job = 0; job < retries; job++) {
       queue.retry(queue.receive(0).orElseThrow(), "postponed", DAY_MILLIS);
@@ -109,9 +132,27 @@ final class DelayedJobsScenario extends SmallHeapScenario {
 
   private double seconds(MessageStore store) {
     long begin = System.nanoTime();
-    WorkerRound.send(store, messages, bodyBytes);
-    WorkerRound.consume(store, messages);
+    WorkQueueScenario.enqueue(store, new Payload(bodyBytes), 0, messages);
+    consume(store, messages);
     return secondsSince(begin);
+  }
+
+  private static void consume(MessageStore store, int jobs) {
+    LongAdder handled = new LongAdder();
+    WorkQueueOptions options = WorkQueueOptions.DEFAULT.deadLetteringTo("failed", 3);
+    QueueConsumer.start(
+            store,
+            store.workQueue(JOBS, options),
+            WORKERS,
+            (job, tx) -> {
+              job.readBody();
+              handled.increment();
+              return Settlement.ACKNOWLEDGE;
+            })
+        .drain();
+    if (handled.sum() != jobs) {
+      throw new IllegalStateException("the workers handled " + handled + " of " + jobs + " jobs");
+    }
   }
 
   private void admitAll(MessageStore store) {

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +33,9 @@ final class DelayedNetwork implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DelayedNetwork.class);
   private static final int BUFFER_BYTES = 256 << 10;
 
+  private static final ThreadFactory THREADS =
+      Thread.ofPlatform().daemon().name("delayed-network").factory();
+
   private interface Transfer {
     void run() throws IOException;
   }
@@ -40,25 +44,18 @@ final class DelayedNetwork implements AutoCloseable {
   private final Set<Closeable> open = ConcurrentHashMap.newKeySet();
 
   // One thread keeps the bytes in order, and wakes up least often.
-  private final ScheduledExecutorService sender =
-      new ScheduledThreadPoolExecutor(1, DelayedNetwork::thread);
+  private final ScheduledExecutorService sender = new ScheduledThreadPoolExecutor(1, THREADS);
 
   /** {@code delay} applies in each direction. */
   DelayedNetwork(Duration delay) {
     this.delayNanos = delay.toNanos();
   }
 
-  private static Thread thread(Runnable work) {
-    Thread thread = new Thread(work, "delayed-network");
-    thread.setDaemon(true);
-    return thread;
-  }
-
   void relay(List<Peer> peers) throws IOException {
     for (Peer peer : peers) {
       ServerSocket listener = new ServerSocket(peer.port(), 0, InetAddress.getByName(peer.host()));
       open.add(listener);
-      thread(() -> run(() -> accept(listener), listener)).start();
+      THREADS.newThread(() -> run(() -> accept(listener), listener)).start();
     }
   }
 
@@ -73,8 +70,8 @@ final class DelayedNetwork implements AutoCloseable {
   private void connect(Socket caller, int port) throws IOException {
     Socket node = new Socket(NODE_HOST, port);
     open.add(node);
-    thread(() -> run(() -> forward(caller, node), caller, node)).start();
-    thread(() -> run(() -> forward(node, caller), caller, node)).start();
+    THREADS.newThread(() -> run(() -> forward(caller, node), caller, node)).start();
+    THREADS.newThread(() -> run(() -> forward(node, caller), caller, node)).start();
   }
 
   private void forward(Socket from, Socket to) throws IOException {

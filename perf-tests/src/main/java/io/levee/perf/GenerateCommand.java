@@ -3,10 +3,7 @@ package io.levee.perf;
 import io.levee.perf.sample.SampleStore;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import me.tongfei.progressbar.ConsoleProgressBarConsumer;
 import me.tongfei.progressbar.ProgressBar;
-import me.tongfei.progressbar.ProgressBarBuilder;
-import me.tongfei.progressbar.ProgressBarStyle;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -26,8 +23,6 @@ import picocli.CommandLine.Spec;
     },
     footer = {"", "Example:", "  levee perf generate /tmp/sample --messages 1000000"})
 final class GenerateCommand implements Callable<Integer> {
-
-  private static final int COLUMNS = 100;
 
   @Spec private CommandSpec spec;
 
@@ -56,12 +51,7 @@ final class GenerateCommand implements Callable<Integer> {
           spec.commandLine(),
           "--queues and --batch must be at least 1, and the other numbers at least 0.");
     }
-    try (ProgressBar bar =
-        new ProgressBarBuilder()
-            .setInitialMax(messages)
-            .setStyle(ProgressBarStyle.ASCII)
-            .setConsumer(new ConsoleProgressBarConsumer(System.err, COLUMNS))
-            .build()) {
+    try (ProgressBar bar = Progress.bar(messages).build()) {
       SampleStore.write(
           directory, new SampleStore.Shape(messages, bodyBytes, queues, jobs, batch), bar::stepTo);
     }

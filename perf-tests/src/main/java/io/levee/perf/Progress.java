@@ -18,13 +18,14 @@ final class Progress implements Contest.Observer, AutoCloseable {
 
   /** The bar goes to standard error, and the results to standard output. */
   Progress(int turns) {
-    bar =
-        new ProgressBarBuilder()
-            .setInitialMax(turns)
-            .setStyle(ProgressBarStyle.ASCII)
-            .setConsumer(new ConsoleProgressBarConsumer(System.err, COLUMNS))
-            .setUpdateIntervalMillis(1_000)
-            .build();
+    bar = bar(turns).setUpdateIntervalMillis(1_000).build();
+  }
+
+  static ProgressBarBuilder bar(long steps) {
+    return new ProgressBarBuilder()
+        .setInitialMax(steps)
+        .setStyle(ProgressBarStyle.ASCII)
+        .setConsumer(new ConsoleProgressBarConsumer(System.err, COLUMNS));
   }
 
   @Override

@@ -10,7 +10,7 @@ import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -93,7 +93,7 @@ final class Reclaim extends Scenario {
     return most;
   }
 
-  private void watch(MessageStore store, Path directory) throws IOException {
+  private void watch(MessageStore store, Path directory) throws IOException, InterruptedException {
     DestinationInfo left = store.find(QUEUE).orElseThrow();
     print(
         "%,d messages sent, %,d (%,d bytes) left",
@@ -109,18 +109,10 @@ final class Reclaim extends Scenario {
       if (Double.isNaN(heldAfter) && bytes <= allowed) {
         heldAfter = (System.nanoTime() - begin) / 1e9;
       }
-      waitUntil(begin + (second + 1) * STEP_NANOS);
+      TimeUnit.NANOSECONDS.sleep(begin + (second + 1) * STEP_NANOS - System.nanoTime());
       bytes = StoredFiles.bytes(directory);
     }
     metric("disk_within_bound_after", heldAfter, "s");
     atMost("disk_at_the_end", bytes / 1e6, allowed / 1e6, "MB");
-  }
-
-  private static void waitUntil(long nanoTime) {
-    long left = nanoTime - System.nanoTime();
-    while (left > 0) {
-      LockSupport.parkNanos(left);
-      left = nanoTime - System.nanoTime();
-    }
   }
 }

@@ -1,7 +1,7 @@
 package io.levee.perf;
 
 import io.levee.perf.MessageCosts.Counters;
-import io.levee.perf.contest.SyncDelays;
+import io.levee.perf.contest.SyncDelayLibrary;
 import io.levee.perf.process.Build;
 import io.levee.perf.process.DiskCounters;
 import io.levee.perf.process.Processes;
@@ -131,7 +131,8 @@ final class ReplicationScenario extends Scenario {
     require(
         networkDelayMillis >= 0 && networkDelayMillis <= MAX_NETWORK_DELAY_MILLIS,
         "--network-delay must be from 0 to " + MAX_NETWORK_DELAY_MILLIS + " ms.");
-    UnaryOperator<Launcher> disk = SyncDelays.preload(syncDelay, workplace.fresh("sync-delay"));
+    UnaryOperator<Launcher> disk =
+        SyncDelayLibrary.preload(syncDelay, workplace.fresh("sync-delay"));
     try (DelayedNetwork network =
             new DelayedNetwork(Duration.ofNanos(Math.round(networkDelayMillis * 1e6)));
         TestCluster reference = reference(workplace).launchers(disk).build();

@@ -40,8 +40,7 @@ import picocli.CommandLine.Parameters;
       "Exits with status 1 if a required figure is missed; a missed goal is only reported.",
       "Saves one result file per workload and sync delay after each trial, for 'report'."
     },
-    mixinStandardHelpOptions = true,
-    showDefaultValues = true)
+    mixinStandardHelpOptions = true)
 final class RunCommand implements Callable<Integer> {
 
   @Parameters(
@@ -54,14 +53,16 @@ final class RunCommand implements Callable<Integer> {
       names = "--dir",
       paramLabel = "DIR",
       description = "Directory for temporary stores, on the disk to measure.",
-      defaultValue = "target/levee-perf")
+      defaultValue = "target/levee-perf",
+      showDefaultValue = Visibility.ALWAYS)
   private Path directory;
 
   @Option(
       names = "--results",
       paramLabel = "DIR",
       description = "Directory for the result files, which are named after their workloads.",
-      defaultValue = "target/levee-perf/results")
+      defaultValue = "target/levee-perf/results",
+      showDefaultValue = Visibility.ALWAYS)
   private Path results;
 
   @Option(
@@ -73,21 +74,16 @@ final class RunCommand implements Callable<Integer> {
 
   @Option(
       names = "--rounds",
-      description = "Rounds per peer, whatever the standard error. Default: set by the workload.",
-      showDefaultValue = Visibility.NEVER)
+      description = "Rounds per peer, whatever the standard error. Default: set by the workload.")
   private Optional<Integer> rounds = Optional.empty();
 
-  @Option(
-      names = "--seconds",
-      description = "Length of a round. Default: set by the workload.",
-      showDefaultValue = Visibility.NEVER)
+  @Option(names = "--seconds", description = "Length of a round. Default: set by the workload.")
   private Optional<Double> seconds = Optional.empty();
 
   @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
-      description = "Length of the warm-up, and its cap. Default: set by the workload.",
-      showDefaultValue = Visibility.NEVER)
+      description = "Length of the warm-up, and its cap. Default: set by the workload.")
   private Optional<Double> warmUp = Optional.empty();
 
   @Option(
@@ -95,8 +91,7 @@ final class RunCommand implements Callable<Integer> {
       paramLabel = "N",
       description =
           "Adds rounds up to this number, until each ratio has a standard error below 5 %%."
-              + " Default: set by the workload.",
-      showDefaultValue = Visibility.NEVER)
+              + " Default: set by the workload.")
   private Optional<Integer> maxRounds = Optional.empty();
 
   @Option(
@@ -104,23 +99,20 @@ final class RunCommand implements Callable<Integer> {
       paramLabel = "SECONDS",
       description =
           "Extends a warm-up up to this length, until the JIT is quiet. Needs Linux."
-              + " Default: set by the workload.",
-      showDefaultValue = Visibility.NEVER)
+              + " Default: set by the workload.")
   private Optional<Double> maxWarmUp = Optional.empty();
 
   @Option(
       names = "--cold-starts",
       paramLabel = "N",
-      description = "New JVMs per peer for the cold trials. Default: set by the workload.",
-      showDefaultValue = Visibility.NEVER)
+      description = "New JVMs per peer for the cold trials. Default: set by the workload.")
   private Optional<Integer> coldStarts = Optional.empty();
 
   @Option(
       names = "--variant",
       paramLabel = "OPTION",
       split = " ",
-      description = "Adds the peer 'variant', which is Levee with these further JVM options.",
-      showDefaultValue = Visibility.NEVER)
+      description = "Adds the peer 'variant', which is Levee with these further JVM options.")
   private List<String> variantOptions = new ArrayList<>();
 
   @Option(
@@ -129,8 +121,7 @@ final class RunCommand implements Callable<Integer> {
       split = " ",
       description =
           "JVM options for each peer. Default: a stock heap for stock brokers, otherwise a"
-              + " fixed heap.",
-      showDefaultValue = Visibility.NEVER)
+              + " fixed heap.")
   private List<String> jvmOptions = new ArrayList<>();
 
   @Option(
@@ -142,31 +133,27 @@ final class RunCommand implements Callable<Integer> {
             + " overlap, as on a network volume) or queue-2ms (one sync at a time, as on one"
             + " spindle), with any time in ms. Needs Linux and a C compiler.",
         "Default: set by the workload."
-      },
-      showDefaultValue = Visibility.NEVER)
+      })
   private List<String> syncDelays = new ArrayList<>();
 
   @Option(
       names = "--only",
       paramLabel = "TRIAL",
       split = ",",
-      description = "Runs only these trials (see 'list').",
-      showDefaultValue = Visibility.NEVER)
+      description = "Runs only these trials (see 'list').")
   private List<String> onlyTrials = new ArrayList<>();
 
   @Option(
       names = "--peers",
       paramLabel = "PEER",
       split = ",",
-      description = "Measures only these peers, and the baseline and the variant if there are any.",
-      showDefaultValue = Visibility.NEVER)
+      description = "Measures only these peers, and the baseline and the variant if there are any.")
   private List<String> onlyPeers = new ArrayList<>();
 
   @Option(
       names = "--baseline",
       paramLabel = "DIR",
-      description = "Adds the Levee of this built checkout as the peer 'baseline'.",
-      showDefaultValue = Visibility.NEVER)
+      description = "Adds the Levee of this built checkout as the peer 'baseline'.")
   private Optional<Path> baselineCheckout = Optional.empty();
 
   @Override

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
     description = "Measures queue workers against senders, and on a deep queue.")
 final class WorkQueueScenario extends Scenario {
 
-  private static final Destination JOBS = Destination.queue("jobs");
+  static final Destination JOBS = Destination.queue("jobs");
   private static final double MIN_WORKERS_TO_SENDERS = 0.7;
   private static final double MAX_DEEP_TO_SHALLOW = 1.3;
   private static final int SHALLOW = 1_000;
@@ -119,7 +119,7 @@ final class WorkQueueScenario extends Scenario {
     print("Receive and acknowledge with %,d and %,d messages waiting:", SHALLOW, backlog);
     try (MessageStore shallow = open(workplace);
         MessageStore deep = open(workplace)) {
-      fill(deep, backlog);
+      enqueue(deep, payload, 0, backlog);
       double synced = compare(shallow, deep, threads, CommitDurability.SYNC);
       atMost("queue_deep_to_shallow", synced, MAX_DEEP_TO_SHALLOW, "times");
       print("The same with one worker and no fsync, which leaves the store's own work:");
@@ -157,7 +157,7 @@ final class WorkQueueScenario extends Scenario {
 
   private double consumeSlice(
       MessageStore store, int depth, int workers, CommitDurability durability) throws Exception {
-    fill(store, depth + SLICE / 2);
+    enqueue(store, payload, depth(store), depth + SLICE / 2);
     WorkQueue queue = store.workQueue(JOBS);
     return seconds(
         workers,
@@ -171,12 +171,12 @@ final class WorkQueueScenario extends Scenario {
         });
   }
 
-  private void fill(MessageStore store, int depth) {
-    long count = depth(store);
-    while (count < depth) {
+  /** Sends the jobs numbered from {@code first} up to {@code end}, and syncs once. */
+  static void enqueue(MessageStore store, Payload payload, long first, long end) {
+    for (long job = first; job < end; ) {
       StoreTransaction transaction = store.begin();
-      while (count < depth && transaction.size() < 100) {
-        transaction.enqueue(JOBS, payload.message(count++));
+      while (job < end && transaction.size() < 100) {
+        transaction.enqueue(JOBS, payload.message(job++));
       }
       transaction.commit(CommitDurability.BUFFERED);
     }

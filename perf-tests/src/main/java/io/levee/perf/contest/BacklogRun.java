@@ -164,9 +164,7 @@ public final class BacklogRun {
           step.run();
           return null;
         });
-    Thread thread = new Thread(task, "perf-" + name);
-    thread.setDaemon(true);
-    thread.start();
+    Thread.ofPlatform().daemon().name("perf-" + name).start(task);
     long seen = done.getAsLong();
     long seenAt = System.nanoTime();
     long printed = seen;

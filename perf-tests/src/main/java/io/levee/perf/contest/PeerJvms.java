@@ -12,25 +12,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Starts the JVMs of all peers of a run with the same options and the same sync delay. */
-public final class PeerJvms {
-
-  private final List<String> options;
-  private final SyncDelay syncDelay;
-  private final Optional<SyncDelayLibrary> library;
-  private final Optional<Build> baseline;
-  private final List<String> variantOptions;
-
-  private PeerJvms(
-      List<String> options,
-      SyncDelay syncDelay,
-      Optional<SyncDelayLibrary> library,
-      Optional<Build> baseline,
-      List<String> variantOptions) {
-    this.options = List.copyOf(options);
-    this.syncDelay = syncDelay;
-    this.library = library;
-    this.baseline = baseline;
-    this.variantOptions = List.copyOf(variantOptions);
+public record PeerJvms(
+    List<String> options,
+    SyncDelay syncDelay,
+    Optional<SyncDelayLibrary> library,
+    Optional<Build> baseline,
+    List<String> variantOptions) {
+  public PeerJvms {
+    options = List.copyOf(options);
+    variantOptions = List.copyOf(variantOptions);
   }
 
   /** Returns JVMs of this build, without a sync delay. */
@@ -50,11 +40,11 @@ public final class PeerJvms {
 
   /** Adds a sync delay, whose library is compiled into {@code directory}. */
   public PeerJvms withSyncDelay(SyncDelay delay, Path directory) throws IOException {
-    String compiler = System.getenv().getOrDefault("CC", "cc");
+
     Optional<SyncDelayLibrary> compiled =
         delay.equals(SyncDelay.NONE)
             ? Optional.empty()
-            : Optional.of(SyncDelayLibrary.compile(delay, compiler, directory));
+            : Optional.of(SyncDelayLibrary.compile(delay, SyncDelayLibrary.COMPILER, directory));
     return new PeerJvms(options, delay, compiled, baseline, variantOptions);
   }
 
@@ -68,10 +58,6 @@ public final class PeerJvms {
       library.orElseThrow(() -> new IllegalStateException("no sync delay was added")).set(delay);
     }
     return new PeerJvms(options, delay, library, baseline, variantOptions);
-  }
-
-  SyncDelay syncDelay() {
-    return syncDelay;
   }
 
   /** Returns the entries for the run's environment. */

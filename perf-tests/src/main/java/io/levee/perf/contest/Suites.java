@@ -1,8 +1,6 @@
 package io.levee.perf.contest;
 
-import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.LinkedHashMap;
@@ -12,16 +10,14 @@ import java.util.Map;
 /** Named groups of workloads. */
 public final class Suites {
 
-  private static final JsonMapper JSON =
-      JsonMapper.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
-
   private Suites() {}
 
   /** Returns the workload names of each suite, by suite name. */
   public static Map<String, List<String>> all() throws IOException {
     try (InputStream file = Suites.class.getResourceAsStream("/workloads/suites.json")) {
       Map<String, List<String>> suites =
-          JSON.readValue(file, new TypeReference<LinkedHashMap<String, List<String>>>() {});
+          Workload.JSON.readValue(
+              file, new TypeReference<LinkedHashMap<String, List<String>>>() {});
       suites.put("all", Workload.names());
       return suites;
     }

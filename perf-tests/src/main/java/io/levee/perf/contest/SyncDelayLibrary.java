@@ -9,13 +9,16 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.UnaryOperator;
 
 /** Slows the syncs of a child process: the campaigns' {@code slow-disk.c}, without its faults. */
-final class SyncDelayLibrary {
+public final class SyncDelayLibrary {
 
   private static final String FOLDER = "/io/levee/faults/system/";
   private static final String SOURCE = "slow-disk.c";
   private static final String PRELOAD = "LD_PRELOAD";
+
+  static final String COMPILER = System.getenv().getOrDefault("CC", "cc");
 
   private final Path file;
   private final Path settings;
@@ -23,6 +26,16 @@ final class SyncDelayLibrary {
   private SyncDelayLibrary(Path file) {
     this.file = file;
     settings = file.toAbsolutePath().resolveSibling("sync-delay.settings");
+  }
+
+  /** Returns what adds {@code delay} to a command. Compiles its library into {@code directory}. */
+  public static UnaryOperator<Launcher> preload(SyncDelay delay, Path directory)
+      throws IOException {
+    if (delay.equals(SyncDelay.NONE)) {
+      return UnaryOperator.identity();
+    }
+    Files.createDirectories(directory);
+    return compile(delay, COMPILER, directory.toAbsolutePath())::preloadInto;
   }
 
   /** Compiles the library into {@code directory}, and checks that a process can load it. */

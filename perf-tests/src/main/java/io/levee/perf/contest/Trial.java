@@ -96,17 +96,6 @@ public record Trial(
     }
   }
 
-  /** A trial with the workload's lengths. */
-  public Trial(
-      String name,
-      String work,
-      Map<String, List<Long>> choices,
-      List<String> contestants,
-      Between between,
-      List<Goal> goals) {
-    this(name, work, choices, contestants, between, goals, null, false, false, null);
-  }
-
   Trial withLengths(Lengths others) {
     return new Trial(
         name, work, choices, contestants, between, goals, others, cold, continues, baselineAtLeast);

@@ -7,14 +7,12 @@ import io.levee.perf.work.Done;
 import io.levee.perf.work.StoredFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -49,12 +47,10 @@ record Usage(long processorNanos, long writtenBytes, long flushes, long diskByte
 
   /** Omits the file sizes, because scanning a large store would count as its work. */
   private static Usage ofProcess(ProcessHandle process) throws IOException {
-    String io = "/proc/" + process.pid() + "/io";
-    return new Usage(
-        Processes.cpuNanos(List.of(process)),
-        fromProc(io, "write_bytes:") - Math.max(0, fromProc(io, "cancelled_write_bytes:")),
-        UNKNOWN,
-        UNKNOWN);
+    Path io = Path.of("/proc/" + process.pid() + "/io");
+    long written = Processes.number(io, "write_bytes:").orElse((long) UNKNOWN);
+    long cancelled = Processes.number(io, "cancelled_write_bytes:").orElse(0L);
+    return new Usage(Processes.cpuNanos(List.of(process)), written - cancelled, UNKNOWN, UNKNOWN);
   }
 
   /**
@@ -82,20 +78,6 @@ record Usage(long processorNanos, long writtenBytes, long flushes, long diskByte
 
   private boolean isIdle(long millis) {
     return processorNanos <= TimeUnit.MILLISECONDS.toNanos(millis) / 10 && writtenBytes == 0;
-  }
-
-  /** Returns the number in the line that starts with {@code name}; negative if there is none. */
-  static long fromProc(String file, String name) throws IOException {
-    if (!Files.isReadable(Path.of(file))) {
-      return UNKNOWN;
-    }
-    try (Stream<String> lines = Files.lines(Path.of(file))) {
-      return lines
-          .filter(line -> line.startsWith(name))
-          .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")))
-          .findFirst()
-          .orElse(UNKNOWN);
-    }
   }
 
   /** Returns the use since {@code before}. The disk space is the current one, not a difference. */

@@ -67,7 +67,7 @@ public record Workload(
   /** The plain file has little code to compile, and would write gigabytes in a long warm-up. */
   private static final double DISK_LIMIT_WARM_UP_SECONDS = 1;
 
-  private static final JsonMapper JSON =
+  static final JsonMapper JSON =
       JsonMapper.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
 
   /** Lists the bundled workloads, one name per line. */
@@ -103,32 +103,6 @@ public record Workload(
     for (Trial trial : trials) {
       requireSupported(trial, stockBrokers);
     }
-  }
-
-  /** A workload that starts new JVMs for every setting. */
-  public Workload(
-      String title,
-      String about,
-      int rounds,
-      double seconds,
-      double warmUpSeconds,
-      double restSeconds,
-      double besideSeconds,
-      List<Trial> trials) {
-    this(
-        title,
-        about,
-        rounds,
-        seconds,
-        warmUpSeconds,
-        restSeconds,
-        besideSeconds,
-        trials,
-        null,
-        false,
-        null,
-        null,
-        null);
   }
 
   private static void requireSupported(Trial trial, boolean stockBrokers) {

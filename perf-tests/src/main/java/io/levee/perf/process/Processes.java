@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** What running processes have used since they started. */
 public final class Processes {
@@ -27,14 +28,26 @@ public final class Processes {
       if (!Files.isReadable(status)) {
         throw new IOException("Cannot read " + status + ". This benchmark needs Linux.");
       }
-      String line =
-          Files.readAllLines(status).stream()
-              .filter(each -> each.startsWith("VmHWM:"))
-              .findFirst()
-              .orElseThrow(() -> ended(process));
-      kibibytes = Math.max(kibibytes, Long.parseLong(line.replaceAll("[^0-9]", "")));
+      long peak = number(status, "VmHWM:").orElseThrow(() -> ended(process));
+      kibibytes = Math.max(kibibytes, peak);
     }
     return kibibytes << 10;
+  }
+
+  /** Returns the value of a line in a file of {@code /proc}; empty without that file or line. */
+  public static Optional<String> field(Path file, String name) throws IOException {
+    if (!Files.isReadable(file)) {
+      return Optional.empty();
+    }
+    return Files.readAllLines(file).stream()
+        .filter(line -> line.startsWith(name))
+        .map(line -> line.substring(line.indexOf(':') + 1).trim())
+        .findFirst();
+  }
+
+  /** Returns a {@link #field} as a number, without its unit. */
+  public static Optional<Long> number(Path file, String name) throws IOException {
+    return field(file, name).map(value -> Long.valueOf(value.replaceAll("[^0-9]", "")));
   }
 
   private static IOException ended(ProcessHandle process) {

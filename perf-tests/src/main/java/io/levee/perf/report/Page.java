@@ -45,14 +45,11 @@ public final class Page {
   }
 
   private void write(Block block) throws IOException {
-    if (block instanceof Heading heading) {
-      heading(heading);
-    } else if (block instanceof Text text) {
-      body.append("<p>%s</p>%n".formatted(code(escape(text.text()))));
-    } else if (block instanceof Grid grid) {
-      grid(grid);
-    } else if (block instanceof Drawing drawing) {
-      chart(drawing.chart());
+    switch (block) {
+      case Heading heading -> heading(heading);
+      case Text(String text) -> body.append("<p>%s</p>%n".formatted(code(escape(text))));
+      case Grid grid -> grid(grid);
+      case Drawing(Chart chart) -> chart(chart);
     }
   }
 

@@ -106,32 +106,20 @@ final class Words {
 
   /** A setting, such as {@code 16 threads} or {@code 64 KiB messages}. */
   static String setting(String name, long value) {
-    if (name.equals("composite")) {
-      return value == 1 ? "a composite destination" : "a virtual topic";
-    }
-    if (name.equals("uncached")) {
-      return value == 1 ? "the queues' caches off" : "the queues' caches on";
-    }
-    if (name.equals("dedicated")) {
-      return value == 1 ? "one consumer per queue" : "all consumers on every queue";
-    }
-    if (name.equals("delayMillis")) {
-      return "a delay of %s ms".formatted(value(name, value));
-    }
-    if (name.equals("perSecond")) {
-      return value(name, value) + " per second";
-    }
-    if (name.equals("allAtOnce")) {
-      return value == 1 ? "all queues drained at once" : "one queue drained after the other";
-    }
-    if (name.equals("cold")) {
-      return value == 1 ? "a cold page cache" : "a warm page cache";
-    }
-    if (name.equals("syncSends")) {
-      return value == 1 ? "a backlog of synchronous sends" : "a backlog of asynchronous sends";
-    }
     String one = value == 1 && name.endsWith("s") ? name.substring(0, name.length() - 1) : name;
-    return SETTINGS.getOrDefault(name, "%s " + one).formatted(value(name, value));
+    return switch (name) {
+      case "composite" -> value == 1 ? "a composite destination" : "a virtual topic";
+      case "uncached" -> value == 1 ? "the queues' caches off" : "the queues' caches on";
+      case "dedicated" -> value == 1 ? "one consumer per queue" : "all consumers on every queue";
+      case "delayMillis" -> "a delay of %s ms".formatted(value(name, value));
+      case "perSecond" -> value(name, value) + " per second";
+      case "allAtOnce" ->
+          value == 1 ? "all queues drained at once" : "one queue drained after the other";
+      case "cold" -> value == 1 ? "a cold page cache" : "a warm page cache";
+      case "syncSends" ->
+          value == 1 ? "a backlog of synchronous sends" : "a backlog of asynchronous sends";
+      default -> SETTINGS.getOrDefault(name, "%s " + one).formatted(value(name, value));
+    };
   }
 
   /** The value of a setting alone, such as {@code 16} or {@code 64 KiB}. */

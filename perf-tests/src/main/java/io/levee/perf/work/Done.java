@@ -52,18 +52,14 @@ public record Done(
 
   /** Returns a copy with one more metric. */
   public Done with(String name, double value) {
-    Map<String, Double> more = new LinkedHashMap<>(figures);
-    more.put(name, value);
-    return new Done(operations, seconds, payloadBytes, nanos, stalls, more, series);
+    return with(Map.of(name, value));
   }
 
   /** Returns a copy with more metrics. */
   public Done with(Map<String, Double> added) {
-    Done more = this;
-    for (Map.Entry<String, Double> each : added.entrySet()) {
-      more = more.with(each.getKey(), each.getValue());
-    }
-    return more;
+    Map<String, Double> more = new LinkedHashMap<>(figures);
+    more.putAll(added);
+    return new Done(operations, seconds, payloadBytes, nanos, stalls, more, series);
   }
 
   /**

@@ -23,9 +23,7 @@ public final class FlowProbe implements AutoCloseable {
 
   /** Starts to send. */
   public FlowProbe(ConnectionFactory broker) {
-    thread = new Thread(() -> run(broker), "perf-flow-probe");
-    thread.setDaemon(true);
-    thread.start();
+    thread = Thread.ofPlatform().daemon().name("perf-flow-probe").start(() -> run(broker));
   }
 
   private void run(ConnectionFactory broker) {

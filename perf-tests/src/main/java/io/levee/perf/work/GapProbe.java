@@ -40,9 +40,11 @@ public final class GapProbe implements AutoCloseable {
   /** Starts to send to {@code queue}, with a pause after each confirmation. */
   public GapProbe(String url, String queue, int bodyBytes, long pauseMillis) throws JMSException {
     connection = new ActiveMQConnectionFactory(url).createConnection();
-    thread = new Thread(() -> send(queue, bodyBytes, pauseMillis), "perf-probe");
-    thread.setDaemon(true);
-    thread.start();
+    thread =
+        Thread.ofPlatform()
+            .daemon()
+            .name("perf-probe")
+            .start(() -> send(queue, bodyBytes, pauseMillis));
   }
 
   private void send(String queue, int bodyBytes, long pauseMillis) {

@@ -110,11 +110,8 @@ final class Logs implements Work {
           arrived.acquire();
           return 1;
         };
-    AutoCloseable following = log.follow(arrived::release);
-    try {
+    try (var _ = log.follow(arrived::release)) {
       return Clients.run(List.of(client), Plan.seconds(seconds), bodyBytes);
-    } finally {
-      following.close();
     }
   }
 

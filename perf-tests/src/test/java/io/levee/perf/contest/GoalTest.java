@@ -13,6 +13,7 @@ import io.levee.perf.result.Turn;
 import io.levee.perf.result.Verdict;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,11 +28,13 @@ class GoalTest {
     return new Result(
         "store",
         new Setting(Map.of("threads", threads)),
-        Map.of("levee", List.of(turn(ours)), "kahadb", List.of(turn(theirs))));
+        Map.of("levee", turns(ours), "kahadb", turns(theirs)));
   }
 
-  private static Turn turn(double perSecond) {
-    return new Turn(Map.of(Turn.PER_SECOND, perSecond), "", List.of(), Map.of());
+  private static List<Turn> turns(double... perSecond) {
+    return DoubleStream.of(perSecond)
+        .mapToObj(value -> new Turn(Map.of(Turn.PER_SECOND, value), "", List.of(), Map.of()))
+        .toList();
   }
 
   private static Goal goal(String to, Map<String, Long> when, Map<String, Long> against) {
@@ -61,14 +64,7 @@ class GoalTest {
 
   @Test
   void theBetterPeerIsChosenByItsMedianForAllRounds() {
-    Result result =
-        new Result(
-            "flow",
-            new Setting(Map.of()),
-            Map.of(
-                "levee", List.of(turn(400), turn(400), turn(400)),
-                "erratic", List.of(turn(100), turn(800), turn(100)),
-                "steady", List.of(turn(200), turn(200), turn(200))));
+    Result result = flow(turns(400, 400, 400), turns(100, 800, 100), turns(200, 200, 200));
 
     Verdict higherIsBetter = againstTheBetter(1.0, null).judge(List.of(result)).get(0);
     Verdict lowerIsBetter = againstTheBetter(null, 1.0).judge(List.of(result)).get(0);
@@ -81,14 +77,7 @@ class GoalTest {
 
   @Test
   void theBetterPeerIsChosenByTheRoundsThatBothRan() {
-    Result machineSpeedsUp =
-        new Result(
-            "flow",
-            new Setting(Map.of()),
-            Map.of(
-                "levee", List.of(turn(400), turn(1200), turn(1200)),
-                "erratic", List.of(turn(100), turn(300), turn(300)),
-                "steady", List.of(turn(200))));
+    Result machineSpeedsUp = flow(turns(400, 1200, 1200), turns(100, 300, 300), turns(200));
 
     assertThat(againstTheBetter(1.0, null).judge(List.of(machineSpeedsUp)))
         .extracting(Verdict::reference)
@@ -97,14 +86,7 @@ class GoalTest {
 
   @Test
   void theBetterPeerIsTheOneWithTheWorseRatio() {
-    Result result =
-        new Result(
-            "flow",
-            new Setting(Map.of()),
-            Map.of(
-                "levee", List.of(turn(100), turn(200), turn(400)),
-                "erratic", List.of(turn(50), turn(250), turn(260)),
-                "steady", List.of(turn(100), turn(200), turn(400))));
+    Result result = flow(turns(100, 200, 400), turns(50, 250, 260), turns(100, 200, 400));
 
     assertThat(againstTheBetter(1.0, null).judge(List.of(result)))
         .extracting(Verdict::reference)
@@ -116,6 +98,13 @@ class GoalTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> trial(againstTheBetter(1.0, null)))
         .withMessageContaining("names a peer that is not in the trial");
+  }
+
+  private static Result flow(List<Turn> levee, List<Turn> erratic, List<Turn> steady) {
+    return new Result(
+        "flow",
+        new Setting(Map.of()),
+        Map.of("levee", levee, "erratic", erratic, "steady", steady));
   }
 
   private static Goal againstTheBetter(Double atLeast, Double atMost) {
@@ -150,19 +139,21 @@ class GoalTest {
   }
 
   private static Trial trial(Goal goal) {
-    return new Trial(
-        "store",
-        "store-sends",
-        Map.of("threads", List.of(1L, 16L, 64L)),
-        List.of("levee", "kahadb"),
-        null,
-        List.of(goal));
+    Map<String, List<Long>> threads = Map.of("threads", List.of(1L, 16L, 64L));
+    return trial("store-sends", threads, null, List.of(goal));
+  }
+
+  private static Trial trial(
+      String work, Map<String, List<Long>> choices, Trial.Between between, List<Goal> goals) {
+    List<String> peers = List.of("levee", "kahadb");
+    return new Trial("store", work, choices, peers, between, goals, null, false, false, null);
   }
 
   @Test
   void aKeptRunIsJudgedByWhatItsOwnWorkloadAsksByNow() {
+    List<Trial> trials = List.of(trial(goal("kahadb", null, null)));
     Workload workload =
-        new Workload("Ours", "", 1, 1, 0, 0, 0, List.of(trial(goal("kahadb", null, null))));
+        new Workload("Ours", "", 1, 1, 0, 0, 0, trials, null, false, null, null, null);
 
     assertThat(workload.explain(unjudged("Ours")).verdicts())
         .extracting(Verdict::held)
@@ -186,8 +177,7 @@ class GoalTest {
   @Test
   void workThatOpensNothingIsNotGivenToANewProcess() {
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () -> new Trial("own", "sends", null, List.of("levee"), Trial.Between.KILLED, null))
+        .isThrownBy(() -> trial("sends", null, Trial.Between.KILLED, null))
         .withMessageContaining("restarts");
   }
 
