@@ -193,9 +193,6 @@ final class Run {
   }
 
   static Thread spawn(Runnable action) {
-    Thread thread = new Thread(action, "load-client");
-    thread.setDaemon(true);
-    thread.start();
-    return thread;
+    return Thread.ofPlatform().daemon().name("load-client").start(action);
   }
 }

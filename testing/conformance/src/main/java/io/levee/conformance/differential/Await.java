@@ -34,9 +34,6 @@ final class Await {
   }
 
   static Thread daemon(Runnable work) {
-    Thread thread = new Thread(work, "differential");
-    thread.setDaemon(true);
-    thread.start();
-    return thread;
+    return Thread.ofPlatform().daemon().name("differential").start(work);
   }
 }

@@ -76,9 +76,7 @@ public final class Child implements AutoCloseable {
           new BufferedReader(new InputStreamReader(System.in, UTF_8)).lines().forEach(handler);
           Runtime.getRuntime().halt(0);
         };
-    Thread thread = new Thread(reader, "commands");
-    thread.setDaemon(true);
-    thread.start();
+    Thread.ofPlatform().daemon().name("commands").start(reader);
   }
 
   /** Is called in the child. Runs {@code task} on a new thread. A failure halts the process. */

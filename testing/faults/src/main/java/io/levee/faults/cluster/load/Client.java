@@ -44,9 +44,7 @@ public class Client {
 
   /** Returns at once. The connection closes after {@code work}. */
   public final Client start(Work work) {
-    Thread thread = new Thread(() -> connectAndRun(work), "client-" + name);
-    thread.setDaemon(true);
-    thread.start();
+    Thread.ofPlatform().daemon().name("client-" + name).start(() -> connectAndRun(work));
     return this;
   }
 

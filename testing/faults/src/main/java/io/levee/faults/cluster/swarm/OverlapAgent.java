@@ -46,9 +46,7 @@ final class OverlapAgent {
     boolean first = adapter == null;
     adapter = newest;
     if (first) {
-      Thread thread = new Thread(new OverlapAgent()::run, "overlap-agent");
-      thread.setDaemon(true);
-      thread.start();
+      Thread.ofPlatform().daemon().name("overlap-agent").start(new OverlapAgent()::run);
     }
   }
 
