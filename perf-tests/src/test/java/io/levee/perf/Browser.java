@@ -3,14 +3,14 @@ package io.levee.perf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.levee.faults.system.Prerequisites;
 import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
-import java.io.File;
+import io.levee.testkit.process.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * Headless Chromium: the one in the system property {@code levee.browser}, or the first on the
  * path.
  */
-final class Browser {
+record Browser(String program, Path directory) {
 
   private static final List<String> NAMES =
       List.of("chromium", "chromium-browser", "google-chrome", "google-chrome-stable");
@@ -46,14 +46,6 @@ final class Browser {
    */
   record Opened(String dom, List<String> console) {}
 
-  private final String program;
-  private final Path directory;
-
-  private Browser(String program, Path directory) {
-    this.program = program;
-    this.directory = directory;
-  }
-
   /** Returns a browser that keeps its files in {@code directory}. Skips the test without one. */
   static Browser find(Path directory) {
     Optional<String> program =
@@ -65,10 +57,8 @@ final class Browser {
   }
 
   private static Optional<String> onPath() {
-    List<String> path = Arrays.asList(System.getenv("PATH").split(File.pathSeparator));
     return NAMES.stream()
-        .flatMap(name -> path.stream().map(each -> Path.of(each, name)))
-        .filter(Files::isExecutable)
+        .flatMap(name -> Prerequisites.find(name).stream())
         .map(Path::toString)
         .findFirst();
   }
@@ -78,7 +68,7 @@ final class Browser {
     Path dom = Files.createTempFile(directory, "page", ".html");
     Path log = Files.createTempFile(directory, "browser", ".log");
     Launcher browser = Launcher.of(program).arguments(FLAGS).outputTo(dom).errorsTo(log);
-    if (System.getProperty("user.name").equals("root")) {
+    if (Platform.isRoot()) {
       browser.arguments("--no-sandbox"); // it does not start otherwise
     }
     browser.arguments("--user-data-dir=" + Files.createTempDirectory(directory, "profile"));

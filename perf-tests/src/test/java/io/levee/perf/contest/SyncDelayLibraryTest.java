@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.levee.faults.system.Prerequisites;
 import io.levee.perf.result.SyncDelay;
 import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Platform;
-import java.io.File;
 import java.io.IOException;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
@@ -22,7 +22,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,10 +36,7 @@ public final class SyncDelayLibraryTest {
   /** Aborts a test on a machine that cannot have a sync delay. */
   public static void assumeCompiler() {
     assumeTrue(Platform.isLinux(), "needs Linux");
-    assumeTrue(
-        Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-            .anyMatch(each -> Files.isExecutable(Path.of(each, "cc"))),
-        "cc is not installed");
+    assumeTrue(Prerequisites.find("cc").isPresent(), "cc is not installed");
   }
 
   @Test

@@ -228,7 +228,7 @@ public final class Campaigns {
     network("network", "SIGKILL of the leaders of two bridged groups in turn", false);
     network("network-audit", "the same with auditNetworkProducers", true);
     delivery("broker-restarts", 200, "clean restarts under competing consumers", Shape.SINGLE)
-        .workload(CompetingConsumers::on)
+        .workload(CompetingConsumers::new)
         .options(CompetingConsumers.CLIENTS, CompetingConsumers.WITHOUT_CLIENT_AUDIT)
         .faults(BrokerFault.RESTART)
         .series(50, 1, 1);

@@ -95,11 +95,7 @@ public class Brokers implements Topology {
 
   /** As {@link #quick}, with the shape that {@link #TOPOLOGY} gives this series. */
   public static Brokers chosen(Run run) {
-    boolean all = run.options().text(TOPOLOGY).equals("all");
-    Shape shape =
-        all
-            ? Shape.values()[run.number() % Shape.values().length]
-            : run.options().choice(TOPOLOGY, Shape.class);
+    Shape shape = run.variant(TOPOLOGY, List.of(Shape.values()));
     run.count("topology", Fault.label(shape));
     return quick(run, shape);
   }

@@ -254,10 +254,8 @@ final class RawFiles {
 
   private void parseTable(String file, byte[] bytes) {
     ByteBuffer footer = ByteBuffer.wrap(bytes).order(LITTLE_ENDIAN);
-    int length = bytes.length;
-    while (length > 0 && bytes[length - 1] == 0) {
-      length--; // LevelDB truncates a table last, which a power cut or an I/O error can undo
-    }
+    // LevelDB truncates a table last, which a power cut or an I/O error can undo.
+    int length = Damage.usedBytes(bytes);
     long magic = length < 53 ? 0 : footer.getLong(length - 8);
     if (magic != LEVELDB_MAGIC && magic != ROCKSDB_MAGIC) {
       tornIndexWrite = true;

@@ -53,6 +53,13 @@ public final class Run {
     return number;
   }
 
+  /** Returns the variant that an option names. If that is {@code all}, the series take turns. */
+  public <E extends Enum<E>> E variant(Option option, List<E> all) {
+    return options().text(option).equals("all")
+        ? all.get(number % all.size())
+        : options().choice(option, all.getFirst().getDeclaringClass());
+  }
+
   /** Returns the place for logs and data. It is kept if the series is bad. */
   public Path directory() {
     return directory;

@@ -45,12 +45,10 @@ public final class Child implements AutoCloseable {
   private final CompletableFuture<Void> output;
   private volatile Path log;
 
-  /** Starts the process. Its lines wait for {@link #readLine} or {@link #expect}. */
-  public Child(Launcher launcher, Path log) throws IOException {
-    this(launcher, log, line -> false);
-  }
-
-  /** The listener sees each line at once. Those for which it returns true go nowhere else. */
+  /**
+   * Starts the process. The listener sees each line at once. Unless it returns true, the line waits
+   * for {@link #readLine} or {@link #expect}.
+   */
   public Child(Launcher launcher, Path log, Predicate<String> listener) throws IOException {
     this.log = log;
     process = launcher.start();
@@ -89,9 +87,7 @@ public final class Child implements AutoCloseable {
             haltOn(e);
           }
         };
-    Thread thread = new Thread(guarded, name);
-    thread.start();
-    return thread;
+    return Thread.ofPlatform().name(name).start(guarded);
   }
 
   /** Is called in the child. Runs each task on a thread of its name, and waits for all. */

@@ -67,9 +67,7 @@ public final class XaCampaigns {
   }
 
   private static HaltedOrders.Plan crashPlan(Run run) {
-    boolean both = run.options().text(RIG).equals("all");
-    Rig inTurn = run.number() % 2 == 0 ? Rig.STORE : Rig.BROKER;
-    Rig rig = both ? inTurn : run.options().choice(RIG, Rig.class);
+    Rig rig = run.variant(RIG, List.of(Rig.values()));
     return new HaltedOrders.Plan(rig, run.random().nextLong());
   }
 

@@ -93,10 +93,8 @@ public final class Letters extends QueueClients {
   private volatile String fate = "consumed";
 
   public static Brokers brokers(Run run) {
-    Shape inTurn = run.number() % 2 == 0 ? Shape.SINGLE : Shape.CLUSTER;
-    boolean all = run.options().text(TOPOLOGY).equals("all");
-    return new Brokers(
-        run, all ? inTurn : run.options().choice(TOPOLOGY, Shape.class), run.directory());
+    Shape shape = run.variant(TOPOLOGY, List.of(Shape.SINGLE, Shape.CLUSTER));
+    return new Brokers(run, shape, run.directory());
   }
 
   public Letters(Run run, Brokers brokers) {

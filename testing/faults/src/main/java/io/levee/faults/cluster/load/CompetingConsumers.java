@@ -3,7 +3,6 @@ package io.levee.faults.cluster.load;
 import io.levee.faults.cluster.Brokers;
 import io.levee.faults.harness.Option;
 import io.levee.faults.harness.Run;
-import io.levee.faults.harness.Workload;
 import io.levee.faults.history.Event;
 import io.levee.faults.history.Finding;
 import io.levee.faults.history.History;
@@ -12,10 +11,10 @@ import io.levee.faults.history.Operation;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Clients with ActiveMQ's defaults on one queue. Half of them send single messages as fast as they
@@ -27,13 +26,16 @@ public final class CompetingConsumers extends QueueClients {
       Option.flag("--without-client-audit", "turns off the clients' duplicate filter");
 
   private static final String QUEUE = "orders";
+  private static final Duration IDLE_LIMIT = Duration.ofSeconds(5);
 
+  private final Run run;
   private final Brokers brokers;
   private final String url;
   private final int pairs;
 
-  private CompetingConsumers(Run run, Brokers brokers) throws IOException {
+  public CompetingConsumers(Run run, Brokers brokers) throws IOException {
     super(run.history(), 0);
+    this.run = run;
     this.brokers = brokers;
     url =
         brokers.url()
@@ -42,15 +44,9 @@ public final class CompetingConsumers extends QueueClients {
     pairs = run.options().number(CLIENTS) / 2;
   }
 
-  /** Returns the workload of a campaign, which empties the queues at its end. */
-  public static Workload on(Run run, Brokers brokers) throws IOException {
-    CompetingConsumers load = new CompetingConsumers(run, brokers);
-    run.watch(load::requireNoError);
-    return load;
-  }
-
   @Override
   public void start() throws JMSException, InterruptedException {
+    run.watch(this::requireNoError);
     for (int pair = 0; pair < pairs; pair++) {
       startSender(url, List.of(QUEUE), 0, Gate.OPEN);
       startReceiver(url, QUEUE, Gate.OPEN);
@@ -72,7 +68,8 @@ public final class CompetingConsumers extends QueueClients {
   @Override
   public void finish() throws Exception {
     stopSenders();
-    awaitArrivals();
+    run.progressesTo(
+        IDLE_LIMIT, () -> -outstanding(history).size(), () -> outstanding(history).isEmpty());
     stopReceivers();
     history.consumed("drain", drain(brokers.cluster(), QUEUE));
     history.report(Finding.DEAD_LETTERED, DEAD_LETTERS, drain(brokers.cluster(), DEAD_LETTERS));
@@ -87,19 +84,5 @@ public final class CompetingConsumers extends QueueClients {
     operations.stream().filter(Operation::isCommitted).forEach(each -> items.addAll(each.sends()));
     operations.forEach(each -> each.receives().forEach(items::remove));
     return items;
-  }
-
-  /** Gives up when nothing has arrived for 5 s. */
-  private void awaitArrivals() throws InterruptedException {
-    long lowest = outstanding(history).size();
-    long fell = System.nanoTime();
-    while (lowest > 0 && System.nanoTime() - fell < TimeUnit.SECONDS.toNanos(5)) {
-      Thread.sleep(20);
-      long now = outstanding(history).size();
-      if (now < lowest) {
-        lowest = now;
-        fell = System.nanoTime();
-      }
-    }
   }
 }
