@@ -13,6 +13,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -23,15 +28,16 @@ import java.util.jar.Manifest;
  */
 final class ClassRunner {
 
+  /** Hears of a class as soon as it ended. */
+  interface Listener {
+    void ended(ListedClass test, Store store, ClassResult result);
+  }
+
   private final Path root;
   private final Network network;
   private final Duration limit;
   private final Path agent;
   private final String commit;
-
-  ClassRunner(Path root, Network network, Duration limit) throws IOException {
-    this(root, network, limit, LeveeCommits.UNKNOWN);
-  }
 
   /**
    * @param root the directory above all others
@@ -59,7 +65,33 @@ final class ClassRunner {
     return jar;
   }
 
-  ClassResult run(ListedClass test, Store store) throws IOException, InterruptedException {
+  /** Runs up to {@code jobs} classes side by side, or one at a time if they share the network. */
+  void runAll(List<ListedClass> tests, List<Store> stores, int jobs, Listener listener)
+      throws IOException, InterruptedException {
+    ExecutorService processes = Executors.newFixedThreadPool(network.isShared() ? 1 : jobs);
+    try {
+      List<Future<Void>> running = new ArrayList<>();
+      for (ListedClass test : tests) {
+        for (Store store : stores) {
+          Callable<Void> one =
+              () -> {
+                listener.ended(test, store, run(test, store));
+                return null;
+              };
+          running.add(processes.submit(one));
+        }
+      }
+      for (Future<Void> one : running) {
+        one.get();
+      }
+    } catch (ExecutionException e) {
+      throw new IOException("Could not run a test class", e.getCause());
+    } finally {
+      processes.shutdownNow();
+    }
+  }
+
+  private ClassResult run(ListedClass test, Store store) throws IOException, InterruptedException {
     Path place = root.resolve(store.id()).resolve(test.name());
     Path outcomes = outcomes(test, store);
     DurableFiles.deleteTree(place);

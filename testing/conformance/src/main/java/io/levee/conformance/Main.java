@@ -107,12 +107,12 @@ final class Main implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     ClassList list = ClassList.load();
-    Network network = Network.ofThisMachine();
+
     ClassRunner runner =
-        new ClassRunner(results, network, Duration.ofMinutes(limitMinutes), commit);
+        new ClassRunner(results, Network.ofThisMachine(), Duration.ofMinutes(limitMinutes), commit);
     List<ListedClass> chosen = list.classes().stream().filter(this::isChosen).toList();
     if (!reportOnly) {
-      new Batch(runner, network.isShared() ? 1 : jobs).run(chosen, stores, Main::print);
+      runner.runAll(chosen, stores, jobs, Main::print);
     }
     List<Comparison> comparisons = new ArrayList<>();
     for (ListedClass test : chosen) {

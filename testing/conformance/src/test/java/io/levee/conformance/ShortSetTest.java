@@ -31,13 +31,14 @@ class ShortSetTest {
   private static Map<String, ClassResult> runOnLevee(List<ListedClass> classes) throws Exception {
     Network network = Network.ofThisMachine();
     ClassRunner runner =
-        new ClassRunner(Path.of("target", "short-set"), network, Duration.ofMinutes(10));
+        new ClassRunner(
+            Path.of("target", "short-set"), network, Duration.ofMinutes(10), LeveeCommits.UNKNOWN);
     Map<String, ClassResult> results = new ConcurrentHashMap<>();
-    new Batch(runner, network.isShared() ? 1 : SIDE_BY_SIDE)
-        .run(
-            classes,
-            List.of(Store.LEVEE),
-            (test, store, result) -> results.put(test.name(), result));
+    runner.runAll(
+        classes,
+        List.of(Store.LEVEE),
+        SIDE_BY_SIDE,
+        (test, store, result) -> results.put(test.name(), result));
     return results;
   }
 

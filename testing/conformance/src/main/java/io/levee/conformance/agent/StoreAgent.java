@@ -8,7 +8,6 @@ import java.lang.instrument.Instrumentation;
 import net.bytebuddy.agent.builder.AgentBuilder;
 import net.bytebuddy.asm.Advice;
 import net.bytebuddy.asm.Advice.AssignReturned;
-import net.bytebuddy.dynamic.DynamicType;
 import org.apache.activemq.store.PersistenceAdapter;
 
 /**
@@ -24,48 +23,27 @@ public final class StoreAgent {
 
   /** Called by the virtual machine before the test, with a {@link StoreChoice} as text. */
   public static void premain(String choice, Instrumentation instrumentation) {
+    String kahaDb = "org.apache.activemq.store.kahadb.";
+    String broker = "org.apache.activemq.broker.BrokerService";
     AgentBuilder agent = new AgentBuilder.Default().disableClassFormatChanges();
-    agent = advise(agent, "org.apache.activemq.broker.BrokerService", StoreAgent::broker);
+    agent = advise(agent, broker, "createPersistenceAdapter", Created.class);
+    agent = advise(agent, broker, "setPersistenceAdapter", Given.class);
+    agent = advise(agent, kahaDb + "KahaDBPersistenceAdapter", "setDirectory", DirectorySet.class);
     agent =
-        advise(
-            agent,
-            "org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter",
-            StoreAgent::originalAdapter);
-    agent =
-        advise(agent, "org.apache.activemq.store.kahadb.KahaDBStore", StoreAgent::originalStore);
-    agent = advise(agent, "io.levee.activemq.LeveePersistenceAdapter", StoreAgent::ourAdapter);
+        advise(agent, kahaDb + "KahaDBPersistenceAdapter", "deleteAllMessages", AllDeleted.class);
+    // A KahaDBStore is asked for its directory when a broker gets it.
+    agent = advise(agent, kahaDb + "KahaDBStore", "deleteAllMessages", AllDeleted.class);
+    agent = advise(agent, "io.levee.activemq.LeveePersistenceAdapter", "doStart", Opened.class);
     agent.installOn(instrumentation);
     // Last, because linking that class loads the adapters, and a loaded class gets no advice.
     StandIns.choose(StoreChoice.parse(choice));
   }
 
-  private interface Change {
-    DynamicType.Builder<?> of(DynamicType.Builder<?> type);
-  }
-
-  private static AgentBuilder advise(AgentBuilder agent, String type, Change change) {
+  private static AgentBuilder advise(
+      AgentBuilder agent, String type, String method, Class<?> advice) {
     return agent
         .type(named(type))
-        .transform((builder, described, loader, module, domain) -> change.of(builder));
-  }
-
-  private static DynamicType.Builder<?> broker(DynamicType.Builder<?> type) {
-    return type.visit(ADVICE.to(Created.class).on(named("createPersistenceAdapter")))
-        .visit(ADVICE.to(Given.class).on(named("setPersistenceAdapter")));
-  }
-
-  private static DynamicType.Builder<?> originalAdapter(DynamicType.Builder<?> type) {
-    return type.visit(ADVICE.to(DirectorySet.class).on(named("setDirectory")))
-        .visit(ADVICE.to(AllDeleted.class).on(named("deleteAllMessages")));
-  }
-
-  /** Where it stores is asked of it when a broker gets it. */
-  private static DynamicType.Builder<?> originalStore(DynamicType.Builder<?> type) {
-    return type.visit(ADVICE.to(AllDeleted.class).on(named("deleteAllMessages")));
-  }
-
-  private static DynamicType.Builder<?> ourAdapter(DynamicType.Builder<?> type) {
-    return type.visit(ADVICE.to(Opened.class).on(named("doStart")));
+        .transform((builder, _, _, _, _) -> builder.visit(ADVICE.to(advice).on(named(method))));
   }
 
   private static final class Created {
