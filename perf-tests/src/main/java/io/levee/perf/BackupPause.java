@@ -5,9 +5,9 @@ import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreBackup;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.engine.directory.BrokerLayout;
+import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.perf.peer.Payload;
 import io.levee.perf.sample.SampleStore;
-import io.levee.perf.work.StoredFiles;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
@@ -69,7 +69,7 @@ final class BackupPause extends Scenario {
       metric("no_backup_longest_commit", during(store, "no_backup", this::idle), "ms");
       judge(store, "other_process_full", () -> fork(broker, backup));
       judge(store, "other_process_incremental", () -> fork(broker, backup));
-      StoredFiles.delete(backup);
+      DurableFiles.deleteTree(backup);
       judge(store, "own_process_full", () -> printCopied(store.backupTo(backup)));
       judge(store, "own_process_incremental", () -> printCopied(store.backupTo(backup)));
     }

@@ -1,12 +1,12 @@
 package io.levee.perf;
 
+import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.perf.TakeoverLog.Phases;
 import io.levee.perf.process.PeakHeap;
 import io.levee.perf.process.Processes;
 import io.levee.perf.result.Spread;
 import io.levee.perf.sample.SampleStore;
 import io.levee.perf.work.GapProbe;
-import io.levee.perf.work.StoredFiles;
 import io.levee.system.ClusterBuilder;
 import io.levee.system.TestBroker;
 import io.levee.system.TestCluster;
@@ -93,7 +93,7 @@ final class FailoverScenario extends NetworkScenario {
         }
       }
       reportHeap(directory, prefix(backlog));
-      StoredFiles.delete(directory);
+      DurableFiles.deleteTree(directory);
     }
   }
 

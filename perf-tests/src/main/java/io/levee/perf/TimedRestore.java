@@ -2,7 +2,7 @@ package io.levee.perf;
 
 import io.levee.leveldb.StoreArchive;
 import io.levee.leveldb.archive.RestorePoint;
-import io.levee.perf.work.StoredFiles;
+import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ final class TimedRestore {
         Launcher.java(List.of("-Xmx256m"), TimedRestore.class)
             .arguments(archive.toString(), Long.toString(commit), directory.toString())
             .run();
-    StoredFiles.delete(directory);
+    DurableFiles.deleteTree(directory);
     return output
         .lines()
         .filter(line -> line.startsWith(RESULT))

@@ -1,6 +1,6 @@
 package io.levee.perf;
 
-import io.levee.perf.work.StoredFiles;
+import io.levee.leveldb.engine.directory.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +38,6 @@ final class Workplace implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    StoredFiles.delete(root);
+    DurableFiles.deleteTree(root);
   }
 }

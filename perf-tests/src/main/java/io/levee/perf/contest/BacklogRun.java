@@ -1,5 +1,6 @@
 package io.levee.perf.contest;
 
+import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.perf.peer.BrokerPeers;
 import io.levee.perf.peer.BrokerStatus;
 import io.levee.perf.result.Setting;
@@ -99,7 +100,7 @@ public final class BacklogRun {
       }
     } finally {
       broker.kill();
-      StoredFiles.delete(directory);
+      DurableFiles.deleteTree(directory);
     }
     return new Turn(metrics, "", List.of(), Map.of());
   }

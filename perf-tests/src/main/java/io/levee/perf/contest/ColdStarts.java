@@ -1,9 +1,9 @@
 package io.levee.perf.contest;
 
+import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.perf.result.Result;
 import io.levee.perf.result.Setting;
 import io.levee.perf.result.Turn;
-import io.levee.perf.work.StoredFiles;
 import io.levee.perf.work.Works;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -90,7 +90,7 @@ final class ColdStarts {
                 .toList();
         serve(broker, files, own, true, this::warmUp);
       } finally {
-        StoredFiles.delete(files);
+        DurableFiles.deleteTree(files);
       }
     }
   }
@@ -128,7 +128,7 @@ final class ColdStarts {
       } else {
         process.close();
       }
-      StoredFiles.delete(files);
+      DurableFiles.deleteTree(files);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.levee.perf.contest;
 
+import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.perf.contest.ColdStarts.Step;
 import io.levee.perf.contest.Trial.Between;
 import io.levee.perf.peer.Payload;
@@ -8,7 +9,6 @@ import io.levee.perf.result.Result;
 import io.levee.perf.result.Run;
 import io.levee.perf.result.Setting;
 import io.levee.perf.result.Turn;
-import io.levee.perf.work.StoredFiles;
 import io.levee.perf.work.Works;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -359,7 +359,7 @@ public final class Contest {
       } else if (process != null) {
         process.close();
       }
-      StoredFiles.delete(files);
+      DurableFiles.deleteTree(files);
     }
   }
 }

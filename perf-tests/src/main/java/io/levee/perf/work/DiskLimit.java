@@ -1,5 +1,6 @@
 package io.levee.perf.work;
 
+import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.perf.result.Setting;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ final class DiskLimit implements Work {
   @Override
   public boolean ready() throws Exception {
     appends.close();
-    StoredFiles.delete(directory);
+    DurableFiles.deleteTree(directory);
     appends.prepare();
     return true;
   }

@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.joining;
 
 import io.levee.system.TestBroker;
 import io.levee.testkit.ForkedJvm;
-import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
 import java.io.File;
 import java.io.IOException;
@@ -63,17 +62,11 @@ final class ClassPaths {
   }
 
   /** Archives the classes that {@code -XX:DumpLoadedClassList} has listed. */
-  static void archive(Path classList, Path archive) throws IOException, InterruptedException {
-    try (ChildProcess dump =
-        Launcher.jdkTool("java")
-            .arguments("-Xshare:dump", "-XX:SharedClassListFile=" + classList)
-            .arguments("-XX:SharedArchiveFile=" + archive, "-cp", join(LIBRARIES))
-            .start()) {
-      List<String> output = dump.readLines();
-      if (dump.waitFor() != 0) {
-        throw new IOException("Cannot create " + archive + ": " + String.join("\n", output));
-      }
-    }
+  static void archive(Path classList, Path archive) throws IOException {
+    Launcher.jdkTool("java")
+        .arguments("-Xshare:dump", "-XX:SharedClassListFile=" + classList)
+        .arguments("-XX:SharedArchiveFile=" + archive, "-cp", join(LIBRARIES))
+        .run();
   }
 
   private static String join(List<Path> entries) {

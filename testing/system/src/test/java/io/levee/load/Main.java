@@ -1,6 +1,7 @@
 package io.levee.load;
 
 import io.levee.Checkout;
+import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.load.Runner.Result;
 import io.levee.load.StockBroker.Build;
 import io.levee.system.TestBroker.Store;
@@ -107,7 +108,7 @@ final class Main implements Callable<Integer> {
       return failed.isEmpty() ? 0 : 1;
     } finally {
       pool.shutdownNow();
-      Runner.delete(shared);
+      DurableFiles.deleteTree(shared);
     }
   }
 

@@ -1,15 +1,13 @@
 package io.levee.load;
 
+import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.load.Comparison.Finding;
 import io.levee.load.StockBroker.Build;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** Runs a seed on both builds. {@code options} are those of the command that repeats it. */
 record Runner(Build reference, Build candidate, Duration timeout, Path directory, String options) {
@@ -50,7 +48,7 @@ record Runner(Build reference, Build candidate, Duration timeout, Path directory
                 items.stream().anyMatch(item -> item.brokerDied) ? " and died" : "");
     String details = comparison.describe(scenario, findings);
     if (findings.isEmpty()) {
-      delete(home);
+      DurableFiles.deleteTree(home);
     } else {
       details +=
           "  Logs: %s%n  Repeat: scripts/differential --load --seed %d --count 1%s%n"
@@ -69,15 +67,7 @@ record Runner(Build reference, Build candidate, Duration timeout, Path directory
     try (StockBroker broker = new StockBroker(build, scenario, Files.createDirectory(data))) {
       return new Run(scenario, broker, timeout, expected).execute();
     } finally {
-      delete(data);
-    }
-  }
-
-  static void delete(Path tree) throws IOException {
-    try (Stream<Path> files = Files.walk(tree)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
+      DurableFiles.deleteTree(data);
     }
   }
 }
