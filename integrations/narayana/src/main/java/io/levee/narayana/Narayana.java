@@ -157,8 +157,7 @@ public final class Narayana implements AutoCloseable {
      * such methods. Either way, they share one persistence context.
      *
      * <p>The default is on if the class path has {@code spring-orm} but not {@code spring-jms}. In
-     * a Spring transaction, a locally transacted {@code JmsTemplate} sends only at its end: before
-     * the commit of a job, and after that of {@code transact}.
+     * a Spring transaction, a locally transacted {@code JmsTemplate} sends only after the commit.
      *
      * @throws IllegalStateException if {@code enabled} without Spring 6 or later
      */
