@@ -2,6 +2,7 @@ package io.levee.cli;
 
 import io.levee.cli.admin.RootGuard;
 import io.levee.cli.client.Target;
+import io.levee.cli.console.CommandGroup;
 import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.PartialFailureException;
@@ -10,23 +11,19 @@ import io.levee.cli.option.DecodedArguments;
 import io.levee.store.PlainText;
 import jakarta.jms.JMSSecurityException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
 import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Spec;
 
 /** The {@code levee} command without its subcommands: its help text and {@code --verbose}. */
 @Command(
     name = "levee",
     description = "Inspects, backs up, repairs and edits Levee stores, and runs a test broker.",
-    mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class,
     preprocessor = DecodedArguments.class,
     footer = {
@@ -40,7 +37,7 @@ import picocli.CommandLine.Spec;
       "  2  invalid command line",
       "  3  the command could not run"
     })
-class RootCommand implements Callable<Integer> {
+class RootCommand extends CommandGroup {
 
   /** What {@code simplelogger.properties} switches off. */
   private static final List<String> SILENCED =
@@ -59,15 +56,6 @@ class RootCommand implements Callable<Integer> {
       scope = ScopeType.INHERIT,
       description = "Print INFO logs of the broker and the store, and stack traces.")
   private boolean verbose;
-
-  @Spec private CommandSpec spec;
-
-  /** Without a subcommand there is nothing to do but to say which there are. */
-  @Override
-  public Integer call() {
-    spec.commandLine().usage(spec.commandLine().getErr());
-    return Exit.USAGE;
-  }
 
   int execute(ParseResult parsed) {
     if (verbose) {

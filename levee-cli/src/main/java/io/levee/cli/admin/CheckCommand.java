@@ -2,9 +2,9 @@ package io.levee.cli.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.ProgressBar;
+import io.levee.cli.console.Subcommand;
 import io.levee.cli.option.StoreConverter;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
@@ -19,16 +19,13 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
     name = "check",
     description =
         "Verifies every record of a running or stopped store, or a backup. Changes nothing.",
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       CheckCommand.ADVICE,
@@ -42,7 +39,7 @@ import picocli.CommandLine.Parameters;
       "  2  invalid command line",
       "  3  the store could not be checked"
     })
-public final class CheckCommand implements Callable<Integer> {
+public final class CheckCommand extends Subcommand {
 
   static final String ADVICE =
       "If the store is damaged, restore a backup or run 'levee repair DIR --to NEWDIR'.";
@@ -65,8 +62,6 @@ public final class CheckCommand implements Callable<Integer> {
       defaultValue = "levee-data",
       description = "Broker data directory, store directory or backup (default: ${DEFAULT-VALUE}).")
   private Path directory;
-
-  @Mixin private Output output;
 
   /**
    * The result. A check stops after 100 faults.

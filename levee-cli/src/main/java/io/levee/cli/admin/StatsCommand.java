@@ -1,19 +1,16 @@
 package io.levee.cli.admin;
 
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Output;
 import io.levee.cli.console.ProgressBar;
+import io.levee.cli.console.Subcommand;
 import io.levee.cli.option.StoreConverter;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
     name = "stats",
     description = "Shows message counts and disk usage of a running or stopped store, or a backup.",
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Messages and Bytes are what is stored now. Enqueued counts every message ever added.",
@@ -27,7 +24,7 @@ import picocli.CommandLine.Parameters;
       "  2  invalid command line",
       "  3  the store could not be read"
     })
-public final class StatsCommand implements Callable<Integer> {
+public final class StatsCommand extends Subcommand {
 
   @Parameters(
       paramLabel = "DIR",
@@ -36,8 +33,6 @@ public final class StatsCommand implements Callable<Integer> {
       defaultValue = "levee-data",
       description = "Broker data directory, store directory or backup (default: ${DEFAULT-VALUE}).")
   private Path directory;
-
-  @Mixin private Output output;
 
   @Override
   public Integer call() throws Exception {

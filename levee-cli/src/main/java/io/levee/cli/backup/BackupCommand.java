@@ -2,22 +2,17 @@ package io.levee.cli.backup;
 
 import io.levee.cli.admin.RootGuard;
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Output;
 import io.levee.cli.console.ProgressBar;
+import io.levee.cli.console.Subcommand;
 import io.levee.cli.option.StoreConverter;
 import io.levee.leveldb.StoreArchive;
 import io.levee.leveldb.StoreBackup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code levee backup}. */
 @Command(
@@ -31,7 +26,6 @@ import picocli.CommandLine.Spec;
       "The backup has everything that was confirmed before it began. A second backup into the"
           + " same DEST replaces the first and writes only what has changed."
     },
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Examples:",
@@ -45,7 +39,7 @@ import picocli.CommandLine.Spec;
       "  2  invalid command line",
       "  3  the command could not run; the previous backup is unchanged"
     })
-public final class BackupCommand implements Callable<Integer> {
+public final class BackupCommand extends Subcommand {
 
   @Parameters(
       index = "0",
@@ -75,13 +69,10 @@ public final class BackupCommand implements Callable<Integer> {
           "Accept a cluster's node that is stopped or has no leader. The backup may then lack confirmed commits, and says how old it is.")
   private boolean rescue;
 
-  @Mixin private Output output;
-  @Spec private CommandSpec spec;
-
   @Override
   public Integer call() throws IOException {
     if (verified == null ? destination == null : directory != null || rescue) {
-      throw new ParameterException(spec.commandLine(), "Give either DIR DEST or --verify BACKUP");
+      throw usage("Give either DIR DEST or --verify BACKUP");
     }
     if (verified != null && Files.isReadable(verified) && StoreArchive.isArchive(verified)) {
       return verifyArchive();

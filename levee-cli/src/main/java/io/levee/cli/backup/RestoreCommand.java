@@ -6,7 +6,7 @@ import io.levee.cli.admin.BranchPages;
 import io.levee.cli.admin.RootGuard;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.ErrorLine;
-import io.levee.cli.console.Output;
+import io.levee.cli.console.Subcommand;
 import io.levee.engine.EngineException;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.StoreArchive;
@@ -22,20 +22,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code levee restore}. */
 @Command(
     name = "restore",
     description = "Writes a new store from a backup, or from any commit in an archive.",
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Examples:",
@@ -48,7 +43,7 @@ import picocli.CommandLine.Spec;
       "  2  invalid command line",
       "  3  the command could not run, or the archive lacks that point; nothing was restored"
     })
-public final class RestoreCommand implements Callable<Integer> {
+public final class RestoreCommand extends Subcommand {
 
   @Parameters(
       index = "0",
@@ -69,16 +64,13 @@ public final class RestoreCommand implements Callable<Integer> {
   private IndexType index;
 
   @Mixin private ArchiveEnd end;
-  @Mixin private Output output;
-  @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {
     StoreOptions options =
         index == null ? StoreOptions.DEFAULT : StoreOptions.DEFAULT.withIndex(index);
     if (end.isGiven() && StoreDirectory.holdsBackup(backup)) {
-      throw new ParameterException(
-          spec.commandLine(), "--until and --timeline need an archive; a backup holds one state");
+      throw usage("--until and --timeline need an archive; a backup holds one state");
     }
     end.announce(output::warn);
     RootGuard.requireOwn(directory);

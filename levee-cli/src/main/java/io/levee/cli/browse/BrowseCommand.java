@@ -5,8 +5,8 @@ import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.HeldOutput;
-import io.levee.cli.console.Output;
 import io.levee.cli.console.ProgressBar;
+import io.levee.cli.console.Subcommand;
 import io.levee.cli.message.Bookmark;
 import io.levee.cli.message.DelayFilter;
 import io.levee.cli.message.FoundMessage;
@@ -25,14 +25,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "browse",
@@ -40,7 +36,6 @@ import picocli.CommandLine.Spec;
         "Prints messages of a running or stopped store, a backup or an archive. Changes nothing. Without --limit, it prints a page of "
             + BrowseCommand.PAGE
             + ".",
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Examples:",
@@ -58,7 +53,7 @@ import picocli.CommandLine.Spec;
       "  2  invalid command line or selector",
       "  3  the store or the source could not be read"
     })
-public final class BrowseCommand implements Callable<Integer> {
+public final class BrowseCommand extends Subcommand {
 
   static final int PAGE = 20;
 
@@ -111,10 +106,6 @@ public final class BrowseCommand implements Callable<Integer> {
   private Path bodyFile;
 
   @Mixin private ArchiveSelection archive;
-
-  @Mixin private Output output;
-
-  @Spec private CommandSpec spec;
 
   private int limit;
   private Optional<Bookmark> next = Optional.empty();
@@ -174,9 +165,7 @@ public final class BrowseCommand implements Callable<Integer> {
         .filter(position ->
             selection.partsOf(source).stream()
                 .anyMatch(part -> position.isGrouped() == part.hasGroups()))
-        .orElseThrow(() ->
-            new ParameterException(
-                spec.commandLine(), "--after needs a position such as " + example));
+        .orElseThrow(() -> usage("--after needs a position such as " + example));
   }
 
   private Search list(MessageSource source, Bookmark start, Inspection inspection, boolean held)

@@ -1,11 +1,7 @@
 package io.levee.cli.client;
 
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Output;
-import io.levee.cli.console.PartialFailureException;
 import io.levee.cli.console.Plural;
-import io.levee.cli.console.ProgressDisplay;
-import io.levee.cli.console.Stopwatch;
 import io.levee.cli.console.YesOption;
 import io.levee.cli.option.Counts;
 import io.levee.cli.option.NameConverter;
@@ -16,19 +12,15 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import jakarta.jms.Topic;
 import java.io.IOException;
-import java.util.concurrent.Callable;
+import java.util.Collections;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.LongAdder;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ConnectionFailedException;
 import org.apache.activemq.command.ActiveMQDestination;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "receive",
@@ -36,7 +28,6 @@ import picocli.CommandLine.Spec;
       "Consumes messages from a queue or JMS topic and counts them.",
       "The messages are removed without being shown. To see them, use 'levee browse'."
     },
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Example:",
@@ -48,11 +39,9 @@ import picocli.CommandLine.Spec;
       "  2  invalid command line",
       "  3  cancelled, or no broker was reached"
     })
-public final class ReceiveCommand implements Callable<Integer> {
+public final class ReceiveCommand extends ClientCommand {
 
   private static final int PREFETCH = 1000;
-
-  @Mixin private Target target;
 
   @Option(
       names = "--count",
@@ -101,13 +90,11 @@ public final class ReceiveCommand implements Callable<Integer> {
 
   @Mixin private YesOption yes;
 
-  @Mixin private Output output;
-
-  @Spec private CommandSpec spec;
-
   private final AtomicLong wanted = new AtomicLong();
-  private final LongAdder received = new LongAdder();
-  private volatile boolean connected;
+
+  ReceiveCommand() {
+    super("received", "acknowledgement");
+  }
 
   @Override
   public Integer call() throws Exception {
@@ -117,49 +104,18 @@ public final class ReceiveCommand implements Callable<Integer> {
       return Exit.FAILED;
     }
     wanted.set(count == null ? Long.MAX_VALUE : count);
-    Stopwatch watch = new Stopwatch();
-    try {
-      receiveAll();
-    } catch (JMSException e) {
-      if (!connected) {
-        throw e;
-      }
-      output.print(ClientReport.of(target, received.sum(), watch, false), out -> {});
-      throw PartialFailureException.of(
-          e, target.url(), Plural.of(received.sum(), "confirmed acknowledgement"));
-    }
-    boolean complete = count == null || received.sum() == count;
-    output.print(
-        ClientReport.of(target, received.sum(), watch, complete),
-        out -> out.println("received " + watch.rate(received.sum())));
+    run(Collections.nCopies(consumers, this::receive), count);
+    boolean complete = count == null || confirmed.sum() == count;
+    printResult(complete);
     return complete ? Exit.DONE : Exit.BAD;
-  }
-
-  @SuppressWarnings("try") // the progress display only has to be closed
-  private void receiveAll() throws Exception {
-    try (ClientThreads workers = new ClientThreads();
-        ProgressDisplay progress = output.narration(this::progress)) {
-      for (int consumer = 0; consumer < consumers; consumer++) {
-        workers.start(this::receive);
-      }
-      try {
-        workers.join();
-      } catch (JMSException e) {
-        workers.stop();
-        throw e;
-      }
-    }
   }
 
   private void requireSensible() {
     if (subscription != null && !target.destination().isTopic()) {
-      throw new ParameterException(
-          spec.commandLine(), "--subscription requires --topic, not --queue");
+      throw usage("--subscription requires --topic, not --queue");
     }
     if (subscription != null && consumers > 1) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "A durable subscription allows one consumer, but --consumers is " + consumers);
+      throw usage("A durable subscription allows one consumer, but --consumers is " + consumers);
     }
   }
 
@@ -180,13 +136,6 @@ public final class ReceiveCommand implements Callable<Integer> {
                 target.destination().getQualifiedName());
     yes.requireAnswerable(plan + " To remove them, pass --yes");
     return yes.confirms(plan);
-  }
-
-  private String progress() {
-    return count == null
-        ? String.format("%,d received", received.sum())
-        : ProgressDisplay.bar(received.sum(), count)
-            + String.format(" %,d of %,d received", received.sum(), count);
   }
 
   private void receive() throws JMSException {
@@ -241,13 +190,13 @@ public final class ReceiveCommand implements Callable<Integer> {
       unacknowledged++;
       if (ack == AckMode.AUTO || ack == AckMode.INDIVIDUAL || unacknowledged == batch) {
         acknowledge(session, message);
-        received.add(unacknowledged);
+        confirmed.add(unacknowledged);
         unacknowledged = 0;
       }
     }
     if (unacknowledged > 0) {
       acknowledge(session, last);
-      received.add(unacknowledged);
+      confirmed.add(unacknowledged);
     }
   }
 

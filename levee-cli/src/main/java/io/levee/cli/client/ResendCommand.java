@@ -3,11 +3,11 @@ package io.levee.cli.client;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Output;
 import io.levee.cli.console.PartialFailureException;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.ProgressBar;
 import io.levee.cli.console.Stopwatch;
+import io.levee.cli.console.Subcommand;
 import io.levee.cli.message.Selection;
 import io.levee.cli.option.Counts;
 import io.levee.store.PlainText;
@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
@@ -27,11 +26,8 @@ import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.command.ActiveMQMessage;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code levee resend}. */
 @Command(
@@ -41,7 +37,6 @@ import picocli.CommandLine.Spec;
       "The properties levee_original_id and levee_original_timestamp keep the old ID and time."
           + " Nothing is sent unless the whole input is valid."
     },
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Examples:",
@@ -56,7 +51,7 @@ import picocli.CommandLine.Spec;
       "  2  invalid command line",
       "  3  nothing was sent: no broker, or unreadable or invalid input"
     })
-public final class ResendCommand implements Callable<Integer> {
+public final class ResendCommand extends Subcommand {
 
   private static final String LOG = "log://";
 
@@ -127,10 +122,6 @@ public final class ResendCommand implements Callable<Integer> {
   @Option(names = "--again", description = "Ignore FILE.sent, and do not write it.")
   private boolean again;
 
-  @Mixin private Output output;
-
-  @Spec private CommandSpec spec;
-
   private final Set<String> sources = new HashSet<>();
   private LongPredicate sentBefore = line -> false;
   private LongConsumer sending = line -> {};
@@ -146,7 +137,7 @@ public final class ResendCommand implements Callable<Integer> {
     selection.validate(spec);
     firstLine = fromLine == null ? 1 : fromLine;
     if (once && again) {
-      throw new ParameterException(spec.commandLine(), "Specify --once or --again, not both");
+      throw usage("Specify --once or --again, not both");
     }
     boolean pipe = file.equals(FileBodySource.STANDARD_INPUT) || !Files.isRegularFile(file);
     try (ResendInput input = new ResendInput(file, selection, keepRepeats)) {
@@ -155,7 +146,7 @@ public final class ResendCommand implements Callable<Integer> {
         return connectAndSend(input, line -> {});
       }
       if (pipe) {
-        throw new ParameterException(spec.commandLine(), "--once needs a file, not a pipe");
+        throw usage("--once needs a file, not a pipe");
       }
       // The URL is without its password, which a hash would give away to guessing.
       try (SentLines sent =

@@ -2,11 +2,6 @@ package io.levee.cli.client;
 
 import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Output;
-import io.levee.cli.console.PartialFailureException;
-import io.levee.cli.console.Plural;
-import io.levee.cli.console.ProgressDisplay;
-import io.levee.cli.console.Stopwatch;
 import io.levee.cli.option.BodySizes;
 import io.levee.cli.option.Counts;
 import jakarta.jms.Connection;
@@ -20,22 +15,15 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "send",
     description =
         "Sends test messages, files or lines to a broker and waits for its confirmations.",
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Examples:",
@@ -50,9 +38,7 @@ import picocli.CommandLine.Spec;
       "  2  invalid command line",
       "  3  nothing was sent: no broker, or unreadable or invalid input"
     })
-public final class SendCommand implements Callable<Integer> {
-
-  @Mixin private Target target;
+public final class SendCommand extends ClientCommand {
 
   @Option(
       names = "--count",
@@ -102,38 +88,28 @@ public final class SendCommand implements Callable<Integer> {
   @Option(names = "--bytes", description = "With --file, send bytes messages instead of text.")
   private boolean binary;
 
-  @Mixin private Output output;
-
-  @Spec private CommandSpec spec;
-
-  private final LongAdder sent = new LongAdder();
-  private volatile boolean connected;
+  SendCommand() {
+    super("sent", "send");
+  }
 
   @Override
   public Integer call() throws Exception {
     requireCompatibleOptions();
     List<BodySource> shares =
         files == null ? generatedShares() : List.of(new FileBodySource(files, lines, binary));
-    Stopwatch watch = new Stopwatch();
     try {
-      sendAll(shares);
-    } catch (JMSException e) {
-      if (!connected) {
-        throw e;
-      }
-      output.print(ClientReport.of(target, sent.sum(), watch, false), out -> {});
-      throw PartialFailureException.of(e, target.url(), confirmed());
+      run(
+          shares.stream().<ClientThreads.Work>map(bodies -> () -> send(bodies)).toList(),
+          files == null ? count : null);
     } catch (IOException e) {
-      if (sent.sum() == 0) {
+      if (confirmed.sum() == 0) {
         throw e;
       }
-      output.print(ClientReport.of(target, sent.sum(), watch, false), out -> {});
-      output.warn("levee send: Stopped after " + confirmed() + ": " + ErrorLine.of(e));
+      printFailure();
+      output.warn("levee send: Stopped after " + done() + ": " + ErrorLine.of(e));
       return Exit.BAD;
     }
-    output.print(
-        ClientReport.of(target, sent.sum(), watch, true),
-        out -> out.println("sent " + watch.rate(sent.sum())));
+    printResult(true);
     return Exit.DONE;
   }
 
@@ -141,13 +117,13 @@ public final class SendCommand implements Callable<Integer> {
     List<String> unusable =
         files == null ? List.of("--lines", "--bytes") : List.of("--count", "--size", "--producers");
     for (String option : unusable) {
-      if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+      if (isGiven(option)) {
         String problem = files == null ? " requires --file" : " cannot be used with --file";
-        throw new ParameterException(spec.commandLine(), option + problem);
+        throw usage(option + problem);
       }
     }
     if (files != null && Collections.frequency(files, FileBodySource.STANDARD_INPUT) > 1) {
-      throw new ParameterException(spec.commandLine(), "Standard input can be read only once");
+      throw usage("Standard input can be read only once");
     }
   }
 
@@ -161,31 +137,6 @@ public final class SendCommand implements Callable<Integer> {
   /** The number of a producer's first message. */
   private int firstMessage(int producer) {
     return (int) ((long) count * producer / producers);
-  }
-
-  @SuppressWarnings("try") // the progress display only has to be closed
-  private void sendAll(List<BodySource> shares) throws Exception {
-    try (ClientThreads workers = new ClientThreads();
-        ProgressDisplay progress = output.narration(this::progress)) {
-      shares.forEach(bodies -> workers.start(() -> send(bodies)));
-      try {
-        workers.join();
-      } catch (JMSException e) {
-        workers.stop();
-        throw e;
-      }
-    }
-  }
-
-  private String confirmed() {
-    return Plural.of(sent.sum(), "confirmed send");
-  }
-
-  private String progress() {
-    return files == null
-        ? ProgressDisplay.bar(sent.sum(), count)
-            + String.format(" %,d of %,d sent", sent.sum(), count)
-        : String.format("%,d sent", sent.sum());
   }
 
   private void send(BodySource bodies) throws IOException, JMSException {
@@ -220,7 +171,7 @@ public final class SendCommand implements Callable<Integer> {
     if (transacted != null) {
       session.commit();
     }
-    sent.add(messages);
+    confirmed.add(messages);
   }
 
   private Connection connect(ActiveMQConnectionFactory connections) throws JMSException {

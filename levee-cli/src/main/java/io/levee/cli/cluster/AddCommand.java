@@ -1,14 +1,13 @@
 package io.levee.cli.cluster;
 
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Output;
 import io.levee.cli.console.ProgressBar;
+import io.levee.cli.console.Subcommand;
 import io.levee.cli.option.Counts;
 import io.levee.store.cluster.ClusterAdmin;
 import io.levee.store.cluster.Peer;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -23,7 +22,6 @@ import picocli.CommandLine.TypeConversionException;
       "Makes a running node a member.",
       "Start the node first, on an empty directory and with a peer list that includes it. The command waits until the node has copied the store."
     },
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Example:",
@@ -34,7 +32,7 @@ import picocli.CommandLine.TypeConversionException;
       "  2  invalid command line",
       "  3  refused, or timed out; after a timeout it may still take effect"
     })
-final class AddCommand implements Callable<Integer> {
+final class AddCommand extends Subcommand {
 
   record Report(String added, String address) {}
 
@@ -52,7 +50,6 @@ final class AddCommand implements Callable<Integer> {
   private int timeoutSeconds = 600;
 
   @Mixin private Connection connection;
-  @Mixin private Output output;
 
   @Override
   public Integer call() throws IOException {

@@ -3,8 +3,8 @@ package io.levee.cli.cluster;
 import io.levee.cli.admin.RootGuard;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
+import io.levee.cli.console.Subcommand;
 import io.levee.cli.option.StoreConverter;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.cluster.Cluster;
@@ -14,9 +14,7 @@ import io.levee.store.PlainText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code levee cluster detach}. */
@@ -28,7 +26,6 @@ import picocli.CommandLine.Parameters;
           + " undone. Use the last leader, because another node may lack confirmed commits, and"
           + " do not start the other nodes again."
     },
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Example:",
@@ -39,7 +36,7 @@ import picocli.CommandLine.Parameters;
       "  2  invalid command line",
       "  3  the command could not finish; it can be run again"
     })
-final class DetachCommand implements Callable<Integer> {
+final class DetachCommand extends Subcommand {
 
   record Report(String directory, long appliedEntries) {}
 
@@ -48,8 +45,6 @@ final class DetachCommand implements Callable<Integer> {
       converter = StoreConverter.class,
       description = "The node's directory, which contains 'store'.")
   private Path directory;
-
-  @Mixin private Output output;
 
   @Override
   public Integer call() throws IOException {

@@ -1,8 +1,8 @@
 package io.levee.cli.cluster;
 
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Output;
 import io.levee.cli.console.Stopwatch;
+import io.levee.cli.console.Subcommand;
 import io.levee.cli.option.Counts;
 import io.levee.cli.option.NameConverter;
 import io.levee.store.StoreException;
@@ -10,7 +10,6 @@ import io.levee.store.cluster.ClusterAdmin;
 import io.levee.store.cluster.StopCheck;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,7 +22,6 @@ import picocli.CommandLine.Parameters;
       "Says whether the majority can spare a node, and if so hands over its leadership.",
       "It does not stop the node, and reserves nothing, so take one node at a time."
     },
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Example:",
@@ -35,7 +33,7 @@ import picocli.CommandLine.Parameters;
       "  2  invalid command line",
       "  3  no node answered, the node is unknown, or the handover timed out"
     })
-final class PrepareStopCommand implements Callable<Integer> {
+final class PrepareStopCommand extends Subcommand {
 
   private static final long POLL_MILLIS = 500;
 
@@ -60,7 +58,6 @@ final class PrepareStopCommand implements Callable<Integer> {
   private boolean waitForDown;
 
   @Mixin private Connection connection;
-  @Mixin private Output output;
 
   @Override
   public Integer call() throws IOException, InterruptedException {

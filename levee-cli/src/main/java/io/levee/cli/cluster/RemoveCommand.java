@@ -1,13 +1,12 @@
 package io.levee.cli.cluster;
 
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Output;
+import io.levee.cli.console.Subcommand;
 import io.levee.cli.option.Counts;
 import io.levee.cli.option.NameConverter;
 import io.levee.store.cluster.ClusterAdmin;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,7 +19,6 @@ import picocli.CommandLine.Parameters;
       "Removes a member, which need not be running.",
       "A leader first hands its role to another node. The removed node can come back only with an empty directory."
     },
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Example:",
@@ -31,7 +29,7 @@ import picocli.CommandLine.Parameters;
       "  2  invalid command line",
       "  3  refused, or timed out; after a timeout it may still take effect"
     })
-final class RemoveCommand implements Callable<Integer> {
+final class RemoveCommand extends Subcommand {
 
   record Report(String removed) {}
 
@@ -49,7 +47,6 @@ final class RemoveCommand implements Callable<Integer> {
   private int timeoutSeconds = 60;
 
   @Mixin private Connection connection;
-  @Mixin private Output output;
 
   @Override
   public Integer call() throws IOException {

@@ -1,14 +1,13 @@
 package io.levee.cli.cluster;
 
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Output;
 import io.levee.cli.console.Stopwatch;
+import io.levee.cli.console.Subcommand;
 import io.levee.cli.option.Counts;
 import io.levee.store.StoreException;
 import io.levee.store.cluster.ClusterAdmin;
 import io.levee.store.cluster.ClusterStatus;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -25,7 +24,6 @@ import picocli.CommandLine.Option;
           + StatusCommand.APPLY_SECONDS
           + " s, and none may be damaged or stalled."
     },
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Examples:",
@@ -38,7 +36,7 @@ import picocli.CommandLine.Option;
       "  2  invalid command line",
       "  3  no node answered, or the command could not run"
     })
-final class StatusCommand implements Callable<Integer> {
+final class StatusCommand extends Subcommand {
 
   private static final long POLL_MILLIS = 250;
   static final int APPLY_SECONDS = 5;
@@ -51,7 +49,6 @@ final class StatusCommand implements Callable<Integer> {
   private int timeoutSeconds;
 
   @Mixin private Connection connection;
-  @Mixin private Output output;
 
   @Override
   public Integer call() throws IOException, InterruptedException {

@@ -1,13 +1,12 @@
 package io.levee.cli.cluster;
 
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Output;
 import io.levee.cli.console.ProgressBar;
+import io.levee.cli.console.Subcommand;
 import io.levee.cli.option.Counts;
 import io.levee.store.cluster.ClusterAdmin;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,7 +18,6 @@ import picocli.CommandLine.Option;
       "Compares the contents of all replicas at one log index.",
       "Each member reads and hashes its whole store, while the cluster keeps working."
     },
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Example:",
@@ -31,7 +29,7 @@ import picocli.CommandLine.Option;
       "  2  invalid command line",
       "  3  there is no leader, or the command could not run"
     })
-final class VerifyCommand implements Callable<Integer> {
+final class VerifyCommand extends Subcommand {
 
   @Option(
       names = "--timeout",
@@ -41,7 +39,6 @@ final class VerifyCommand implements Callable<Integer> {
   private int timeoutSeconds = 600;
 
   @Mixin private Connection connection;
-  @Mixin private Output output;
 
   @Override
   public Integer call() throws IOException {

@@ -3,8 +3,8 @@ package io.levee.cli.convert;
 import io.levee.cli.admin.RootGuard;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Output;
 import io.levee.cli.console.ProgressBar;
+import io.levee.cli.console.Subcommand;
 import io.levee.cli.option.IndexConverter;
 import io.levee.cli.option.StoreConverter;
 import io.levee.engine.IndexType;
@@ -14,9 +14,7 @@ import io.levee.store.PlainText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -27,7 +25,6 @@ import picocli.CommandLine.Parameters;
       "Only the new index's library must run on this machine. An interrupted conversion leaves"
           + " the store intact, and can be run again."
     },
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Example:",
@@ -38,7 +35,7 @@ import picocli.CommandLine.Parameters;
       "  2  invalid command line",
       "  3  the store could not be converted"
     })
-public final class ConvertCommand implements Callable<Integer> {
+public final class ConvertCommand extends Subcommand {
 
   record Report(String store, String from, String to, boolean converted, long entries) {}
 
@@ -55,8 +52,6 @@ public final class ConvertCommand implements Callable<Integer> {
       converter = IndexConverter.class,
       description = "The new index: leveldb or rocksdb.")
   private IndexType target;
-
-  @Mixin private Output output;
 
   @Override
   public Integer call() throws IOException {

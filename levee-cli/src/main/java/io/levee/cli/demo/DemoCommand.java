@@ -1,7 +1,7 @@
 package io.levee.cli.demo;
 
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Output;
+import io.levee.cli.console.Subcommand;
 import io.levee.cli.option.BodySizes;
 import io.levee.cli.option.Counts;
 import io.levee.cli.option.IndexConverter;
@@ -9,13 +9,8 @@ import io.levee.engine.IndexType;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "demo",
@@ -23,7 +18,6 @@ import picocli.CommandLine.Spec;
       "Kills a broker under load, restarts it, and counts lost and duplicated messages.",
       "The last line of output is 'sent=<n> received=<n> lost=<n> duplicated=<n>'."
     },
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Example:",
@@ -36,7 +30,7 @@ import picocli.CommandLine.Spec;
       "  2  invalid command line",
       "  3  the demo could not run"
     })
-public final class DemoCommand implements Callable<Integer> {
+public final class DemoCommand extends Subcommand {
 
   private static final int MIN_REPLICAS = 3;
   private static final int MAX_REPLICAS = 7;
@@ -100,15 +94,10 @@ public final class DemoCommand implements Callable<Integer> {
           "Index of a new store: leveldb or rocksdb (default: leveldb on a local Linux disk).")
   private IndexType index;
 
-  @Mixin private Output output;
-
-  @Spec private CommandSpec spec;
-
   @Override
   public Integer call() throws Exception {
     if (replicas != 1 && (replicas < MIN_REPLICAS || replicas > MAX_REPLICAS)) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usage(
           "--replicas must be 1 or between %d and %d, but is %d%s"
               .formatted(
                   MIN_REPLICAS,

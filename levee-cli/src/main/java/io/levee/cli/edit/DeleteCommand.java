@@ -9,15 +9,12 @@ import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 @Command(
     name = "delete",
     description = "Deletes selected messages or cancels jobs.",
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Examples:",
@@ -46,12 +43,10 @@ public final class DeleteCommand extends EditCommand {
   }
 
   @Override
-  Selection selection(CommandSpec command) {
-    selection.validate(command);
+  Selection selection() {
+    selection.validate(spec);
     if (!selection.isRestricted()) {
-      throw new ParameterException(
-          command.commandLine(),
-          "Specify " + Selection.FILTERS + ", or use 'levee purge' to delete all");
+      throw usage("Specify " + Selection.FILTERS + ", or use 'levee purge' to delete all");
     }
     return selection;
   }

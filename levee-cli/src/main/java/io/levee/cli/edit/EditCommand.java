@@ -6,9 +6,9 @@ import io.levee.cli.admin.OnlineOption;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.ProgressBar;
+import io.levee.cli.console.Subcommand;
 import io.levee.cli.console.YesOption;
 import io.levee.cli.message.Bookmark;
 import io.levee.cli.message.DelayFilter;
@@ -43,20 +43,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * What all edits share. Each is first planned on a read-only view of the store, so a dry run, a
  * mistake or a cancelled edit changes no file.
  */
-abstract class EditCommand implements Callable<Integer> {
+abstract class EditCommand extends Subcommand {
 
   static final String EXIT_STATUS =
       "Exit status:%n"
@@ -93,10 +90,6 @@ abstract class EditCommand implements Callable<Integer> {
 
   @Mixin private DelayFilter filter;
 
-  @Mixin private Output output;
-
-  @Spec private CommandSpec spec;
-
   private final Verb verb;
   private Optional<OnlineEditor> consumerSearch = Optional.empty();
   private EditRun writing;
@@ -113,7 +106,7 @@ abstract class EditCommand implements Callable<Integer> {
   }
 
   /** The chosen messages. Throws {@link ParameterException} if the options contradict. */
-  abstract Selection selection(CommandSpec command);
+  abstract Selection selection();
 
   abstract MessageSource source(MessageStore store) throws IOException;
 
@@ -139,10 +132,10 @@ abstract class EditCommand implements Callable<Integer> {
 
   @Override
   public final Integer call() throws IOException {
-    Selection selection = selection(spec);
+    Selection selection = selection();
     filter.validate(spec);
     if (takesDispatched() && !online.isGiven()) {
-      throw new ParameterException(spec.commandLine(), "--dispatched needs --online");
+      throw usage("--dispatched needs --online");
     }
     if (!dryRun) {
       yes.requireAnswerable("Pass --yes, or --dry-run");

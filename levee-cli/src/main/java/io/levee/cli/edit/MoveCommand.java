@@ -16,7 +16,6 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     name = "move",
     description = "Moves messages to another destination.",
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Examples:",

@@ -11,14 +11,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
     name = "purge",
     description = "Deletes all messages of one source.",
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Examples:",
@@ -41,7 +39,7 @@ public final class PurgeCommand extends EditCommand {
   }
 
   @Override
-  Selection selection(CommandSpec command) {
+  Selection selection() {
     return new Selection();
   }
 

@@ -19,7 +19,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "retry",
     description = "Returns dead letters to the destinations that they came from.",
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Examples:",

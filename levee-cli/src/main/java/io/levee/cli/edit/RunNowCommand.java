@@ -13,14 +13,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
     name = "run-now",
     description = "Makes delayed jobs and waiting retries available.",
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Examples:",
@@ -47,8 +45,8 @@ public final class RunNowCommand extends EditCommand {
   }
 
   @Override
-  Selection selection(CommandSpec command) {
-    selection.validate(command, all);
+  Selection selection() {
+    selection.validate(spec, all);
     return selection;
   }
 

@@ -7,8 +7,8 @@ import io.levee.cli.admin.OnlineOption;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
+import io.levee.cli.console.Subcommand;
 import io.levee.cli.option.StoreConverter;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.damage.DamagedRecords;
@@ -27,19 +27,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Asks no question, because it destroys nothing and touches no readable message. */
 @Command(
     name = "skip",
     description = "Sets aside a damaged message that has paused a destination.",
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "It also takes the damaged messages that directly follow. None is deleted.",
@@ -53,7 +49,7 @@ import picocli.CommandLine.Spec;
       "  2  invalid command line",
       "  3  failed"
     })
-public final class SkipCommand implements Callable<Integer> {
+public final class SkipCommand extends Subcommand {
 
   /** The JSON output. {@code setAside} counts messages, jobs, or a log topic's record batches. */
   record Report(long setAside) {}
@@ -73,19 +69,12 @@ public final class SkipCommand implements Callable<Integer> {
 
   @Mixin private OnlineOption online;
 
-  @Mixin private Output output;
-
-  @Spec private CommandSpec spec;
-
   private List<String> names = List.of();
-
-  SkipCommand() {}
 
   @Override
   public Integer call() throws IOException {
     if (!record.matches("(\\p{XDigit}{2}){1,1024}")) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usage(
           "RECORD must be hexadecimal. Copy the command from the broker's error: grep 'levee skip' data/activemq.log");
     }
     Bytes key = Bytes.fromHex(record);

@@ -10,7 +10,6 @@ import io.levee.store.PlainText;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** What {@code move} and {@code dlq retry} share. */
@@ -36,8 +35,8 @@ abstract class TransferCommand extends EditCommand {
   }
 
   @Override
-  final Selection selection(CommandSpec command) {
-    selection.validate(command, all);
+  final Selection selection() {
+    selection.validate(spec, all);
     return selection;
   }
 

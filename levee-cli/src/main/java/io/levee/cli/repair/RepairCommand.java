@@ -4,8 +4,8 @@ import io.levee.activemq.admin.OfflineStore;
 import io.levee.cli.admin.RootGuard;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Output;
 import io.levee.cli.console.ProgressBar;
+import io.levee.cli.console.Subcommand;
 import io.levee.cli.option.IndexConverter;
 import io.levee.cli.option.StoreConverter;
 import io.levee.engine.IndexType;
@@ -20,9 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -32,7 +30,6 @@ import picocli.CommandLine.Parameters;
       "Copies everything readable from a damaged store into a new one, and reports what is lost.",
       "The store must not be in use, and is not changed."
     },
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Example:",
@@ -44,7 +41,7 @@ import picocli.CommandLine.Parameters;
       "  2  invalid command line",
       "  3  not repaired; there is no new store"
     })
-public final class RepairCommand implements Callable<Integer> {
+public final class RepairCommand extends Subcommand {
 
   /** The JSON form: where the stores are, and the fields of the {@link RepairReport}. */
   record Result(
@@ -86,8 +83,6 @@ public final class RepairCommand implements Callable<Integer> {
       converter = IndexConverter.class,
       description = "The index of the new store: leveldb or rocksdb (default: as in DIR).")
   private IndexType index;
-
-  @Mixin private Output output;
 
   @Override
   public Integer call() throws IOException {

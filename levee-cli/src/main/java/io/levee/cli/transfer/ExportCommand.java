@@ -6,9 +6,9 @@ import io.levee.cli.admin.RootGuard;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.admin.WriteBack;
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.ProgressBar;
+import io.levee.cli.console.Subcommand;
 import io.levee.cli.message.DelayFilter;
 import io.levee.cli.message.Search;
 import io.levee.cli.message.Selection;
@@ -41,14 +41,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code levee export}. */
 @Command(
@@ -58,7 +54,6 @@ import picocli.CommandLine.Spec;
       "--kahadb retires a stopped broker's store, so that no broker delivers its messages again.",
       "From an archive it writes the messages of a range of time, including consumed ones."
     },
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Examples:",
@@ -74,7 +69,7 @@ import picocli.CommandLine.Spec;
       "  2  invalid command line",
       "  3  the export failed or was refused, left no file or directory, and retired nothing"
     })
-public final class ExportCommand implements Callable<Integer> {
+public final class ExportCommand extends Subcommand {
 
   private static final int BUFFER_BYTES = 256 << 10;
 
@@ -149,21 +144,17 @@ public final class ExportCommand implements Callable<Integer> {
 
   @Mixin private ArchiveSelection archive;
 
-  @Mixin private Output output;
-
-  @Spec private CommandSpec spec;
-
   private ExportFilter filter;
 
   @Override
   public Integer call() throws Exception {
     if (kahaDb != null && file != null) {
-      throw new ParameterException(spec.commandLine(), "Give either FILE or --kahadb, not both");
+      throw usage("Give either FILE or --kahadb, not both");
     }
     for (String option :
         List.of("--prioritized-topic", "--snapshot", "--trial", "--allow-incomplete")) {
-      if (kahaDb == null && spec.commandLine().getParseResult().hasMatchedOption(option)) {
-        throw new ParameterException(spec.commandLine(), option + " needs --kahadb");
+      if (kahaDb == null && isGiven(option)) {
+        throw usage(option + " needs --kahadb");
       }
     }
     Totals totals = new Totals();
@@ -175,8 +166,7 @@ public final class ExportCommand implements Callable<Integer> {
     filter = new ExportFilter(selection, delays);
     if (filter.isPartial()) {
       if (kahaDb != null) {
-        throw new ParameterException(
-            spec.commandLine(),
+        throw usage(
             "--kahadb takes no filter and no --limit, because a broker would miss the other messages. Export to a FILE instead");
       }
       totals.markPartial();

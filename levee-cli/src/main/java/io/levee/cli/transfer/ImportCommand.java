@@ -4,9 +4,9 @@ import io.levee.cli.admin.CreateOption;
 import io.levee.cli.admin.RootGuard;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.ProgressBar;
+import io.levee.cli.console.Subcommand;
 import io.levee.cli.option.StoreConverter;
 import io.levee.cli.transfer.format.StorePlacement;
 import io.levee.cli.transfer.format.Totals;
@@ -16,21 +16,16 @@ import io.levee.store.PlainText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code levee import}. */
 @Command(
     name = "import",
     description =
         "Adds the records of a JSON Lines file to a new or stopped store: all of them, or none.",
-    mixinStandardHelpOptions = true,
     customSynopsis = {
       "levee import [--again] [--create] [--json] [--layout=LAYOUT] FILE DIR",
       "       levee import [--json] --undo=DIR"
@@ -46,7 +41,7 @@ import picocli.CommandLine.Spec;
       "  2  invalid command line",
       "  3  the import failed, and nothing was imported"
     })
-public final class ImportCommand implements Callable<Integer> {
+public final class ImportCommand extends Subcommand {
 
   @Parameters(
       index = "0",
@@ -83,17 +78,13 @@ public final class ImportCommand implements Callable<Integer> {
 
   @Mixin private CreateOption create;
 
-  @Mixin private Output output;
-
-  @Spec private CommandSpec spec;
-
   /** The result of {@code --undo}. */
   record Undone(String target, boolean undone) {}
 
   @Override
   public Integer call() throws IOException {
     if (undo == null ? directory == null : file != null) {
-      throw new ParameterException(spec.commandLine(), "Give either FILE and DIR, or --undo DIR");
+      throw usage("Give either FILE and DIR, or --undo DIR");
     }
     if (undo == null) {
       load();

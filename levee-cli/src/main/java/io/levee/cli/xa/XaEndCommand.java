@@ -6,8 +6,8 @@ import io.levee.cli.admin.OnlineEditor;
 import io.levee.cli.admin.OnlineOption;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
+import io.levee.cli.console.Subcommand;
 import io.levee.leveldb.edit.StoreEditor;
 import io.levee.store.MessageStore;
 import java.io.IOException;
@@ -15,15 +15,10 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** What the commands share that do something to branches. */
-@Command(mixinStandardHelpOptions = true)
-abstract class XaEndCommand implements Callable<Integer> {
+abstract class XaEndCommand extends Subcommand {
 
   static final String EXIT_STATUS =
       "Exit status:%n"
@@ -40,10 +35,6 @@ abstract class XaEndCommand implements Callable<Integer> {
   @Mixin private ChosenBranches chosen;
 
   @Mixin private OnlineOption online;
-
-  @Mixin private Output output;
-
-  @Spec private CommandSpec spec;
 
   XaEndCommand(BranchAction action) {
     this.action = action;

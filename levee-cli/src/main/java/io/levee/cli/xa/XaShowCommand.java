@@ -7,7 +7,7 @@ import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.HeldOutput;
-import io.levee.cli.console.Output;
+import io.levee.cli.console.Subcommand;
 import io.levee.cli.option.StoreConverter;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
@@ -23,18 +23,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "show",
     description = "Shows a branch and its operations.",
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Example:",
@@ -45,7 +40,7 @@ import picocli.CommandLine.Spec;
       "  2  invalid command line",
       "  3  there is no such branch, or the store could not be read"
     })
-final class XaShowCommand implements Callable<Integer> {
+final class XaShowCommand extends Subcommand {
 
   private static final int PAGE = 1_000;
 
@@ -62,10 +57,6 @@ final class XaShowCommand implements Callable<Integer> {
       converter = BranchIdConverter.class,
       description = "Branch ID, as printed by 'levee xa list'.")
   private BranchId id;
-
-  @Mixin private Output output;
-
-  @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {
