@@ -1,6 +1,8 @@
 package io.levee.cli.admin;
 
+import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
+import io.levee.store.BranchOperation;
 import io.levee.store.DtxStore;
 import io.levee.store.Page;
 import java.util.Iterator;
@@ -57,5 +59,19 @@ public final class BranchPages implements Iterator<BranchInfo> {
     BranchInfo branch = items.next();
     lastNumber = branch.number();
     return branch;
+  }
+
+  /** Visits the operations of one branch in their order. */
+  public static void forEachOperation(
+      DtxStore branches, BranchId branch, Consumer<BranchOperation> visitor) {
+    int after = -1;
+    Page<BranchOperation> page;
+    do {
+      page = branches.operations(branch, after, PAGE);
+      for (BranchOperation operation : page.items()) {
+        visitor.accept(operation);
+        after = operation.ordinal();
+      }
+    } while (page.more());
   }
 }

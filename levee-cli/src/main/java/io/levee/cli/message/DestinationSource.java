@@ -1,11 +1,13 @@
 package io.levee.cli.message;
 
+import io.levee.cli.admin.BranchPages;
 import io.levee.leveldb.edit.Subject;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.DeadLetter;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
+import io.levee.store.DtxStore;
 import io.levee.store.MessageIdentity;
 import io.levee.store.MessageStore;
 import io.levee.store.Page;
@@ -25,6 +27,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A queue, JMS topic, durable subscription or dead-letter channel, in dispatch order. It includes
@@ -38,7 +41,7 @@ public final class DestinationSource implements MessageSource {
   private final MessageStore store;
   private final DestinationInfo info;
   private final Optional<SubscriptionInfo> subscription;
-  private final NavigableMap<Position, BranchId> held;
+  private final NavigableMap<Position, BranchId> held = new TreeMap<>();
   private final long retryCount;
   private final JmsDecoder decoder = JmsDecoder.strict();
 
@@ -53,7 +56,7 @@ public final class DestinationSource implements MessageSource {
     this.info = info;
     this.subscription = subscription;
     this.retryCount = store.delays().retryCount(info.destination());
-    this.held = HeldMessageScan.in(store.dtx(), info, subscription.map(SubscriptionInfo::name));
+    findHeld(store.dtx());
   }
 
   public DestinationInfo info() {
@@ -247,5 +250,63 @@ public final class DestinationSource implements MessageSource {
 
   static String text(MessageIdentity identity) {
     return identity.producer().toUtf8() + ":" + identity.sequence();
+  }
+
+  /** Finds the messages that in-doubt branches will consume, move or acknowledge. */
+  private void findHeld(DtxStore branches) {
+    if (branches.needing(info.destination()).isEmpty()) {
+      return;
+    }
+    Optional<Bytes> name = subscription();
+    for (BranchPages pages = new BranchPages(branches); pages.hasNext(); ) {
+      BranchId branch = pages.next().id();
+      BranchPages.forEachOperation(
+          branches,
+          branch,
+          operation -> {
+            if (name.isEmpty() || name.equals(operation.subscription())) {
+              operation
+                  .position()
+                  .filter(position -> position.destinationId() == info.id())
+                  .ifPresent(position -> held.put(position, branch));
+            }
+          });
+    }
+  }
+
+  /**
+   * The messages of a queue that wait for a retry, in the order and with the positions of the
+   * queue.
+   */
+  private record RetrySource(MessageSource queue, long count) implements MessageSource {
+
+    @Override
+    public String name() {
+      return "retry schedule of " + queue.name();
+    }
+
+    @Override
+    public boolean hasGroups() {
+      return queue.hasGroups();
+    }
+
+    @Override
+    public List<FoundMessage> after(Bookmark position) {
+      return count == 0
+          ? List.of()
+          : waiting(queue.after(position, message -> message.delay().isPresent()).stream())
+              .toList();
+    }
+
+    @Override
+    public Optional<FoundMessage> lookUp(String id) {
+      return waiting(queue.lookUp(id).stream()).findAny();
+    }
+
+    private static Stream<FoundMessage> waiting(Stream<FoundMessage> messages) {
+      return messages
+          .filter(message -> message.delay().isPresent())
+          .map(FoundMessage::removedOnlyWhileWaiting);
+    }
   }
 }

@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -108,5 +109,19 @@ final class ChosenBranches {
                 "No branch %s in %s: it was never prepared there or is already complete."
                         .formatted(id, path)
                     + " Run 'levee xa list' to see the branches."));
+  }
+
+  /** Reads the name of a branch as {@code levee xa list} prints it. */
+  static final class BranchIdConverter implements ITypeConverter<BranchId> {
+
+    @Override
+    public BranchId convert(String text) {
+      try {
+        return BranchId.parse(text);
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(
+            e.getMessage().replaceFirst("\\.$", "") + ". Use an ID printed by 'levee xa list'");
+      }
+    }
   }
 }

@@ -1,20 +1,35 @@
 package io.levee.cli.xa;
 
+import io.levee.activemq.schema.BranchParts;
 import io.levee.activemq.schema.PartIndex;
+import io.levee.cli.admin.BranchPages;
 import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.OnlineEditor;
 import io.levee.cli.admin.OnlineOption;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
+import io.levee.cli.console.PartialFailureException;
 import io.levee.cli.console.Plural;
+import io.levee.cli.console.ProgressBar;
 import io.levee.cli.console.Subcommand;
+import io.levee.engine.EngineException;
+import io.levee.leveldb.edit.Edit;
 import io.levee.leveldb.edit.StoreEditor;
+import io.levee.leveldb.edit.UnknownEditOutcomeException;
+import io.levee.store.BranchInfo;
+import io.levee.store.BranchInfo.State;
 import io.levee.store.MessageStore;
+import io.levee.store.StoreException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import picocli.CommandLine.Mixin;
 
 /** What the commands share that do something to branches. */
@@ -30,7 +45,15 @@ abstract class XaEndCommand extends Subcommand {
   /** The result: what was done, and to which branches. */
   record Report(String directory, String outcome, List<String> branches) {}
 
+  /** Makes one change. */
+  private interface Writer {
+    void apply(List<Edit> edits) throws IOException;
+  }
+
+  private static final Logger log = LoggerFactory.getLogger(XaCommand.class);
+
   private final BranchAction action;
+  private final List<String> ended = new ArrayList<>();
 
   @Mixin private ChosenBranches chosen;
 
@@ -53,10 +76,9 @@ abstract class XaEndCommand extends Subcommand {
       if (!isConfirmed(count(store, place.path()), place.path())) {
         return Exit.FAILED;
       }
-      XaEnding ending =
-          end(store, place.path(), edits -> new StoreEditor(store).apply(edits, () -> {}));
-      ending.finishParts(store);
-      return print(ending, place.path());
+      end(store, place.path(), edits -> new StoreEditor(store).apply(edits, () -> {}));
+      finishParts(store);
+      return print(place.path());
     }
   }
 
@@ -77,7 +99,8 @@ abstract class XaEndCommand extends Subcommand {
     }
     try (Inspection second = OnlineOption.openRunning(first.place());
         MessageStore store = second.openStore()) {
-      return print(end(store, path, new OnlineEditor(second)::apply), path);
+      end(store, path, new OnlineEditor(second)::apply);
+      return print(path);
     }
   }
 
@@ -96,16 +119,10 @@ abstract class XaEndCommand extends Subcommand {
     return false;
   }
 
-  private XaEnding end(MessageStore store, Path path, XaEnding.Writer writer) throws Exception {
-    XaEnding ending = new XaEnding(action, writer, store.dtx(), path, output);
-    ending.run(chosen, new PartIndex(store), count(store, path));
-    return ending;
-  }
-
-  private int print(XaEnding ending, Path path) {
-    String done = ending.ids().isEmpty() ? "no " + action.subject() + " branches" : ending.done();
+  private int print(Path path) {
+    String done = ended.isEmpty() ? "no " + action.subject() + " branches" : done();
     output.print(
-        new Report(path.toString(), action.done(), ending.ids()),
+        new Report(path.toString(), action.done(), ended),
         out -> out.println(done + " in " + path));
     return Exit.DONE;
   }
@@ -116,5 +133,83 @@ abstract class XaEndCommand extends Subcommand {
   /** Whether the operator wants it; asks when that is not known. */
   boolean hasWord(String question, PrintWriter err) throws IOException {
     return true;
+  }
+
+  /** Does it to all chosen branches, up to the first that is refused. */
+  private void end(MessageStore store, Path path, Writer writer)
+      throws IOException, PartialFailureException {
+    PartIndex index = new PartIndex(store);
+    long count = count(store, path);
+    // The text form shows its progress with a line for each branch.
+    try (ProgressBar bar = output.isJson() ? output.progressBar() : null) {
+      chosen.forEach(
+          store.dtx(),
+          index,
+          action,
+          branch -> {
+            end(branch, path, writer);
+            if (bar != null) {
+              bar.progress("Branches " + action.done(), ended.size(), count);
+            }
+          });
+    } catch (StoreException | EngineException e) {
+      if (ended.isEmpty()) {
+        throw e;
+      }
+      throw PartialFailureException.of(e, done());
+    } catch (UncheckedIOException e) {
+      boolean unknown = e.getCause() instanceof UnknownEditOutcomeException;
+      if (ended.isEmpty() && !unknown) {
+        throw e.getCause();
+      }
+      throw PartialFailureException.of(
+          e.getCause(), done() + (unknown ? ", and perhaps one more," : ""));
+    }
+  }
+
+  /** Lets the parts of large transactions follow their outcomes, as a broker's start would. */
+  private void finishParts(MessageStore store) throws PartialFailureException {
+    if (action == BranchAction.FORGET) {
+      return;
+    }
+    long before = partsInDoubt(store);
+    try {
+      BranchParts.recover(store);
+    } catch (StoreException e) {
+      throw PartialFailureException.of(e, done());
+    }
+    long finished = before - partsInDoubt(store);
+    if (finished > 0) {
+      output.warn(
+          "Completed %s of large transactions, each with the outcome of its transaction."
+              .formatted(Plural.of(finished, "part")));
+    }
+  }
+
+  private long partsInDoubt(MessageStore store) {
+    return BranchPages.count(
+        store.dtx(), branch -> branch.state() == State.PREPARED && BranchParts.isPart(branch.id()));
+  }
+
+  /** Ends one branch, prints that, and notes it in the log. */
+  private void end(BranchInfo branch, Path path, Writer writer) {
+    try {
+      writer.apply(List.of(action.on(branch.id())));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    ended.add(branch.id().toString());
+    String size =
+        Plural.of(branch.operations(), "operation") + ", " + Plural.of(branch.bytes(), "byte");
+    if (!output.isJson()) {
+      output.out().println(action.done() + "  " + branch.id() + "  " + size);
+    }
+    log.atLevel(action == BranchAction.FORGET ? Level.INFO : Level.WARN)
+        .log("Branch {} {} by an operator: {}, in {}", branch.id(), action.done(), size, path);
+  }
+
+  /** How many it was done to, in words. */
+  private String done() {
+    return Plural.ofBranches(ended.size()) + " " + action.done();
   }
 }

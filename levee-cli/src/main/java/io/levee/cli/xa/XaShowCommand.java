@@ -1,21 +1,27 @@
 package io.levee.cli.xa;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.levee.activemq.StoredHeader;
 import io.levee.activemq.schema.BranchParts;
 import io.levee.activemq.schema.PartIndex;
+import io.levee.cli.admin.BranchPages;
 import io.levee.cli.admin.Inspection;
+import io.levee.cli.admin.StoreFigures;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.HeldOutput;
+import io.levee.cli.console.Plural;
 import io.levee.cli.console.Subcommand;
 import io.levee.cli.option.StoreConverter;
+import io.levee.cli.xa.ChosenBranches.BranchIdConverter;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.BranchInfo.State;
 import io.levee.store.BranchOperation;
+import io.levee.store.Bytes;
 import io.levee.store.DtxStore;
 import io.levee.store.MessageStore;
-import io.levee.store.Page;
 import io.levee.store.PlainText;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -41,8 +47,6 @@ import picocli.CommandLine.Parameters;
       "  3  there is no such branch, or the store could not be read"
     })
 final class XaShowCommand extends Subcommand {
-
-  private static final int PAGE = 1_000;
 
   @Parameters(
       paramLabel = "DIR",
@@ -73,16 +77,15 @@ final class XaShowCommand extends Subcommand {
       }
       print(branch, index, out);
       if (branch.state() == State.PREPARED) {
-        Consumer<BranchOperation> line =
-            each -> out.println("  " + PlainText.of(OperationLine.of(each)));
-        forEachOperation(store.dtx(), id, line);
+        Consumer<BranchOperation> printer = each -> out.println("  " + PlainText.of(line(each)));
+        BranchPages.forEachOperation(store.dtx(), id, printer);
         for (BranchInfo part : index.partsOf(id)) {
           out.printf(
               Locale.ROOT,
               "part %-6d %s%n",
               BranchParts.numberOf(part.id()),
               BranchLine.of(part, System.currentTimeMillis()));
-          forEachOperation(store.dtx(), part.id(), line);
+          BranchPages.forEachOperation(store.dtx(), part.id(), printer);
         }
       } else {
         out.println("The branch is complete; its operations are no longer stored.");
@@ -114,7 +117,7 @@ final class XaShowCommand extends Subcommand {
     List<BranchInfo> shown = new ArrayList<>(List.of(branch));
     shown.addAll(index.partsOf(id));
     for (BranchInfo holder : shown) {
-      forEachOperation(
+      BranchPages.forEachOperation(
           branches,
           holder.id(),
           each -> {
@@ -130,16 +133,58 @@ final class XaShowCommand extends Subcommand {
     out.println("]}");
   }
 
-  private static void forEachOperation(
-      DtxStore branches, BranchId branch, Consumer<BranchOperation> visitor) {
-    int passed = -1;
-    Page<BranchOperation> page;
-    do {
-      page = branches.operations(branch, passed, PAGE);
-      for (BranchOperation operation : page.items()) {
-        visitor.accept(operation);
-        passed = operation.ordinal();
-      }
-    } while (page.more());
+  /** Its place in the transaction, what it will do, with what, and how much that is. */
+  private static String line(BranchOperation operation) {
+    StringBuilder line = new StringBuilder();
+    line.append(operation.ordinal()).append("  ").append(kind(operation.kind())).append(' ');
+    line.append(operation.place());
+    operation.position().ifPresent(position -> line.append(" at ").append(position));
+    operation
+        .subscription()
+        .ifPresent(name -> line.append(" for ").append(StoreFigures.readable(name)));
+    operation.target().ifPresent(target -> line.append(" to ").append(target));
+    line.append(", ").append(Plural.of(operation.bytes(), "byte"));
+    operation.header().ifPresent(header -> line.append(message(header, operation.bytes())));
+    return line.toString();
+  }
+
+  private static String kind(BranchOperation.Kind kind) {
+    return kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** Its JMS id; of a message that an application made itself, what it consists of. */
+  private static String message(Bytes header, long bytes) {
+    return StoredHeader.messageId(header)
+        .map(id -> ", JMS message " + id)
+        .orElseGet(() ->
+            String.format(
+                Locale.ROOT, " (header %,d, body %,d)", header.size(), bytes - header.size()));
+  }
+
+  /** An operation as {@code levee xa show --json} prints it. What does not apply is left out. */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record OperationFigures(
+      int ordinal,
+      String kind,
+      String place,
+      String position,
+      String subscription,
+      String target,
+      String messageId,
+      long bytes,
+      Integer part) {
+
+    static OperationFigures of(BranchOperation operation, BranchId branch) {
+      return new OperationFigures(
+          operation.ordinal(),
+          operation.kind().name(),
+          operation.place(),
+          operation.position().map(Object::toString).orElse(null),
+          operation.subscription().map(StoreFigures::readable).orElse(null),
+          operation.target().map(Object::toString).orElse(null),
+          operation.header().flatMap(StoredHeader::messageId).orElse(null),
+          operation.bytes(),
+          BranchParts.isPart(branch) ? BranchParts.numberOf(branch) : null);
+    }
   }
 }
