@@ -66,8 +66,8 @@ public final class Inspection implements AutoCloseable {
     return found.isPresent() ? found.get() : ofSnapshot(place, false, bars);
   }
 
-  /** Opens a running store. */
-  static Inspection toEdit(StorePlace place) {
+  /** Opens a snapshot of a running store for an {@link OnlineEditor}. */
+  public static Inspection toEdit(StorePlace place) {
     OpenedSnapshot opened = OpenedSnapshot.paged(place.path(), true);
     return new Inspection(place, opened.engine(), Optional.of(opened));
   }

@@ -31,12 +31,7 @@ public final class OnlineOption {
     }
     Optional<Inspection> stopped = Inspection.ifStopped(place.requireNoBackup());
     stopped.ifPresent(Inspection::close);
-    return stopped.isPresent() ? Optional.empty() : Optional.of(openRunning(place));
-  }
-
-  /** Opens a snapshot of a running store for an {@link OnlineEditor}. */
-  public static Inspection openRunning(StorePlace place) {
-    return Inspection.toEdit(place);
+    return stopped.isPresent() ? Optional.empty() : Optional.of(Inspection.toEdit(place));
   }
 
   /** Names the option if {@code opening} finds the store in use. */

@@ -3,21 +3,31 @@ package io.levee.cli.admin;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.levee.activemq.schema.BrokerCollections;
 import io.levee.activemq.schema.JobEntry;
+import io.levee.cli.console.Plural;
 import io.levee.engine.Engine;
 import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.key.CountersRecord;
+import io.levee.leveldb.key.DeadLetterRecord;
+import io.levee.leveldb.key.Keys;
+import io.levee.store.ArchiveStatus;
 import io.levee.store.Bytes;
 import io.levee.store.CollectionInfo;
 import io.levee.store.Destination;
 import io.levee.store.Destination.Kind;
 import io.levee.store.DestinationInfo;
+import io.levee.store.DiskHolder;
 import io.levee.store.DiskUse;
 import io.levee.store.MessageStore;
 import io.levee.store.ProgressListener;
 import io.levee.store.SubscriptionInfo;
+import io.levee.store.topic.GroupInfo;
+import io.levee.store.topic.TopicInfo;
+import io.levee.store.topic.TopicInfo.ReaderInfo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -89,7 +99,7 @@ public record StoreFigures(
       for (DestinationInfo info : store.destinations()) {
         boolean channel = info.destination().kind() == Kind.DEAD_LETTER_CHANNEL;
         destinations.add(
-            figuresOf(store, info, channel ? DeadLetterScan.of(engine, info, progress) : Map.of()));
+            figuresOf(store, info, channel ? countOrigins(engine, info, progress) : Map.of()));
       }
       DiskUse use = store.diskUse(HOLDERS);
       Map<String, Long> disk =
@@ -163,5 +173,167 @@ public record StoreFigures(
           .ifPresent(name -> jobs.put(name, JobEntry.count(collection)));
     }
     return jobs;
+  }
+
+  /**
+   * Counts the dead letters of a channel by origin. It scans their index, because the store's pages
+   * read each message and skip those that an in-doubt branch holds.
+   */
+  private static Map<String, Long> countOrigins(
+      Engine engine, DestinationInfo channel, ProgressListener progress) {
+    byte[] countersKey = Keys.counters(channel.id());
+    CountersRecord counters =
+        CountersRecord.fromBytes(countersKey, engine.get(countersKey).orElseThrow());
+    long purgedBelow = counters.lanes().get(0).low();
+    Map<String, Long> counts = new TreeMap<>();
+    long[] counted = {0};
+    engine.scan(
+        Keys.deadLettersOf(channel.id(), 0),
+        (key, value) -> {
+          long sequence = Keys.sequenceOfDeadLetter(key);
+          if (sequence != Keys.FENCE && sequence >= purgedBelow) {
+            counts.merge(DeadLetterRecord.fromBytes(key, value).origin().toString(), 1L, Long::sum);
+            progress.progress("Counting dead letters", ++counted[0], channel.messageCount());
+          }
+          return true;
+        });
+    return counts;
+  }
+
+  /**
+   * The JSON field {@code archive} of {@code levee stats}: the part of {@link ArchiveStatus} that a
+   * store records with its last commit.
+   *
+   * @param missing whether the store cannot find its files, which is the only error that it records
+   */
+  record ArchiveFigures(
+      long archivedCommit,
+      long lagCommits,
+      long lagMillis,
+      long gaps,
+      boolean restorable,
+      boolean missing) {
+
+    static ArchiveFigures of(ArchiveStatus status) {
+      return new ArchiveFigures(
+          status.archivedCommit(),
+          status.lagCommits(),
+          status.lagMillis(),
+          status.gaps(),
+          status.restorable(),
+          !status.error().isEmpty());
+    }
+
+    String text() {
+      String lag =
+          lagCommits == 0
+              ? "no lag"
+              : String.format(
+                  Locale.ROOT,
+                  "lag %s (%,.1f s)",
+                  Plural.of(lagCommits, "commit"),
+                  lagMillis / 1e3);
+      String state =
+          restorable
+              ? "restorable to commit " + archivedCommit
+              : missing
+                  ? "NOT FOUND (is its disk mounted?)"
+                  : "NOT restorable until the next base backup is complete";
+      return String.join(", ", state, lag, Plural.of(gaps, "gap"));
+    }
+  }
+
+  /**
+   * One of those who hold the disk of a store.
+   *
+   * @param kind what it is
+   * @param name its name; empty for what has none
+   * @param count how many messages, items or bodies it holds
+   * @param bytes their bytes
+   */
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  record HolderFigures(String kind, String name, long count, long bytes) {
+
+    static HolderFigures of(DiskHolder holder) {
+      String destination = holder.destination().map(Object::toString).orElse("");
+      String name =
+          holder
+              .subscription()
+              .map(subscription -> destination + " " + readable(subscription))
+              .or(() -> holder.branch().map(Object::toString))
+              .or(holder::collection)
+              .orElse(destination);
+      return new HolderFigures(kind(holder.kind()), name, holder.count(), holder.bytes());
+    }
+
+    private static String kind(DiskHolder.Kind kind) {
+      return switch (kind) {
+        case DESTINATION -> "destination";
+        case SUBSCRIPTION -> "subscription";
+        case BRANCH -> "branch in doubt";
+        case COLLECTION -> "collection";
+        case TOPIC -> "topic";
+        case UNFINISHED_BODIES -> "unfinished bodies";
+        case DEAD_SPACE -> "dead space";
+      };
+    }
+  }
+
+  /**
+   * A log topic as {@code levee stats} prints it.
+   *
+   * @param first the oldest retained position; one more than {@code last} if there is none
+   * @param last the last position that was assigned
+   * @param delayedCount messages that will be appended later
+   */
+  record LogTopicFigures(
+      String name,
+      long messageCount,
+      long messageBytes,
+      long first,
+      long last,
+      long delayedCount,
+      List<Reader> readers,
+      List<Group> groups) {
+
+    /** A named reader. */
+    record Reader(String name, long position, long lag) {
+      static Reader of(ReaderInfo reader) {
+        return new Reader(reader.name(), reader.position(), reader.lag());
+      }
+    }
+
+    /** A consumer group. Its lag counts from {@code committed}. */
+    record Group(
+        String name,
+        long position,
+        long committed,
+        long lag,
+        int inFlight,
+        long redelivered,
+        long givenUp) {
+      static Group of(GroupInfo group) {
+        return new Group(
+            group.name(),
+            group.position(),
+            group.committed(),
+            group.lag(),
+            group.inFlight(),
+            group.redelivered(),
+            group.givenUp());
+      }
+    }
+
+    static LogTopicFigures of(TopicInfo topic) {
+      return new LogTopicFigures(
+          topic.name(),
+          topic.count(),
+          topic.bytes(),
+          topic.first(),
+          topic.last(),
+          topic.delayed().messages(),
+          topic.readers().stream().map(Reader::of).toList(),
+          topic.groups().stream().map(Group::of).toList());
+    }
   }
 }

@@ -3,10 +3,14 @@ package io.levee.cli.broker;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.util.stream.Collectors.joining;
 
+import io.levee.activemq.LeveeFileLocker;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.leveldb.engine.directory.PrivateFiles;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Category;
+import io.levee.store.StoreException.Code;
 import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaOptions;
@@ -17,11 +21,13 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.TransportConnector;
 import org.apache.activemq.usage.SystemUsage;
+import org.apache.activemq.util.DefaultIOExceptionHandler;
 
 /** An ActiveMQ broker that keeps its messages in a Levee store. */
 final class StoreBroker implements RunnableBroker {
@@ -191,5 +197,57 @@ final class StoreBroker implements RunnableBroker {
   public void stop() throws Exception {
     broker.stop();
     failures.throwIfFailed();
+  }
+
+  /** The lock of a broker's directory. Somebody at a terminal is told why nothing goes on. */
+  private static final class AnnouncingLocker extends LeveeFileLocker {
+
+    private static final long ASK_AGAIN_MILLIS = 1_000;
+
+    private final Path place;
+    private final Consumer<String> whenLocked;
+
+    /**
+     * A lock of {@code place}.
+     *
+     * @param whenLocked told when another broker has it, before the wait; null for no wait
+     */
+    AnnouncingLocker(Path place, Consumer<String> whenLocked) {
+      this.place = place;
+      this.whenLocked = whenLocked;
+      setDirectory(place.toFile());
+      setLockAcquireSleepInterval(ASK_AGAIN_MILLIS);
+    }
+
+    @Override
+    protected void beforeWait(IOException refusal) throws IOException {
+      String why = place + " is locked by another broker";
+      if (whenLocked == null) {
+        throw new IOException(why + ". Stop that broker, or omit --no-wait.", refusal);
+      }
+      whenLocked.accept(why);
+    }
+  }
+
+  /** Remembers a failure of the store, because a broker that is stopping does not report it. */
+  private static final class StoreFailureHandler extends DefaultIOExceptionHandler {
+
+    private final AtomicReference<IOException> first = new AtomicReference<>();
+
+    @Override
+    public void handle(IOException failure) {
+      if (failure.getCause() instanceof StoreException cause
+          && cause.category() == Category.FATAL
+          && cause.code() != Code.STORE_CLOSED) {
+        first.compareAndSet(null, failure);
+      }
+      super.handle(failure);
+    }
+
+    void throwIfFailed() throws IOException {
+      if (first.get() != null) {
+        throw first.get();
+      }
+    }
   }
 }

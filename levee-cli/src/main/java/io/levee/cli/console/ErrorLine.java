@@ -3,7 +3,6 @@ package io.levee.cli.console;
 import io.levee.engine.EngineException;
 import io.levee.store.PlainText;
 import io.levee.store.StoreException;
-import java.net.BindException;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -17,7 +16,6 @@ public final class ErrorLine {
     return find(failure, StoreException.class)
         .or(() -> find(failure, EngineException.class))
         .map(ErrorLine::message)
-        .or(() -> find(failure, BindException.class).map(bind -> message(failure)))
         .orElseGet(() -> message(failure));
   }
 

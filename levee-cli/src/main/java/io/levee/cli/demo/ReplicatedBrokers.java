@@ -12,10 +12,14 @@ import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaRole;
 import io.levee.store.cluster.Verification;
 import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -26,6 +30,8 @@ final class ReplicatedBrokers implements Brokers {
   private static final String ELECTION_TIMEOUT_MILLIS = "2000";
 
   private static final int POLL_MILLIS = 200;
+  private static final int FIRST_PORT = 10_000;
+  private static final int PORT_RANGE = 10_000;
 
   private final Path directory;
   private final ClusterOptions cluster;
@@ -34,7 +40,7 @@ final class ReplicatedBrokers implements Brokers {
   private BrokerProcess killed;
 
   ReplicatedBrokers(Workspace workspace, int count, List<String> options) throws IOException {
-    List<Integer> ports = FreePorts.find(2 * count);
+    List<Integer> ports = freePorts(2 * count);
     List<Peer> peers = new ArrayList<>();
     for (int node = 0; node < count; node++) {
       peers.add(new Peer(Character.toString('a' + node), BrokerProcess.HOST, ports.get(node)));
@@ -152,5 +158,34 @@ final class ReplicatedBrokers implements Brokers {
   @Override
   public List<Path> directories() {
     return nodes.stream().map(BrokerProcess::directory).toList();
+  }
+
+  /**
+   * Finds free loopback ports below the ephemeral range. A standby or a killed node leaves its port
+   * unbound, and an outgoing connection could take an ephemeral one meanwhile.
+   */
+  private static List<Integer> freePorts(int count) throws IOException {
+    List<Integer> ports = new ArrayList<>();
+    int offset = ThreadLocalRandom.current().nextInt(PORT_RANGE);
+    for (int tried = 0; tried < PORT_RANGE; tried++) {
+      int port = FIRST_PORT + (offset + tried) % PORT_RANGE;
+      if (isFree(port)) {
+        ports.add(port);
+      }
+      if (ports.size() == count) {
+        return ports;
+      }
+    }
+    throw new IOException(
+        "Cannot find %d free ports between %d and %d on %s."
+            .formatted(count, FIRST_PORT, FIRST_PORT + PORT_RANGE - 1, BrokerProcess.HOST));
+  }
+
+  private static boolean isFree(int port) throws IOException {
+    try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      return socket.isBound();
+    } catch (BindException inUse) {
+      return false;
+    }
   }
 }

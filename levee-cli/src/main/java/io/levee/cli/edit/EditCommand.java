@@ -272,7 +272,7 @@ abstract class EditCommand extends Subcommand {
 
   /** Selects on a new snapshot, because the store keeps none while the operator thinks. */
   private EditReport writeOnline(StorePlace place, Selection selection) throws IOException {
-    try (Inspection inspection = OnlineOption.openRunning(place);
+    try (Inspection inspection = Inspection.toEdit(place);
         MessageStore store = inspection.openStore()) {
       OnlineEditor editor =
           new OnlineEditor(inspection, beginAfter(store), consumerSearch.isPresent());
@@ -326,8 +326,7 @@ abstract class EditCommand extends Subcommand {
         long retries = source.retries().map(MessageSource::count).orElse(0L);
         long unstored =
             shortcut.get() instanceof Subject.Whole whole ? whole.unstored().count() : 0;
-        return EditReport.ofPurge(source.name(), all + unstored, delayed, retries)
-            .keepingDelayed(kept);
+        return EditReport.ofPurge(source.name(), all + unstored, delayed, retries, kept);
       }
       Action action =
           parts.get(0) instanceof DestinationJobs jobs ? cancelling(jobs) : action(store, source);
@@ -337,7 +336,7 @@ abstract class EditCommand extends Subcommand {
         run.findConsumers(consumerSearch.get());
       }
       Search search = select(selection, parts, progress, run);
-      EditReport report = run.finish(source.name()).keepingDelayed(kept);
+      EditReport report = run.finish(source.name(), kept);
       report.left().putAll(search.undecided());
       return report;
     }

@@ -39,27 +39,10 @@ record EditReport(
   private static final int MAX_CONSUMERS = 20;
 
   /** The plan of a purge in one step. */
-  static EditReport ofPurge(String source, long count, long delayed, long retries) {
+  static EditReport ofPurge(String source, long count, long delayed, long retries, long kept) {
     return new EditReport(
         source, true, count, delayed, retries, Map.of(), Map.of(), List.of(), Map.of(), List.of(),
-        0, null);
-  }
-
-  /** The same report, with the delayed messages that were not selected. */
-  EditReport keepingDelayed(long kept) {
-    return new EditReport(
-        source,
-        dryRun,
-        changed,
-        delayed,
-        retries,
-        targets,
-        subscriptions,
-        created,
-        left,
-        disconnected,
-        kept,
-        undo);
+        kept, null);
   }
 
   /** The same as the result of a real run that has changed {@code count} messages. */

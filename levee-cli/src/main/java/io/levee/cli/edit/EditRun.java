@@ -181,7 +181,7 @@ final class EditRun {
   }
 
   /** Commits the last batch. */
-  EditReport finish(String source) throws IOException {
+  EditReport finish(String source, long delayedKept) throws IOException {
     ask();
     commit();
     return new EditReport(
@@ -195,7 +195,7 @@ final class EditRun {
         List.copyOf(created),
         left,
         List.copyOf(disconnected),
-        0,
+        delayedKept,
         null);
   }
 }

@@ -1,6 +1,7 @@
 package io.levee.cli.message;
 
 import io.levee.cli.admin.BranchPages;
+import io.levee.cli.admin.StoreFigures;
 import io.levee.leveldb.edit.Subject;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
@@ -71,7 +72,7 @@ public final class DestinationSource implements MessageSource {
   @Override
   public String name() {
     return subscription
-            .map(each -> "subscription " + Sources.readable(each.name()) + " of ")
+            .map(each -> "subscription " + StoreFigures.readable(each.name()) + " of ")
             .orElse("")
         + info.destination();
   }

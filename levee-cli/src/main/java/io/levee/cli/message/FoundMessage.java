@@ -44,19 +44,23 @@ public record FoundMessage(
   /** The fields that can hold the time of arrival in the source. The first one counts. */
   static final List<String> ARRIVAL = List.of("deadLetteredAt", "storedAt", "scheduledAt");
 
+  /** A message that is in no queue, JMS topic or dead-letter channel. */
+  FoundMessage(
+      Bookmark position,
+      Optional<String> id,
+      Map<String, Object> fields,
+      RawBody body,
+      Optional<JmsMessage> jms,
+      Optional<Subject> delay,
+      Optional<Subject> subject) {
+    this(position, id, fields, body, jms, Optional.empty(), Optional.empty(), delay, subject);
+  }
+
   /** A message that is in no source, such as one in a file. No edit can name it. */
   public static FoundMessage detached(
       Bookmark position, Map<String, Object> fields, RawBody body, Optional<JmsMessage> jms) {
     return new FoundMessage(
-        position,
-        idOf(jms),
-        fields,
-        body,
-        jms,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+        position, idOf(jms), fields, body, jms, Optional.empty(), Optional.empty());
   }
 
   static FoundMessage unreadable(Bookmark position) {
@@ -76,15 +80,7 @@ public record FoundMessage(
       Optional<JmsMessage> jms,
       Subject delay) {
     return new FoundMessage(
-        position,
-        id,
-        fields,
-        body,
-        jms,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.of(delay),
-        Optional.of(delay));
+        position, id, fields, body, jms, Optional.of(delay), Optional.of(delay));
   }
 
   /** The same waiting retry, whose deletion does nothing once the wait has ended. */

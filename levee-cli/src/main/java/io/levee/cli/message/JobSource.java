@@ -81,8 +81,6 @@ public final class JobSource implements MessageSource {
         RawBody.of(job.payload()),
         jms,
         Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
         Optional.of(job.subject()));
   }
 }

@@ -83,8 +83,6 @@ public final class LogSource implements MessageSource {
         RawBody.of(message.value()),
         jms,
         Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
         Optional.empty());
   }
 

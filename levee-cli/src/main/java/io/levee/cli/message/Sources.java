@@ -2,7 +2,6 @@ package io.levee.cli.message;
 
 import io.levee.activemq.schema.BrokerCollections;
 import io.levee.cli.admin.StoreFigures;
-import io.levee.store.Bytes;
 import io.levee.store.CollectionInfo;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
@@ -105,7 +104,7 @@ public final class Sources {
     List<SubscriptionInfo> found =
         all.stream().filter(each -> each.name().toUtf8().equals(name)).toList();
     if (found.isEmpty()) {
-      found = all.stream().filter(each -> readable(each.name()).equals(name)).toList();
+      found = all.stream().filter(each -> StoreFigures.readable(each.name()).equals(name)).toList();
     }
     if (found.isEmpty()) {
       throw problem(
@@ -116,10 +115,6 @@ public final class Sources {
       throw problem("The name %s is ambiguous. Use one of %s.", name, String.join(", ", exact));
     }
     return new DestinationSource(store, info, Optional.of(found.get(0)));
-  }
-
-  static String readable(Bytes subscription) {
-    return StoreFigures.readable(subscription);
   }
 
   @SuppressWarnings("AnnotateFormatMethod") // the annotation is not a dependency

@@ -11,11 +11,15 @@ import io.levee.cli.option.StoreConverter;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.StoreRepair;
+import io.levee.leveldb.engine.directory.BrokerLayout;
+import io.levee.leveldb.engine.directory.StagedTarget;
+import io.levee.leveldb.engine.directory.TargetChecks;
 import io.levee.store.LostMessage;
 import io.levee.store.PlainText;
 import io.levee.store.RepairReport;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,13 +124,48 @@ public final class RepairCommand extends Subcommand {
       options = options.withIndex(index);
     }
     RootGuard.requireOwn(newDirectory);
-    try (RepairLayout layout = RepairLayout.of(directory, source, newDirectory);
+    // The new directory gets the layout of the damaged one, so that it can take its place: a
+    // broker's directory has the store in a subdirectory, and the broker's name beside it.
+    StagedTarget target = stage(source);
+    Path store = target.createDirectories().resolve(directory.relativize(source));
+    try (target; // after a failure, it removes the directory that was created for the store
         ProgressBar progress = output.progressBar()) {
       RepairReport report =
-          StoreRepair.repair(
-              source, layout.store(), options, OfflineStore.nameResolver(), progress);
-      layout.complete(output::warn);
+          StoreRepair.repair(source, store, options, OfflineStore.nameResolver(), progress);
+      if (!store.equals(target.path())) {
+        copyBrokerName(target.path());
+      }
       return report;
+    }
+  }
+
+  /** Refuses a new directory that is not empty, or that is inside the damaged one or a store. */
+  private StagedTarget stage(Path source) throws IOException {
+    Path target = TargetChecks.resolve(newDirectory);
+    if (Files.exists(directory) && target.startsWith(directory.toRealPath())) {
+      throw new IOException(
+          "Cannot repair to %s: it is inside %s, which a repair does not change. Choose another directory."
+              .formatted(newDirectory, directory));
+    }
+    if (Files.isRegularFile(target) || !TargetChecks.entries(target).isEmpty()) {
+      throw new IOException(
+          "Cannot repair to %s: it is not an empty directory. Choose another one, or empty it."
+              .formatted(newDirectory));
+    }
+    StagedTarget staged = StagedTarget.at(newDirectory);
+    // The repair itself reports a missing source.
+    return Files.exists(source) ? staged.copyOf(source) : staged;
+  }
+
+  /** The store is usable without it. */
+  private void copyBrokerName(Path target) {
+    Path name = directory.resolve(BrokerLayout.NAME_FILE);
+    if (Files.isRegularFile(name)) {
+      try {
+        Files.copy(name, target.resolve(BrokerLayout.NAME_FILE));
+      } catch (IOException e) {
+        output.warn("Cannot copy the broker's name from " + name + ": " + e);
+      }
     }
   }
 

@@ -29,7 +29,7 @@ public final class XaCommand extends CommandGroup {
   /** What the two commands share that decide in place of the transaction manager. */
   abstract static class Force extends XaEndCommand {
 
-    static final String CAUTION =
+    private static final String CAUTION =
         "This heuristic decision may conflict with the transaction manager's. The store keeps the"
             + " outcome until the branch is forgotten.";
 

@@ -97,7 +97,7 @@ abstract class XaEndCommand extends Subcommand {
     if (!isConfirmed(count, path)) {
       return Exit.FAILED;
     }
-    try (Inspection second = OnlineOption.openRunning(first.place());
+    try (Inspection second = Inspection.toEdit(first.place());
         MessageStore store = second.openStore()) {
       end(store, path, new OnlineEditor(second)::apply);
       return print(path);

@@ -242,7 +242,7 @@ final class DelayEditTest {
         run.add(message);
       }
 
-      EditReport report = run.finish("work");
+      EditReport report = run.finish("work", 0);
       assertThat(report.changed()).isEqualTo(2);
       assertThat(report.left().values()).containsExactly(2L);
     }

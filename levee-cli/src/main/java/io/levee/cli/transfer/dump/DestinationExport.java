@@ -18,7 +18,6 @@ import io.levee.cli.transfer.format.OptionFields;
 import io.levee.cli.transfer.format.RecordType;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.format.Totals.Unit;
-import io.levee.cli.transfer.scan.DelayedJobScan;
 import io.levee.cli.transfer.scan.ExportSource;
 import io.levee.cli.transfer.scan.SubscriptionScan;
 import io.levee.store.Bytes;
@@ -31,7 +30,9 @@ import io.levee.store.MessageStore;
 import io.levee.store.PriorityLanes;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,8 @@ import java.util.function.Supplier;
 
 /** Exports queues, JMS topics and dead-letter channels. */
 final class DestinationExport {
+
+  private static final int PAGE = 1_000;
 
   private final ExportSource source;
   private final ExportFilter filter;
@@ -201,9 +204,22 @@ final class DestinationExport {
 
   private void delayedJobs(DestinationInfo queue) throws IOException {
     DelayedJobSource view = new DelayedJobSource(store.delays(), queue);
-    for (DelayedJobScan scan = new DelayedJobScan(store.delays(), queue);
-        filter.hasRoom() && scan.hasNext(); ) {
-      DelayedJob job = scan.next();
+    Deque<DelayedJob> page = new ArrayDeque<>();
+    DelayedJob.Key last = new DelayedJob.Key(0, 0);
+    for (long read = 0; filter.hasRoom(); read++) {
+      if (page.isEmpty()) {
+        page.addAll(store.delays().jobsAfter(queue.destination(), last, PAGE).items());
+      }
+      if (page.isEmpty()) {
+        if (read != queue.delayedCount()) {
+          throw new IOException(
+              "%s should hold %d delayed jobs, but %d were found. Run 'levee check', and 'levee repair' if it reports damage."
+                  .formatted(queue.destination(), queue.delayedCount(), read));
+        }
+        return;
+      }
+      DelayedJob job = page.remove();
+      last = job.key();
       if (!takes(view.name(), () -> view.found(job))) {
         continue;
       }
