@@ -9,6 +9,7 @@ import io.levee.leveldb.StoreCheck;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
+import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.MessageStore;
@@ -45,6 +46,12 @@ public record BranchStore(Path directory) {
     return transaction.commit().outcomes().get(0).position().orElseThrow();
   }
 
+  public static void commit(MessageStore store, Consumer<StoreTransaction> work) {
+    StoreTransaction transaction = store.begin();
+    work.accept(transaction);
+    transaction.commit(CommitDurability.BUFFERED);
+  }
+
   public static void prepare(MessageStore store, BranchId branch, Consumer<StoreTransaction> work) {
     StoreTransaction transaction = store.begin();
     work.accept(transaction);
@@ -79,9 +86,12 @@ public record BranchStore(Path directory) {
 
   /** The bodies that a consumer would get. */
   public List<String> bodies() throws IOException {
-    return open(store ->
-        store.browse(ORDERS, PageRequest.first(100)).items().stream()
-            .map(message -> message.body().orElseThrow().toUtf8())
-            .toList());
+    return open(store -> bodies(store, ORDERS));
+  }
+
+  public static List<String> bodies(MessageStore store, Destination queue) {
+    return store.browse(queue, PageRequest.first(100)).items().stream()
+        .map(message -> message.body().orElseThrow().toUtf8())
+        .toList();
   }
 }

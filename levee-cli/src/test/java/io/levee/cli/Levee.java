@@ -1,15 +1,24 @@
 package io.levee.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.levee.cli.console.Exit;
+import io.levee.testkit.ForkedJvm;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Runs the command in this process and keeps what it prints. */
 public final class Levee {
@@ -29,6 +38,23 @@ public final class Levee {
 
     public String lastLine() {
       return out.getLast();
+    }
+
+    /** Parses the standard output. */
+    public JsonNode json() throws IOException {
+      return new ObjectMapper().readTree(text());
+    }
+
+    public Result assertDone() {
+      assertThat(status).as("%s", this).isEqualTo(Exit.DONE);
+      return this;
+    }
+
+    /** Asserts the status, and that standard error is one line with all the {@code words}. */
+    public Result assertRefused(int expected, String... words) {
+      assertThat(err).as("%s", this).singleElement().asString().contains(words);
+      assertThat(status).as("%s", this).isEqualTo(expected);
+      return this;
     }
   }
 
@@ -83,5 +109,34 @@ public final class Levee {
       System.clearProperty("levee.answers");
       System.setIn(before);
     }
+  }
+
+  /** Splits a command line at spaces, and puts {@code directory} in place of DIR. */
+  public static Object[] words(String line, Path directory) {
+    return Stream.of(line.split(" ")).map(word -> word.equals("DIR") ? directory : word).toArray();
+  }
+
+  /** Runs {@code command} with {@code bytes} as standard input. */
+  public static <T> T withInput(byte[] bytes, Supplier<T> command) {
+    InputStream real = System.in;
+    System.setIn(new ByteArrayInputStream(bytes));
+    try {
+      return command.get();
+    } finally {
+      System.setIn(real);
+    }
+  }
+
+  /** Starts {@code levee broker} on a free port, in a process of its own. */
+  public static ForkedJvm forkBroker(Path directory, String... options) throws IOException {
+    List<String> args = new ArrayList<>();
+    args.addAll(List.of("broker", "--directory", directory.toString(), "--port", "0"));
+    args.addAll(List.of(options));
+    return ForkedJvm.start(Main.class, args.toArray(String[]::new));
+  }
+
+  /** Waits until a forked broker is ready, and returns its URL. */
+  public static String url(ForkedJvm broker) throws IOException {
+    return broker.awaitLine("levee broker ready on ").replaceFirst(",.*", "");
   }
 }

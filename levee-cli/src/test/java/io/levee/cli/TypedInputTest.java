@@ -18,9 +18,7 @@ final class TypedInputTest {
   @TempDir private Path root;
 
   private static String succeed(Object... args) {
-    Levee.Result result = Levee.run(args);
-    assertThat(result.status()).as("%s", result).isZero();
-    return result.text();
+    return Levee.run(args).assertDone().text();
   }
 
   private static String refuse(Object... args) {

@@ -1,7 +1,5 @@
 package io.levee.cli;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.levee.cli.console.Exit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -15,10 +13,6 @@ final class UndecodableArgumentTest {
     String line = command.substring("levee ".length()) + " gr\ufffd\ufffdn --no-such-option";
     Levee.Result result = Levee.run((Object[]) line.split(" ", -1));
 
-    assertThat(result.status()).isEqualTo(Exit.USAGE);
-    assertThat(result.err())
-        .singleElement()
-        .asString()
-        .contains("Cannot decode the argument 'gr??n'", "LC_ALL");
+    result.assertRefused(Exit.USAGE, "Cannot decode the argument 'gr??n'", "LC_ALL");
   }
 }

@@ -26,16 +26,11 @@ final class WrongInputTest {
 
   @TempDir private Path directory;
 
-  private static void assertOneLine(Levee.Result result, int status, String... said) {
-    assertThat(result.err()).singleElement().asString().contains(said);
-    assertThat(result.status()).isEqualTo(status);
-  }
-
   @ParameterizedTest
   @MethodSource
   void aWrongCommandLineIsRefusedWithAHint(String line, String said) {
     Levee.Result result = Levee.run((Object[]) line.split(" "));
-    assertOneLine(result, Exit.USAGE, said, "--help' for usage.");
+    result.assertRefused(Exit.USAGE, said, "--help' for usage.");
   }
 
   static Stream<Object[]> aWrongCommandLineIsRefusedWithAHint() {
@@ -97,15 +92,15 @@ final class WrongInputTest {
   @Test
   void aBrokerThatIsNotThereIsNamed() {
     String url = "tcp://127.0.0.1:" + Ports.free();
-    assertOneLine(Levee.run("send", "--url", url, "--queue", "q"), Exit.FAILED, url, "refused");
-    assertOneLine(
-        Levee.run("receive", "--yes", "--url", url, "--queue", "q"), Exit.FAILED, url, "refused");
+    Levee.run("send", "--url", url, "--queue", "q").assertRefused(Exit.FAILED, url, "refused");
+    Levee.run("receive", "--yes", "--url", url, "--queue", "q")
+        .assertRefused(Exit.FAILED, url, "refused");
   }
 
   @Test
   void anAddressThatIsNoneIsNamed() {
-    assertOneLine(
-        Levee.run("send", "--url", "nowhere", "--queue", "q"), Exit.FAILED, "nowhere", "scheme");
+    Levee.run("send", "--url", "nowhere", "--queue", "q")
+        .assertRefused(Exit.FAILED, "nowhere", "scheme");
   }
 
   @Test
@@ -114,39 +109,36 @@ final class WrongInputTest {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String port = String.valueOf(taken.getLocalPort());
       Levee.Result result = Levee.run("broker", "--directory", directory, "--port", port);
-      assertOneLine(result, Exit.FAILED, port, "Address already in use");
+      result.assertRefused(Exit.FAILED, port, "Address already in use");
     }
   }
 
   @Test
   void aFileIsNoDirectory() throws IOException {
     Path file = Files.createFile(directory.resolve("file"));
-    assertOneLine(
-        Levee.run("broker", "--directory", file, "--port", 0),
-        Exit.FAILED,
-        file + " is not a directory");
-    assertOneLine(
-        Levee.run("demo", "--directory", file), Exit.FAILED, file + " is not a directory");
-    assertOneLine(Levee.run("stats", file), Exit.FAILED, file + " is not a directory");
-    assertOneLine(Levee.run("check", file), Exit.FAILED, file + " is not a directory");
+    Levee.run("broker", "--directory", file, "--port", 0)
+        .assertRefused(Exit.FAILED, file + " is not a directory");
+    Levee.run("demo", "--directory", file).assertRefused(Exit.FAILED, file + " is not a directory");
+    Levee.run("stats", file).assertRefused(Exit.FAILED, file + " is not a directory");
+    Levee.run("check", file).assertRefused(Exit.FAILED, file + " is not a directory");
   }
 
   @Test
   void whereNoStoreIsNoneIsMade() {
     Path missing = directory.resolve("missing");
-    assertOneLine(Levee.run("stats", missing), Exit.FAILED, "no Levee store in " + missing);
-    assertOneLine(Levee.run("check", missing), Exit.FAILED, "no Levee store in " + missing);
+    Levee.run("stats", missing).assertRefused(Exit.FAILED, "no Levee store in " + missing);
+    Levee.run("check", missing).assertRefused(Exit.FAILED, "no Levee store in " + missing);
     assertThat(missing).doesNotExist();
-    assertOneLine(Levee.run("stats", directory), Exit.FAILED, "no Levee store in " + directory);
-    assertOneLine(Levee.run("check", directory), Exit.FAILED, "no Levee store in " + directory);
+    Levee.run("stats", directory).assertRefused(Exit.FAILED, "no Levee store in " + directory);
+    Levee.run("check", directory).assertRefused(Exit.FAILED, "no Levee store in " + directory);
     assertThat(directory).isEmptyDirectory();
   }
 
   @Test
   void aDemonstrationNeedsADirectoryOfItsOwn() throws IOException {
     Files.createFile(directory.resolve("file"));
-    assertOneLine(
-        Levee.run("demo", "--directory", directory), Exit.FAILED, directory + " is not empty");
+    Levee.run("demo", "--directory", directory)
+        .assertRefused(Exit.FAILED, directory + " is not empty");
   }
 
   @Test

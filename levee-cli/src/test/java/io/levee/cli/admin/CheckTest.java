@@ -4,7 +4,6 @@ import static java.util.Comparator.comparingLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.cli.Levee;
 import io.levee.cli.console.Exit;
 import io.levee.engine.Batch;
@@ -25,6 +24,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Collections;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,7 +82,7 @@ final class CheckTest {
 
     Levee.Result result = Levee.run("check", directory, "--json");
 
-    JsonNode report = new ObjectMapper().readTree(result.text());
+    JsonNode report = result.json();
     assertThat(report.get("ok").asBoolean(true)).isFalse();
     assertThat(report.at("/faults/0").asText()).contains("CURRENT is missing");
     assertThat(result.err()).singleElement().asString().contains("levee repair");
@@ -139,9 +139,7 @@ final class CheckTest {
     assertThat(check.out().get(0)).contains(said);
     assertThat(check.lastLine()).isEqualTo("1 fault in " + directory);
     assertThat(check.status()).isEqualTo(Exit.BAD);
-    Levee.Result stats = Levee.run("stats", directory);
-    assertThat(stats.err()).singleElement().asString().contains(said);
-    assertThat(stats.status()).isEqualTo(Exit.FAILED);
+    Levee.run("stats", directory).assertRefused(Exit.FAILED, said);
   }
 
   @ParameterizedTest
@@ -198,11 +196,9 @@ final class CheckTest {
   }
 
   private Path only(String ending) throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      List<Path> found = files.filter(file -> file.toString().endsWith(ending)).toList();
-      assertThat(found).hasSize(1);
-      return found.get(0);
-    }
+    List<Path> found = files(".*" + Pattern.quote(ending));
+    assertThat(found).hasSize(1);
+    return found.get(0);
   }
 
   @Test

@@ -39,19 +39,15 @@ abstract class InspectionCase {
   }
 
   final Levee.Result succeed(String line, Path directory) {
-    Levee.Result result = run(line, directory);
-    assertThat(result.status()).as("%s: %s", line, result).isEqualTo(Exit.DONE);
-    return result;
+    return run(line, directory).assertDone();
   }
 
   final JsonNode json(String line, Path directory) throws IOException {
-    return new ObjectMapper().readTree(succeed(line + " --json", directory).text());
+    return succeed(line + " --json", directory).json();
   }
 
   final void assertRefused(String line, Path directory, String... words) {
-    Levee.Result result = run(line, directory);
-    assertThat(result.err()).as(line).singleElement().asString().contains(words);
-    assertThat(result.status()).as(line).isEqualTo(Exit.FAILED);
+    run(line, directory).assertRefused(Exit.FAILED, words);
   }
 
   final void backUp() {

@@ -49,8 +49,7 @@ final class RootGuardTest {
   }
 
   private static void succeed(String line) {
-    Levee.Result result = run(line);
-    assertThat(result.status()).as("%s", result).isZero();
+    run(line).assertDone();
   }
 
   @ParameterizedTest

@@ -4,15 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.cli.Levee;
 import io.levee.cli.console.Exit;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,17 +28,9 @@ final class ShellTest {
   }
 
   private Levee.Result run(byte[] script, Object... more) {
-    InputStream before = System.in;
-    System.setIn(new ByteArrayInputStream(script));
-    try {
-      Object[] args = new Object[2 + more.length];
-      args[0] = "shell";
-      args[1] = directory.resolve("store");
-      System.arraycopy(more, 0, args, 2, more.length);
-      return Levee.run(args);
-    } finally {
-      System.setIn(before);
-    }
+    Object[] args =
+        Stream.concat(Stream.of("shell", directory.resolve("store")), Stream.of(more)).toArray();
+    return Levee.withInput(script, () -> Levee.run(args));
   }
 
   private void define() {
@@ -113,8 +104,6 @@ final class ShellTest {
   @Test
   void aDirectoryWithSomethingElseIsLeftAlone() throws Exception {
     Files.createFile(Files.createDirectory(directory.resolve("store")).resolve("letter.txt"));
-    Levee.Result result = run("BEGIN;");
-    assertThat(result.status()).isEqualTo(Exit.FAILED);
-    assertThat(result.err()).singleElement().asString().contains("no Levee store in ");
+    run("BEGIN;").assertRefused(Exit.FAILED, "no Levee store in ");
   }
 }

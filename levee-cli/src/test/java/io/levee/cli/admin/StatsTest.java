@@ -3,7 +3,6 @@ package io.levee.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.cli.BranchStore;
 import io.levee.cli.Levee;
 import io.levee.store.Bytes;
@@ -70,12 +69,12 @@ class StatsTest {
               .findAny()
               .orElseThrow();
     }
-    JsonNode before = new ObjectMapper().readTree(Levee.run("stats", directory, "--json").text());
+    JsonNode before = Levee.run("stats", directory, "--json").json();
     Path kept = Files.createDirectory(segment.resolveSibling("levee.kept"));
     Files.createLink(kept.resolve(segment.getFileName()), segment);
     Files.write(kept.resolve("segment-0000000099"), new byte[1000]);
 
-    JsonNode after = new ObjectMapper().readTree(Levee.run("stats", directory, "--json").text());
+    JsonNode after = Levee.run("stats", directory, "--json").json();
     assertThat(after.at("/disk/log")).isEqualTo(before.at("/disk/log"));
     assertThat(after.at("/disk/kept for repair").asLong()).isEqualTo(1000);
   }
@@ -84,7 +83,7 @@ class StatsTest {
   void programsAreToldTheSame() throws IOException {
     new BranchStore(directory).open(StatsTest::fill);
 
-    JsonNode stats = new ObjectMapper().readTree(Levee.run("stats", directory, "--json").text());
+    JsonNode stats = Levee.run("stats", directory, "--json").json();
     assertThat(stats.at("/holders/0/kind").asText()).isEqualTo("destination");
     assertThat(stats.at("/holders/0/name").asText()).isEqualTo("queue://orders");
     assertThat(stats.at("/holders/0/count").asLong()).isEqualTo(1);
@@ -112,7 +111,7 @@ class StatsTest {
             workers         clicks             0    3          1
             """,
             "Messages  3 (3 bytes)");
-    JsonNode stats = new ObjectMapper().readTree(Levee.run("stats", directory, "--json").text());
+    JsonNode stats = Levee.run("stats", directory, "--json").json();
     assertThat(stats.at("/logTopics/0/readers/0/lag").asLong()).isEqualTo(2);
     assertThat(stats.at("/logTopics/0/groups/0/inFlight").asLong()).isEqualTo(1);
     assertThat(stats.at("/logTopics/1/messageCount").isNumber()).isTrue();
@@ -122,7 +121,7 @@ class StatsTest {
   void aDeadLetterThatABranchHoldsCountsForItsOrigin() throws IOException {
     new BranchStore(directory).open(StatsTest::holdADeadLetter);
 
-    JsonNode stats = new ObjectMapper().readTree(Levee.run("stats", directory, "--json").text());
+    JsonNode stats = Levee.run("stats", directory, "--json").json();
 
     assertThat(stats.at("/destinations/1/deadLettersByOrigin").toString())
         .isEqualTo("{\"queue://orders\":1}");

@@ -3,9 +3,7 @@ package io.levee.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.cli.Levee;
-import io.levee.cli.Main;
 import io.levee.cli.console.Exit;
 import io.levee.testkit.ForkedJvm;
 import java.io.IOException;
@@ -30,9 +28,7 @@ final class BackupCommandTest {
   @TempDir private Path root;
 
   private static JsonNode json(Object... args) throws IOException {
-    Levee.Result result = Levee.run(args);
-    assertThat(result.status()).as("%s", result).isEqualTo(Exit.DONE);
-    return new ObjectMapper().readTree(result.text());
+    return Levee.run(args).assertDone().json();
   }
 
   private Path unzip(String fixture) throws IOException {
@@ -50,9 +46,8 @@ final class BackupCommandTest {
   void aRunningBrokerIsBackedUpAndRestored() throws IOException {
     Path data = root.resolve("data");
     Path backup = root.resolve("backup");
-    try (ForkedJvm broker =
-        ForkedJvm.start(Main.class, "broker", "--directory", data.toString(), "--port", "0")) {
-      String url = broker.awaitLine("levee broker ready on ").replaceFirst(",.*", "");
+    try (ForkedJvm broker = Levee.forkBroker(data)) {
+      String url = Levee.url(broker);
       Levee.run("send", "--url", url, "--queue", "q", "--count", 200, "--transacted", 50);
       long first = json("backup", data, backup, "--json").get("copiedBytes").asLong();
       Levee.run("send", "--url", url, "--queue", "r", "--count", 5);
@@ -126,9 +121,6 @@ final class BackupCommandTest {
   }
 
   private static void assertFails(int status, String words, Object... args) {
-    Levee.Result result = Levee.run(args);
-    assertThat(result.err()).singleElement().asString().contains(words);
-    assertThat(result.out()).isEmpty();
-    assertThat(result.status()).isEqualTo(status);
+    assertThat(Levee.run(args).assertRefused(status, words).out()).isEmpty();
   }
 }

@@ -1,12 +1,12 @@
 package io.levee.cli.broker;
 
+import static io.levee.cli.Levee.forkBroker;
+import static io.levee.cli.Levee.url;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.cli.Levee;
-import io.levee.cli.Main;
-import io.levee.cli.broker.StoreBroker.Settings;
 import io.levee.cli.console.Exit;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
@@ -21,9 +21,7 @@ import jakarta.jms.TextMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -39,34 +37,9 @@ final class BrokerTest {
   @TempDir private Path directory;
   private StoreBroker inProcess;
 
-  private ForkedJvm start(String... options) throws IOException {
-    List<String> args = new ArrayList<>();
-    args.addAll(List.of("broker", "--directory", directory.toString(), "--port", "0"));
-    args.addAll(List.of(options));
-    return ForkedJvm.start(Main.class, args.toArray(String[]::new));
-  }
-
-  private static String url(ForkedJvm broker) throws IOException {
-    return broker.awaitLine("levee broker ready on ").replaceFirst(",.*", "");
-  }
-
   /** A broker in this JVM, for tests that neither signal it nor need its process id. */
   private StoreBroker startInProcess() throws Exception {
-    StoreBroker broker =
-        new StoreBroker(
-            new Settings(
-                directory,
-                "127.0.0.1",
-                0,
-                0,
-                0,
-                0,
-                Optional.empty(),
-                false,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty()),
-            null);
+    StoreBroker broker = new StoreBroker(StoreLimitTest.settings(directory, 0), null);
     inProcess = broker;
     broker.start();
     return broker;
@@ -98,9 +71,7 @@ final class BrokerTest {
   }
 
   private JsonNode stats() throws IOException {
-    Levee.Result result = Levee.run("stats", directory, "--json");
-    assertThat(result.status()).isEqualTo(Exit.DONE);
-    return new ObjectMapper().readTree(result.text());
+    return Levee.run("stats", directory, "--json").assertDone().json();
   }
 
   @Test
@@ -149,7 +120,7 @@ final class BrokerTest {
   @Test
   void anArchiveHindersNoTool(@TempDir Path other) throws IOException {
     Path archive = other.resolve("archive");
-    try (ForkedJvm broker = start("--archive", archive.toString())) {
+    try (ForkedJvm broker = forkBroker(directory, "--archive", archive.toString())) {
       assertDone(Levee.run("send", "--url", url(broker), "--queue", "q", "--count", 3), "sent 3");
       terminate(broker);
     }
@@ -164,7 +135,7 @@ final class BrokerTest {
 
   @Test
   void aStoppedStoreShowsWhatWaitsInIt() throws IOException {
-    try (ForkedJvm broker = start()) {
+    try (ForkedJvm broker = forkBroker(directory)) {
       String url = url(broker);
       Levee.run(
           "receive", "--yes", "--url", url, "--topic", "t", "--subscription", "s", "--idle", 1);
@@ -189,7 +160,7 @@ final class BrokerTest {
 
   @Test
   void aStoreThatABrokerHasOpenIsInspectedButNotChanged() throws IOException {
-    try (ForkedJvm broker = start()) {
+    try (ForkedJvm broker = forkBroker(directory)) {
       url(broker);
       for (String command : List.of("stats", "check", "xa list")) {
         String[] words = (command + " " + directory).split(" ");
@@ -212,9 +183,9 @@ final class BrokerTest {
 
   @Test
   void aSecondBrokerTakesOverWhenTheFirstIsKilled() throws IOException {
-    try (ForkedJvm master = start()) {
+    try (ForkedJvm master = forkBroker(directory)) {
       String url = url(master);
-      try (ForkedJvm slave = start()) {
+      try (ForkedJvm slave = forkBroker(directory)) {
         slave.awaitLine("levee broker on standby: " + directory + " is locked by another broker");
         // Longer than the slave takes from one try to the next.
         assertDone(
@@ -231,7 +202,7 @@ final class BrokerTest {
   @Test
   void aSlaveThatIsTerminatedWhileItWaitsHasNothingToComplainAbout() throws Exception {
     startInProcess();
-    try (ForkedJvm slave = start()) {
+    try (ForkedJvm slave = forkBroker(directory)) {
       String reason = "levee broker on standby: " + directory + " is locked by another broker";
       slave.awaitLine(reason);
       terminate(slave);
@@ -245,7 +216,7 @@ final class BrokerTest {
         LevelDbMessageStore.open(directory.resolve("store"), StoreOptions.DEFAULT)) {
       store.declare(Destination.queue("a\nforged")); // the broker warns of a foreign queue
     }
-    try (ForkedJvm broker = start()) {
+    try (ForkedJvm broker = forkBroker(directory)) {
       assertThat(broker.awaitLineWith("The broker ignores this destination"))
           .contains("queue://a\\u000aforged");
     }
@@ -254,7 +225,7 @@ final class BrokerTest {
   @Test
   void withJsonEachEventIsOneLine() throws Exception {
     startInProcess();
-    try (ForkedJvm standby = start("--json")) {
+    try (ForkedJvm standby = forkBroker(directory, "--json")) {
       JsonNode waiting = new ObjectMapper().readTree("{" + standby.awaitLine("{"));
       assertThat(waiting.get("event").asText()).isEqualTo("standby");
       stopInProcess();
@@ -268,7 +239,7 @@ final class BrokerTest {
   @Test
   void aBrokerThatShallNotWaitFailsWhereAnotherOneIs() throws Exception {
     startInProcess();
-    try (ForkedJvm second = start("--no-wait")) {
+    try (ForkedJvm second = forkBroker(directory, "--no-wait")) {
       assertThat(second.readAll())
           .containsExactly(
               "levee broker: "
@@ -280,12 +251,12 @@ final class BrokerTest {
 
   @Test
   void createIfMissingDecidesWhetherAStoreIsCreated() throws IOException {
-    try (ForkedJvm refused = start("--create-if-missing", "false")) {
+    try (ForkedJvm refused = forkBroker(directory, "--create-if-missing", "false")) {
       assertThat(refused.exitCode()).isNotZero();
     }
     assertThat(directory).isEmptyDirectory();
 
-    try (ForkedJvm broker = start("--create-if-missing", "true")) {
+    try (ForkedJvm broker = forkBroker(directory, "--create-if-missing", "true")) {
       assertDone(Levee.run("send", "--url", url(broker), "--queue", "q", "--count", 1), "sent 1");
     }
   }

@@ -15,7 +15,8 @@ final class StoreLimitTest {
 
   @TempDir private Path directory;
 
-  private Settings settings(long storeLimitBytes) {
+  /** For a single broker on a free port. */
+  static Settings settings(Path directory, long storeLimitBytes) {
     return new Settings(
         directory,
         "127.0.0.1",
@@ -35,18 +36,18 @@ final class StoreLimitTest {
   void whatIsStoredAlreadyDoesNotCountAgainstWhatIsFree() throws IOException {
     Path store = Files.createDirectories(directory.resolve("store"));
     Files.write(store.resolve("000005.sst"), new byte[3_000]);
-    assertThat(StoreBroker.storeLimitBytes(settings(0), 1_000)).isEqualTo(4_000);
+    assertThat(StoreBroker.storeLimitBytes(settings(directory, 0), 1_000)).isEqualTo(4_000);
   }
 
   @Test
   void anArchiveBesideTheStoreDoesNotRaiseTheLimit() throws IOException {
     Path archive = Files.createDirectories(directory.resolve("archive"));
     Files.write(archive.resolve("file"), new byte[3_000]);
-    assertThat(StoreBroker.storeLimitBytes(settings(0), 1_000)).isEqualTo(1_000);
+    assertThat(StoreBroker.storeLimitBytes(settings(directory, 0), 1_000)).isEqualTo(1_000);
   }
 
   @Test
   void aLimitThatWasAskedForIsTheLimit() throws IOException {
-    assertThat(StoreBroker.storeLimitBytes(settings(77), 1_000)).isEqualTo(77);
+    assertThat(StoreBroker.storeLimitBytes(settings(directory, 77), 1_000)).isEqualTo(77);
   }
 }

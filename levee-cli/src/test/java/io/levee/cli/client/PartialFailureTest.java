@@ -1,5 +1,7 @@
 package io.levee.cli.client;
 
+import static io.levee.cli.Levee.forkBroker;
+import static io.levee.cli.Levee.url;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.cli.Levee;
@@ -9,7 +11,6 @@ import io.levee.testkit.ForkedJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,17 +22,6 @@ final class PartialFailureTest {
 
   @TempDir private Path directory;
 
-  private ForkedJvm broker(String... options) throws IOException {
-    List<String> args = new ArrayList<>();
-    args.addAll(List.of("broker", "--directory", directory.toString(), "--port", "0"));
-    args.addAll(List.of(options));
-    return ForkedJvm.start(Main.class, args.toArray(String[]::new));
-  }
-
-  private static String url(ForkedJvm broker) throws IOException {
-    return broker.awaitLine("levee broker ready on ").replaceFirst(",.*", "");
-  }
-
   /** The other lines show the progress. */
   private static void assertLastLine(ForkedJvm command, String pattern) throws IOException {
     List<String> lines = command.readAll();
@@ -42,7 +32,7 @@ final class PartialFailureTest {
 
   @Test
   void aSenderTellsHowMuchWasConfirmedBeforeItsBrokerDied() throws IOException {
-    try (ForkedJvm broker = broker()) {
+    try (ForkedJvm broker = forkBroker(directory)) {
       String url = url(broker);
       String[] send = {"send", "--url", url, "--queue", "q", "--count", "9000000", "--producers=2"};
       try (ForkedJvm sender = ForkedJvm.start(Main.class, send)) {
@@ -61,7 +51,7 @@ final class PartialFailureTest {
 
   @Test
   void aReceiverTellsHowMuchWasConfirmedBeforeItsBrokerDied() throws IOException {
-    try (ForkedJvm broker = broker()) {
+    try (ForkedJvm broker = forkBroker(directory)) {
       String url = url(broker);
       Levee.run("send", "--url", url, "--queue", "q", "--count", 5);
       String[] receive = {
@@ -81,11 +71,12 @@ final class PartialFailureTest {
 
   @Test
   void aSenderTellsThatItsBrokerRefusesAndWhy() throws IOException {
-    try (ForkedJvm broker = broker()) {
+    try (ForkedJvm broker = forkBroker(directory)) {
       Levee.run("send", "--url", url(broker), "--queue", "q", "--count", 5);
     }
     long usable = Files.getFileStore(directory).getUsableSpace();
-    try (ForkedJvm broker = broker("--disk-reserve", String.valueOf(usable + usable / 2))) {
+    try (ForkedJvm broker =
+        forkBroker(directory, "--disk-reserve", String.valueOf(usable + usable / 2))) {
       Levee.Result refused = Levee.run("send", "--url", url(broker), "--queue", "q");
       assertThat(refused.err())
           .singleElement()

@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.cli.BranchStore;
 import io.levee.cli.FileTree;
 import io.levee.cli.Levee;
@@ -78,28 +77,30 @@ final class ClusterCommandTest {
   @Order(1)
   void aSeededNodeGetsASecondOne() throws Exception {
     start("a", root.resolve("a"), a);
-    assertThat(succeed(cluster("status", "--timeout", 120)).lastLine()).isEqualTo("Healthy.");
+    assertThat(cluster("status", "--timeout", 120).assertDone().lastLine()).isEqualTo("Healthy.");
     start("b", root.resolve("b"), a + "," + b);
 
-    assertThat(json(cluster("add", b, "--json")).get("added").asText()).isEqualTo("b");
+    assertThat(cluster("add", b, "--json").assertDone().json().get("added").asText())
+        .isEqualTo("b");
     send("a", "replicated");
 
-    JsonNode status = json(cluster("status", "--timeout", 120, "--json"));
+    JsonNode status = cluster("status", "--timeout", 120, "--json").assertDone().json();
     assertThat(status.findValuesAsText("role")).containsExactly("LEADER", "FOLLOWER");
     assertDocumented(status);
-    JsonNode verified = json(cluster("verify", "--json"));
+    JsonNode verified = cluster("verify", "--json").assertDone().json();
     assertThat(verified.findValuesAsText("sha256")).hasSize(2);
     assertDocumented(verified);
-    succeed(Levee.run("backup", root.resolve("b"), root.resolve("running backup")));
+    Levee.run("backup", root.resolve("b"), root.resolve("running backup")).assertDone();
     Path export = root.resolve("running.jsonl");
-    succeed(Levee.run("export", root.resolve("b"), export, "--in-doubt", "rollback"));
+    Levee.run("export", root.resolve("b"), export, "--in-doubt", "rollback").assertDone();
     assertThat(export).content().contains("replicated");
     for (String source : List.of("a", "b", "running backup")) {
-      assertThat(succeed(Levee.run("browse", root.resolve(source), "orders")).text())
+      assertThat(Levee.run("browse", root.resolve(source), "orders").assertDone().text())
           .contains("seeded", "replicated");
-      succeed(Levee.run("check", root.resolve(source)));
+      Levee.run("check", root.resolve(source)).assertDone();
     }
-    assertRefused(Levee.run("cluster", "detach", root.resolve("b")), root.resolve("b").toString());
+    Levee.run("cluster", "detach", root.resolve("b"))
+        .assertRefused(Exit.FAILED, root.resolve("b").toString());
   }
 
   @Test
@@ -114,7 +115,8 @@ final class ClusterCommandTest {
             "LEVEE_TRUST_STORE_PASSWORD", PASSWORD);
 
     assertThat(
-            succeed(forkLevee(CLASS_PATH, environment, "cluster", "status", "--timeout", "120"))
+            forkLevee(CLASS_PATH, environment, "cluster", "status", "--timeout", "120")
+                .assertDone()
                 .text())
         .contains("2 members, leader a")
         .endsWith("Healthy.");
@@ -123,9 +125,8 @@ final class ClusterCommandTest {
   @Test
   @Order(3)
   void wrongSecuritySettingsAreExplained() {
-    assertRefused(Levee.run("cluster", "status", "--peers", a), "TLS");
-    assertRefused(
-        Levee.run(
+    Levee.run("cluster", "status", "--peers", a).assertRefused(Exit.FAILED, "TLS");
+    Levee.run(
             "cluster",
             "status",
             "--peers",
@@ -135,8 +136,8 @@ final class ClusterCommandTest {
             "--trust-store",
             keys,
             "--key-store-password-file",
-            root.resolve("none")),
-        "Cannot read the password file");
+            root.resolve("none"))
+        .assertRefused(Exit.FAILED, "Cannot read the password file");
     Levee.Result asArgument = cluster("status", "--key-store-password", "s3cret");
     assertThat(asArgument.status()).isEqualTo(Exit.USAGE);
     assertThat(asArgument.err())
@@ -149,7 +150,7 @@ final class ClusterCommandTest {
   @Test
   @Order(4)
   void aMemberThatIsDownMakesTheStatusBad() {
-    assertThat(succeed(cluster("transfer", "a", "--timeout", 120)).text())
+    assertThat(cluster("transfer", "a", "--timeout", 120).assertDone().text())
         .isEqualTo("Node a is the leader.");
     running.remove("b").close();
 
@@ -158,15 +159,15 @@ final class ClusterCommandTest {
     assertThat(stop.text()).contains("\"safe\" : false", "\"majority\" : 2", "Node b is down");
     assertThat(cluster("prepare-stop", "b", "--dry-run", "--wait", "--timeout", 1).lastLine())
         .startsWith("Not safe to stop node b");
-    assertRefused(cluster("prepare-stop", "x"), "no member 'x'");
+    cluster("prepare-stop", "x").assertRefused(Exit.FAILED, "no member 'x'");
 
     Levee.Result status = cluster("status");
 
     assertThat(status.status()).isEqualTo(Exit.BAD);
     assertThat(status.lastLine()).contains("node b is down");
     running.remove("a").close();
-    assertRefused(cluster("status"), "No node answered");
-    assertRefused(cluster("prepare-stop", "a"), "No node answered");
+    cluster("status").assertRefused(Exit.FAILED, "No node answered");
+    cluster("prepare-stop", "a").assertRefused(Exit.FAILED, "No node answered");
   }
 
   @Test
@@ -177,27 +178,30 @@ final class ClusterCommandTest {
     Path moved = root.resolve("moved");
     Map<Path, String> before = FileTree.state(node);
 
-    succeed(Levee.run("check", node));
-    assertThat(succeed(Levee.run("browse", node, "orders")).text())
+    Levee.run("check", node).assertDone();
+    assertThat(Levee.run("browse", node, "orders").assertDone().text())
         .contains("seeded", "replicated");
-    assertRefused(Levee.run("export", node, export, "--in-doubt", "rollback"), "--rescue");
+    Levee.run("export", node, export, "--in-doubt", "rollback")
+        .assertRefused(Exit.FAILED, "--rescue");
     assertThat(
-            succeed(Levee.run("export", node, export, "--in-doubt", "rollback", "--rescue")).err())
+            Levee.run("export", node, export, "--in-doubt", "rollback", "--rescue")
+                .assertDone()
+                .err())
         .asString()
         .contains("may lack confirmed commits");
-    succeed(Levee.run("xa", "list", node));
-    succeed(Levee.run("purge", node, "orders", "--dry-run"));
+    Levee.run("xa", "list", node).assertDone();
+    Levee.run("purge", node, "orders", "--dry-run").assertDone();
     Path rescue = root.resolve("stopped backup");
-    assertRefused(Levee.run("backup", node, rescue), "--rescue");
+    Levee.run("backup", node, rescue).assertRefused(Exit.FAILED, "--rescue");
     assertThat(
             List.of(
                 Levee.run("backup", node, rescue, "--rescue"),
                 Levee.run("backup", "--verify", rescue),
                 Levee.run("stats", rescue),
                 Levee.run("restore", rescue, root.resolve("restored"))))
-        .allSatisfy(
-            result -> assertThat(succeed(result).err()).asString().contains("s before the rescue"));
-    succeed(Levee.run("repair", node, "--to", root.resolve("repaired")));
+        .allSatisfy(result ->
+            assertThat(result.assertDone().err()).asString().contains("s before the rescue"));
+    Levee.run("repair", node, "--to", root.resolve("repaired")).assertDone();
     for (Path directory : List.of(node, node.resolve("store"))) {
       for (String line :
           List.of(
@@ -213,7 +217,7 @@ final class ClusterCommandTest {
         Map<String, Object> paths = Map.of("DIR", directory, "FILE", export);
         Object[] words =
             Stream.of(line.split(" ")).map(word -> paths.getOrDefault(word, word)).toArray();
-        assertRefused(Levee.run(words), "levee cluster detach");
+        Levee.run(words).assertRefused(Exit.FAILED, "levee cluster detach");
       }
     }
 
@@ -222,26 +226,30 @@ final class ClusterCommandTest {
     assertSingleStore(root.resolve("restored"), 2);
     assertSingleStore(root.resolve("repaired"), 2);
     Files.move(node.resolve("store"), moved);
-    assertRefused(Levee.run("xa", "commit", moved, "--all", "--yes"), "node of a cluster");
+    Levee.run("xa", "commit", moved, "--all", "--yes")
+        .assertRefused(Exit.FAILED, "node of a cluster");
     Files.move(moved, node.resolve("store"));
   }
 
   @Test
   @Order(6)
   void aConvertedNodeRejoinsAndBecomesASingleStore() throws Exception {
-    succeed(Levee.run("convert", root.resolve("b"), "--to", "rocksdb"));
+    Levee.run("convert", root.resolve("b"), "--to", "rocksdb").assertDone();
     start("a", root.resolve("a"), a + "," + b);
     start("b", root.resolve("b"), a + "," + b);
-    succeed(cluster("status", "--timeout", 120));
-    assertThat(succeed(cluster("verify")).lastLine()).isEqualTo("All replicas are equal.");
+    cluster("status", "--timeout", 120).assertDone();
+    assertThat(cluster("verify").assertDone().lastLine()).isEqualTo("All replicas are equal.");
 
-    assertThat(succeed(cluster("remove", "a")).text()).contains("no longer a member");
+    assertThat(cluster("remove", "a").assertDone().text()).contains("no longer a member");
     running.remove("a").close();
     send("b", "alone");
     running.remove("b").close();
 
     assertThat(
-            json(Levee.run("cluster", "detach", root.resolve("b"), "--json")).has("appliedEntries"))
+            Levee.run("cluster", "detach", root.resolve("b"), "--json")
+                .assertDone()
+                .json()
+                .has("appliedEntries"))
         .isTrue();
     assertSingleStore(root.resolve("b"), 3);
   }
@@ -249,12 +257,12 @@ final class ClusterCommandTest {
   @Test
   @Order(7)
   void theBackupOfARunningNodeSeedsANewCluster() throws Exception {
-    succeed(Levee.run("restore", root.resolve("running backup"), root.resolve("new a")));
+    Levee.run("restore", root.resolve("running backup"), root.resolve("new a")).assertDone();
     start("a", root.resolve("new a"), a + "," + b);
     start("b", root.resolve("new b"), a + "," + b);
 
-    succeed(cluster("status", "--timeout", 120));
-    succeed(cluster("verify"));
+    cluster("status", "--timeout", 120).assertDone();
+    cluster("verify").assertDone();
     running.remove("b").close();
 
     assertThat(messages(root.resolve("new b"))).isEqualTo(2);
@@ -316,27 +324,13 @@ final class ClusterCommandTest {
     return new Levee.Result(process.waitFor(), lines, List.of());
   }
 
-  private static Levee.Result succeed(Levee.Result result) {
-    assertThat(result.status()).as("%s", result).isEqualTo(Exit.DONE);
-    return result;
-  }
-
-  private static JsonNode json(Levee.Result result) throws IOException {
-    return new ObjectMapper().readTree(succeed(result).text());
-  }
-
   private static long messages(Path directory) throws IOException {
-    return json(Levee.run("stats", directory, "--json")).get("messageCount").asLong();
-  }
-
-  private static void assertRefused(Levee.Result result, String words) {
-    assertThat(result.err()).singleElement().asString().contains(words);
-    assertThat(result.status()).isEqualTo(Exit.FAILED);
+    return Levee.run("stats", directory, "--json").assertDone().json().get("messageCount").asLong();
   }
 
   /** It can be changed, and still has the branch that was in doubt in the seed. */
   private static void assertSingleStore(Path directory, int messages) throws IOException {
-    succeed(Levee.run("xa", "commit", directory, "--all", "--yes"));
+    Levee.run("xa", "commit", directory, "--all", "--yes").assertDone();
     assertThat(messages(directory)).isEqualTo(messages + 1);
   }
 

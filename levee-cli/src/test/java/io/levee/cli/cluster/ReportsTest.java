@@ -51,11 +51,8 @@ final class ReportsTest {
   void aPreparedStopNamesTheNewLeaderAndWhatRemains() {
     StopCheck check =
         new StopCheck("a", 3, List.of("b", "c", "d"), List.of(HOSTILE), Optional.of("b"), true);
-    StringWriter text = new StringWriter();
 
-    StopReport.of(check).print(new PrintWriter(text));
-
-    assertThat(text.toString().lines())
+    assertThat(text(StopReport.of(check)::print).lines())
         .containsExactly(
             ESCAPED,
             "Node a has handed the leadership to b.",

@@ -36,18 +36,15 @@ final class ConvertCommandTest {
     assertThat(away.text())
         .startsWith("Converted the index of " + store + " from RocksDB to Level");
 
-    JsonNode back = json(Levee.run("convert", directory, "--to", "rocksdb", "--json").text());
+    JsonNode back = Levee.run("convert", directory, "--to", "rocksdb", "--json").json();
     String page = Files.readString(Path.of("json-output.md"));
-    JsonNode documented = json(page.split("```json", -1)[1].split("```", -1)[0]);
+    JsonNode documented =
+        new ObjectMapper().readTree(page.split("```json", -1)[1].split("```", -1)[0]);
     assertThat(back.fieldNames()).toIterable().containsExactlyElementsOf(documented::fieldNames);
     for (String field : new String[] {"from", "to", "converted"}) {
       assertThat(back.get(field)).isEqualTo(documented.get(field));
     }
     assertThat(Levee.run("check", directory).status()).isEqualTo(Exit.DONE);
-  }
-
-  private static JsonNode json(String text) throws IOException {
-    return new ObjectMapper().readTree(text);
   }
 
   @Test
@@ -73,8 +70,6 @@ final class ConvertCommandTest {
 
   private void assertRefused(int status, String reason, String index) {
     Levee.Result result = Levee.run("convert", directory, "--to", index);
-    assertThat(result.status()).isEqualTo(status);
-    assertThat(result.out()).isEmpty();
-    assertThat(result.err()).singleElement().asString().contains(reason);
+    assertThat(result.assertRefused(status, reason).out()).isEmpty();
   }
 }

@@ -3,7 +3,6 @@ package io.levee.cli.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.cli.Levee;
 import io.levee.cli.Main;
 import io.levee.cli.console.Exit;
@@ -74,8 +73,7 @@ final class DemoTest {
     Path unused = directory.resolve("unused");
     Levee.Result result = Levee.run("demo", "--replicas", replicas, "--directory", unused);
 
-    assertThat(result.err()).singleElement().asString().contains("--replicas", reason);
-    assertThat(result.status()).isEqualTo(Exit.USAGE);
+    result.assertRefused(Exit.USAGE, "--replicas", reason);
     assertThat(unused).doesNotExist();
   }
 
@@ -95,7 +93,7 @@ final class DemoTest {
             "--size",
             "5kb",
             "--json");
-    JsonNode report = new ObjectMapper().readTree(result.text());
+    JsonNode report = result.json();
     assertThat(List.of("sent", "received", "lost", "duplicated", "replicas"))
         .map(field -> report.get(field).asInt())
         .containsExactly(200, 200, 0, 0, 1);

@@ -3,7 +3,6 @@ package io.levee.cli.edit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.cli.BranchStore;
 import io.levee.cli.Levee;
 import io.levee.cli.console.Exit;
@@ -82,18 +81,15 @@ final class DelayEditTest {
 
   /** Runs a command line, split at spaces, in which DIR is the store. */
   private Levee.Result run(String line) {
-    return Levee.run(
-        Stream.of(line.split(" ")).map(word -> word.equals("DIR") ? directory : word).toArray());
+    return Levee.run(Levee.words(line, directory));
   }
 
   private List<String> succeed(String line) {
-    Levee.Result result = run(line);
-    assertThat(result.status()).as("%s", result).isZero();
-    return result.out();
+    return run(line).assertDone().out();
   }
 
   private JsonNode json(String line) throws IOException {
-    return new ObjectMapper().readTree(String.join("", succeed(line + " --json")));
+    return run(line + " --json").assertDone().json();
   }
 
   private List<String> bodies(String source) throws IOException {

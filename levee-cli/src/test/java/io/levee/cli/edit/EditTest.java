@@ -3,11 +3,9 @@ package io.levee.cli.edit;
 import static io.levee.cli.BranchStore.ORDERS;
 import static io.levee.cli.BranchStore.message;
 import static io.levee.cli.BranchStore.put;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.cli.BranchStore;
 import io.levee.cli.FileTree;
 import io.levee.cli.Levee;
@@ -20,9 +18,7 @@ import io.levee.store.StoreTransaction;
 import io.levee.store.Subscriptions.Start;
 import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicOptions;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -78,7 +74,7 @@ final class EditTest {
   }
 
   private JsonNode json(String line) throws IOException {
-    return new ObjectMapper().readTree(run(line + " --json").text());
+    return run(line + " --json").json();
   }
 
   private List<String> bodies(String source) throws IOException {
@@ -114,9 +110,7 @@ final class EditTest {
   }
 
   private void assertRefused(String line, int status, String reason) {
-    Levee.Result result = run(line);
-    assertThat(result.err()).as(line).singleElement().asString().contains(reason);
-    assertThat(result.status()).as(line).isEqualTo(status);
+    run(line).assertRefused(status, reason);
   }
 
   @Test
@@ -177,20 +171,12 @@ final class EditTest {
 
   @Test
   void asksAtATerminal() throws IOException {
-    InputStream in = System.in;
-    System.setProperty("levee.answers", "true");
-    try {
-      System.setIn(new ByteArrayInputStream("no\n".getBytes(UTF_8)));
-      Levee.Result cancelled = run("purge DIR dead");
-      assertThat(cancelled.err().get(0)).isEqualTo("Would delete 2 messages from dlc://dead.");
-      assertThat(cancelled.status()).isEqualTo(Exit.FAILED);
-      System.setIn(new ByteArrayInputStream("yes\n".getBytes(UTF_8)));
-      assertThat(run("purge DIR dead").out())
-          .containsExactly("Deleted 2 messages from dlc://dead.");
-    } finally {
-      System.clearProperty("levee.answers");
-      System.setIn(in);
-    }
+    Levee.Result cancelled = Levee.answering(() -> "no\n", "purge", directory, "dead");
+    assertThat(cancelled.err().get(0)).isEqualTo("Would delete 2 messages from dlc://dead.");
+    assertThat(cancelled.status()).isEqualTo(Exit.FAILED);
+
+    assertThat(Levee.answering(() -> "yes\n", "purge", directory, "dead").out())
+        .containsExactly("Deleted 2 messages from dlc://dead.");
     assertThat(json("stats DIR").findValues("deadLettersByOrigin")).isEmpty();
   }
 

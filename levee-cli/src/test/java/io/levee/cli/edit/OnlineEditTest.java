@@ -1,6 +1,7 @@
 package io.levee.cli.edit;
 
 import static io.levee.cli.BranchStore.ORDERS;
+import static io.levee.cli.BranchStore.bodies;
 import static io.levee.cli.BranchStore.branch;
 import static io.levee.cli.BranchStore.message;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,7 +21,6 @@ import io.levee.leveldb.edit.StoreEditor;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
-import io.levee.store.PageRequest;
 import io.levee.store.Position;
 import io.levee.store.QueueDelivery;
 import io.levee.store.StoreException;
@@ -70,26 +70,15 @@ final class OnlineEditTest {
   }
 
   private Levee.Result run(String line) {
-    return Levee.run(
-        Stream.of(line.split(" ")).map(word -> word.equals("DIR") ? directory : word).toArray());
+    return Levee.run(Levee.words(line, directory));
   }
 
   private String succeed(String line) {
-    Levee.Result result = run(line + " --online");
-    assertThat(result.status()).as("%s: %s", line, result).isEqualTo(Exit.DONE);
-    return result.text();
+    return run(line + " --online").assertDone().text();
   }
 
   private void assertRefused(String line, String... words) {
-    Levee.Result result = run(line);
-    assertThat(result.err()).as(line).singleElement().asString().contains(words);
-    assertThat(result.status()).as(line).isEqualTo(Exit.FAILED);
-  }
-
-  private static List<String> bodies(MessageStore store, Destination queue) {
-    return store.browse(queue, PageRequest.first(100)).items().stream()
-        .map(message -> message.body().orElseThrow().toUtf8())
-        .toList();
+    run(line).assertRefused(Exit.FAILED, words);
   }
 
   @Test
@@ -172,7 +161,7 @@ final class OnlineEditTest {
           meanwhile.run();
           return "yes";
         },
-        Stream.of(line.split(" ")).map(word -> word.equals("DIR") ? directory : word).toArray());
+        Levee.words(line, directory));
   }
 
   private static void delay(MessageStore store, String body, long millis) {

@@ -1,8 +1,8 @@
 package io.levee.cli.message;
 
+import static io.levee.cli.BranchStore.bodies;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.cli.BranchStore;
 import io.levee.cli.Levee;
 import io.levee.cli.console.Exit;
@@ -12,7 +12,6 @@ import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.MessageStore;
-import io.levee.store.PageRequest;
 import io.levee.store.StoreTransaction;
 import io.levee.store.topic.Seek;
 import io.levee.store.topic.Topic;
@@ -80,24 +79,16 @@ final class FiltersTest {
   }
 
   private Levee.Result succeed(String line) {
-    Levee.Result result = run(line);
-    assertThat(result.status()).as("%s", result).isZero();
-    return result;
+    return run(line).assertDone();
   }
 
   private List<String> browse(String line, String field) throws IOException {
     List<String> values = new ArrayList<>();
-    new ObjectMapper()
-        .readTree(succeed("browse " + line + " --json").text())
+    succeed("browse " + line + " --json")
+        .json()
         .get("messages")
         .forEach(message -> values.add(message.at(field).asText()));
     return values;
-  }
-
-  private static List<String> bodies(MessageStore store, Destination queue) {
-    return store.browse(queue, PageRequest.first(100)).items().stream()
-        .map(message -> message.body().orElseThrow().toUtf8())
-        .toList();
   }
 
   @ParameterizedTest

@@ -3,7 +3,6 @@ package io.levee.cli.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.cli.Levee;
 import io.levee.cli.console.Exit;
 import io.levee.leveldb.LevelDbMessageStore;
@@ -88,8 +87,7 @@ final class RepairCommandTest {
   void theManualNamesEveryJsonField() throws IOException {
     zeroBlockOfOrders();
 
-    JsonNode json =
-        new ObjectMapper().readTree(Levee.run("repair", store, "--to", repaired, "--json").text());
+    JsonNode json = Levee.run("repair", store, "--to", repaired, "--json").json();
 
     assertThat(json.get("lossless").asBoolean()).isFalse();
     assertThat(json.get("saved").asInt() + json.get("lost").asInt()).isEqualTo(200);
@@ -132,9 +130,7 @@ final class RepairCommandTest {
 
   private static void assertRefused(Path source, Path target, String words) {
     Levee.Result result = Levee.run("repair", source, "--to", target);
-    assertThat(result.status()).as("%s", result).isEqualTo(Exit.FAILED);
-    assertThat(result.out()).isEmpty();
-    assertThat(result.err()).singleElement().asString().contains(words);
+    assertThat(result.assertRefused(Exit.FAILED, words).out()).isEmpty();
   }
 
   private void zeroBlockOfOrders() throws IOException {

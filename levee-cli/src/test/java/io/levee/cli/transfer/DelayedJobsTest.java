@@ -1,5 +1,6 @@
 package io.levee.cli.transfer;
 
+import static io.levee.cli.BranchStore.commit;
 import static io.levee.cli.BranchStore.message;
 import static io.levee.cli.transfer.Transfers.OPTIONS;
 import static io.levee.cli.transfer.Transfers.fail;
@@ -10,12 +11,10 @@ import static io.levee.cli.transfer.Transfers.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.cli.BranchStore;
 import io.levee.cli.Main;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.store.Bytes;
-import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import io.levee.store.DestinationOptions;
 import io.levee.store.Message;
@@ -24,7 +23,6 @@ import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
 import io.levee.store.PriorityLanes;
 import io.levee.store.QueueDelivery;
-import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
 import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
@@ -72,12 +70,6 @@ final class DelayedJobsTest {
       store.declare(WORK, DestinationOptions.DEFAULT.withLanes(2));
       work.accept(store);
     }
-  }
-
-  private static void commit(MessageStore store, Consumer<StoreTransaction> work) {
-    StoreTransaction transaction = store.begin();
-    work.accept(transaction);
-    transaction.commit(CommitDurability.BUFFERED);
   }
 
   private static void failOnce(MessageStore store, Destination name, long delayMillis) {
@@ -364,7 +356,8 @@ final class DelayedJobsTest {
             "{'type':'entry','destination':'work'" + reserved + stored + "}",
             "{'type':'dead-letter','destination':'dead','origin':'work'" + reserved + "}");
 
-    assertThat(json("import", file, source(), "--json").get("duplicates").asLong()).isEqualTo(3);
+    assertThat(succeed("import", file, source(), "--json").json().get("duplicates").asLong())
+        .isEqualTo(3);
 
     assertThat(records(source())).filteredOn(line -> line.contains("delayed-entry")).hasSize(3);
     assertThat(records(source())).anyMatch(line -> line.contains("\"origin\":\"queue://work\""));
@@ -387,7 +380,8 @@ final class DelayedJobsTest {
         .startsWith("Imported 2 messages (including 1 delayed job), ");
     assertThat(succeed("import", write(root, "{'destination':'q','body':'b'}"), copy).text())
         .startsWith("Imported 1 message, 1 destination, ");
-    assertThat(json("export", source(), root.resolve("again.jsonl"), "--json").fieldNames())
+    assertThat(
+            succeed("export", source(), root.resolve("again.jsonl"), "--json").json().fieldNames())
         .toIterable()
         .containsExactly(
             "source",
@@ -483,7 +477,7 @@ final class DelayedJobsTest {
     assertThat(succeed("stats", source()).out())
         .map(line -> line.replaceAll(" +", " "))
         .containsSequence("Delayed in queue Jobs Bytes Waiting retries", "work 2 21 1");
-    JsonNode queue = json("stats", source(), "--json").at("/destinations/0");
+    JsonNode queue = succeed("stats", source(), "--json").json().at("/destinations/0");
     assertThat(List.of("messageCount", "delayedCount", "delayedBytes", "retryCount"))
         .map(field -> queue.get(field).asLong())
         .containsExactly(1L, 2L, 21L, 1L);
@@ -498,7 +492,7 @@ final class DelayedJobsTest {
             "Would delete 3 messages from queue://work.",
             "  including 2 delayed jobs",
             "The store has no archive, so the deletion is final.");
-    JsonNode result = json("purge", source(), "work", "--yes", "--json");
+    JsonNode result = succeed("purge", source(), "work", "--yes", "--json").json();
 
     assertThat(result.get("changed").asLong()).isEqualTo(3);
     assertThat(result.get("delayed").asLong()).isEqualTo(2);
@@ -516,9 +510,5 @@ final class DelayedJobsTest {
         .containsExactly("Deleted 3 messages from queue://work.", "  including 2 delayed jobs");
 
     assertThat(records(source(), "--in-doubt=rollback")).hasSize(1);
-  }
-
-  private static JsonNode json(Object... arguments) throws IOException {
-    return new ObjectMapper().readTree(succeed(arguments).text());
   }
 }

@@ -1,5 +1,6 @@
 package io.levee.cli.transfer;
 
+import static io.levee.cli.BranchStore.commit;
 import static io.levee.cli.transfer.Transfers.OPTIONS;
 import static io.levee.cli.transfer.Transfers.fail;
 import static io.levee.cli.transfer.Transfers.succeed;
@@ -9,7 +10,6 @@ import io.levee.cli.BranchStore;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.engine.directory.BrokerLayout;
 import io.levee.store.Bytes;
-import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import io.levee.store.DestinationOptions;
 import io.levee.store.Message;
@@ -17,7 +17,6 @@ import io.levee.store.MessageIdentity;
 import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
 import io.levee.store.Position;
-import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
 import io.levee.store.Subscriptions;
 import io.levee.store.topic.Compaction;
@@ -40,7 +39,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -102,12 +100,6 @@ final class EmbeddedRoundTripTest {
 
     assertThat(Transfers.fail("skip", root.resolve("service"), "20000000010000000000000000000001"))
         .contains("is not a broker's store. Use 'levee repair'.");
-  }
-
-  private static void commit(MessageStore store, Consumer<StoreTransaction> work) {
-    StoreTransaction transaction = store.begin();
-    work.accept(transaction);
-    transaction.commit(CommitDurability.BUFFERED);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.levee.cli.transfer;
 
+import static io.levee.cli.Levee.withInput;
 import static io.levee.cli.transfer.Transfers.fail;
 import static io.levee.cli.transfer.Transfers.records;
 import static io.levee.cli.transfer.Transfers.succeed;
@@ -13,10 +14,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.testkit.ForkedJvm;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
@@ -24,7 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Tag;
@@ -186,8 +184,7 @@ final class ImportTest {
         .contains("imported the same input");
     assertThat(records(store())).hasSize(3);
 
-    JsonNode report =
-        new ObjectMapper().readTree(succeed("import", file, store(), "--again", "--json").text());
+    JsonNode report = succeed("import", file, store(), "--again", "--json").json();
     assertThat(report.get("messages").asInt()).isEqualTo(1);
     assertThat(report.get("duplicates").asInt()).isEqualTo(1);
   }
@@ -347,15 +344,5 @@ final class ImportTest {
 
     assertThat(records(store())).isEqualTo(before);
     assertThat(succeed("import", "--undo", store()).text()).startsWith("No import was interrupted");
-  }
-
-  private static <T> T withInput(byte[] bytes, Supplier<T> command) {
-    InputStream real = System.in;
-    System.setIn(new ByteArrayInputStream(bytes));
-    try {
-      return command.get();
-    } finally {
-      System.setIn(real);
-    }
   }
 }

@@ -10,7 +10,6 @@ import static io.levee.leveldb.engine.directory.BrokerLayout.ROLLED_BACK_FILE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.cli.Levee.Result;
 import io.levee.cli.transfer.kahadb.Retirement;
 import io.levee.leveldb.LevelDbMessageStore;
@@ -42,13 +41,10 @@ final class RollbackTest {
         data);
   }
 
-  private static String field(Result result, String name) throws IOException {
-    return new ObjectMapper().readTree(result.text()).get(name).asText();
-  }
-
   @Test
   void aRollbackRetiresTheStoreAndTheCommandsStillWorkOnIt() throws IOException {
-    String id = field(succeed("backup", data, root.resolve("backup"), "--json"), "storeId");
+    String id =
+        succeed("backup", data, root.resolve("backup"), "--json").json().get("storeId").asText();
 
     assertThat(succeed("export", data.resolve("store"), "--kahadb", kahaDb).text())
         .contains("Retired the Levee store", "delete the export and " + marker);
@@ -60,7 +56,7 @@ final class RollbackTest {
     Path second = root.resolve("second");
     Result again = succeed("export", data, "--kahadb", second, "--json");
     assertThat(again.err()).anyMatch(line -> line.contains("already rolled back to " + kahaDb));
-    assertThat(field(again, "retired")).isEqualTo(marker.toString());
+    assertThat(again.json().get("retired").asText()).isEqualTo(marker.toString());
     assertThat(Files.readString(marker)).isEqualTo(second + "\n");
   }
 

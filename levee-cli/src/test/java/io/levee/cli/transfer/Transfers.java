@@ -21,9 +21,7 @@ final class Transfers {
   private Transfers() {}
 
   static Result succeed(Object... args) {
-    Result result = Levee.run(args);
-    assertThat(result.status()).as("%s", result).isZero();
-    return result;
+    return Levee.run(args).assertDone();
   }
 
   /** Returns the one line of the error. */

@@ -49,9 +49,7 @@ final class XaEndTest {
   }
 
   private static void assertRefused(Levee.Result result, int status, String... said) {
-    assertThat(result.err()).singleElement().asString().contains(said);
-    assertThat(result.out()).isEmpty();
-    assertThat(result.status()).isEqualTo(status);
+    assertThat(result.assertRefused(status, said).out()).isEmpty();
   }
 
   @Test

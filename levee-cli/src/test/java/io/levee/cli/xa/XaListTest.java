@@ -8,7 +8,6 @@ import static io.levee.cli.BranchStore.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.cli.BranchStore;
 import io.levee.cli.Levee;
@@ -95,7 +94,7 @@ final class XaListTest {
     branches.prepare("a", "b");
     branches.open(store -> store.dtx().forceCommit(branch(1), receipt -> {}));
 
-    JsonNode list = new ObjectMapper().readTree(done("xa", "list", directory, "--json").text());
+    JsonNode list = done("xa", "list", directory, "--json").json();
 
     assertThat(list).hasSize(2);
     assertThat(list.at("/0/id").asText()).isEqualTo("7:747831:62");

@@ -4,7 +4,6 @@ import static io.levee.cli.BranchStore.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.activemq.schema.BranchParts;
 import io.levee.cli.BranchStore;
 import io.levee.cli.Levee;
@@ -62,11 +61,6 @@ final class XaPartsTest {
     assertThat(new BranchStore(directory).open(XaPartsTest::ids)).containsExactly(branches);
   }
 
-  private static void assertRefused(Levee.Result result, String said) {
-    assertThat(result.err()).singleElement().asString().contains(said);
-    assertThat(result.status()).isEqualTo(Exit.FAILED);
-  }
-
   @Test
   void rollbackOfAllCompletesACommittedTransaction() throws IOException {
     prepareParts((store, decision) -> {
@@ -94,8 +88,8 @@ final class XaPartsTest {
   void thePartsFollowTheirOwnerAndAreRefusedByName(String command) throws IOException {
     BranchId part = prepareOwner().get(1);
 
-    assertRefused(
-        Levee.run("xa", command, directory, OWNER, part, "--yes"), "part 2 of branch " + OWNER);
+    Levee.run("xa", command, directory, OWNER, part, "--yes")
+        .assertRefused(Exit.FAILED, "part 2 of branch " + OWNER);
     Levee.run("xa", command, directory, OWNER, "--yes");
 
     assertLeft(command.equals("commit") ? ALL : List.of(), OWNER);
@@ -110,9 +104,9 @@ final class XaPartsTest {
       ids(store).subList(from, until).forEach(store.dtx()::rollback);
     });
 
-    assertRefused(Levee.run("xa", "commit", directory, "--all", "--yes"), said);
-    assertRefused(
-        Levee.run("export", directory, other.resolve("all.jsonl"), "--in-doubt", "commit"), said);
+    Levee.run("xa", "commit", directory, "--all", "--yes").assertRefused(Exit.FAILED, said);
+    Levee.run("export", directory, other.resolve("all.jsonl"), "--in-doubt", "commit")
+        .assertRefused(Exit.FAILED, said);
     Levee.run("xa", "rollback", directory, "--all", "--yes");
 
     assertLeft(List.of(), OWNER);
@@ -127,7 +121,8 @@ final class XaPartsTest {
 
     Levee.run("xa", "forget", directory, "--all");
 
-    assertRefused(Levee.run("xa", "commit", directory, OWNER, "--yes"), "its part 3 is lost");
+    Levee.run("xa", "commit", directory, OWNER, "--yes")
+        .assertRefused(Exit.FAILED, "its part 3 is lost");
   }
 
   @Test
@@ -135,10 +130,8 @@ final class XaPartsTest {
     prepareOwner();
 
     List<String> lines = Levee.run("xa", "list", directory).out();
-    JsonNode list =
-        new ObjectMapper().readTree(Levee.run("xa", "list", directory, "--json").text());
-    JsonNode shown =
-        new ObjectMapper().readTree(Levee.run("xa", "show", directory, OWNER, "--json").text());
+    JsonNode list = Levee.run("xa", "list", directory, "--json").json();
+    JsonNode shown = Levee.run("xa", "show", directory, OWNER, "--json").json();
 
     assertThat(lines.get(1)).endsWith(", part 2 of branch " + OWNER);
     assertThat(lines.get(3)).endsWith(", plus 3 parts");
