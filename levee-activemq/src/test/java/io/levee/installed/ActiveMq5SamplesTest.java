@@ -24,7 +24,7 @@ final class ActiveMq5SamplesTest {
   void aBacklogMigratesToRocksDbWithEverySettingOnAndGoesBackToKahaDb() throws Exception {
     Installation installation = withBacklogInKahaDb("kahadb");
     Path home = installation.home();
-    Terminal terminal = new Terminal(installation.data(), home.resolve("bin/levee"));
+    Terminal terminal = installation.terminal();
     int monitorPort = Ports.free();
     Configuration all = sample().withOnlyOpenWire().withEverythingOn().withMonitorPort(monitorPort);
     installation.configure(new Configuration(all.text().replace("\"leveldb\"", "\"rocksdb\"")));
@@ -37,8 +37,7 @@ final class ActiveMq5SamplesTest {
           .untilAsserted(() ->
               assertThat(InstalledBroker.metrics(monitorPort))
                   .contains("levee_active 1.0", "levee_failed 0.0", "{destination=\""));
-      String url = "tcp://127.0.0.1:" + broker.address("tcp").getPort();
-      terminal.output("echo late | levee send --file - --lines --queue late --url " + url);
+      terminal.output("echo late | levee send --file - --lines --queue late --url " + broker.url());
       terminal.output("levee move levee late --to 'over openwire' --all --online --yes");
       broker.terminate();
     }
@@ -47,7 +46,7 @@ final class ActiveMq5SamplesTest {
 
     installation.configure(sample().withKahaDb(installation.data().resolve("back")));
     try (InstalledBroker broker = InstalledBroker.start(installation)) {
-      assertReceives(broker, List.of("order 1", "order 2", "order 3", "late"));
+      broker.assertReceives(List.of("order 1", "order 2", "order 3", "late"));
       assertThat(broker.console()).doesNotContain("Exception");
     }
   }
@@ -62,7 +61,7 @@ final class ActiveMq5SamplesTest {
       installation.configure("mover.xml", Configuration.fromKahaDb(old, broker.address("tcp")));
       try (InstalledBroker mover = InstalledBroker.start(installation, "mover.xml")) {
         assertThat(mover.console()).contains("from-kahadb");
-        assertReceives(broker, ORDERS);
+        broker.assertReceives(ORDERS);
       }
     }
   }
@@ -109,21 +108,8 @@ final class ActiveMq5SamplesTest {
     installation.addLevee(Zip.BROKER_ACTIVEMQ5);
     installation.configure(sample().withKahaDb(installation.data().resolve(name)));
     try (InstalledBroker broker = InstalledBroker.start(installation)) {
-      JmsClient client = JmsClient.overOpenWire(broker.address("tcp"));
-      for (String order : ORDERS) {
-        client.send(order);
-      }
-      client.close();
+      broker.send(ORDERS);
     }
     return installation;
-  }
-
-  private static void assertReceives(InstalledBroker broker, List<String> texts) throws Exception {
-    JmsClient client = JmsClient.overOpenWire(broker.address("tcp"));
-    for (String text : texts) {
-      assertThat(client.awaitMessage()).isEqualTo(text);
-    }
-    assertThat(client.take()).isNull();
-    client.close();
   }
 }

@@ -56,7 +56,7 @@ final class ActiveMqUpgradeTest {
       }
       broker.kill();
     }
-    Terminal terminal = new Terminal(five.data(), five.home().resolve("bin/levee"));
+    Terminal terminal = five.terminal();
     assertThat(terminal.output("levee browse levee orders")).contains("order 3");
 
     Installation newest = five.upgradeTo(ActiveMq.NEWEST);
@@ -138,8 +138,7 @@ final class ActiveMqUpgradeTest {
   private static XAConnection connect(InstalledBroker broker) throws Exception {
     // xaAckMode lets an XA session work outside a branch.
     ActiveMQXAConnectionFactory factory =
-        new ActiveMQXAConnectionFactory(
-            "tcp://127.0.0.1:" + broker.address("tcp").getPort() + "?jms.xaAckMode=1");
+        new ActiveMQXAConnectionFactory(broker.url() + "?jms.xaAckMode=1");
     XAConnection connection = factory.createXAConnection(USER, PASSWORD);
     connection.setClientID(USER);
     connection.start();

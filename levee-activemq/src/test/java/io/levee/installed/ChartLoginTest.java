@@ -18,7 +18,7 @@ final class ChartLoginTest {
 
   @Test
   void clientsNeedTheSecretsLoginUnlessItIsDeclined(@TempDir Path directory) throws Exception {
-    DeployTools.assumeInstalled("helm");
+    Terminal.assumeInstalled("helm");
     Installation installation = Installation.make(directory);
     installation.addLevee(Zip.BROKER_REPLICATION);
 
@@ -38,8 +38,7 @@ final class ChartLoginTest {
   private static InstalledBroker start(Installation installation, String options) throws Exception {
     String single =
         Manifest.render(installation.home(), options)
-            .object("ConfigMap", "mq-config")
-            .text("data", "activemq.xml")
+            .configuration()
             .replaceFirst("(?s)<property name=\"monitorAddress\".*?</bean>", "</bean>")
             .replace("0.0.0.0:61616", "127.0.0.1:0");
     installation.configure(new Configuration(single));
@@ -54,9 +53,8 @@ final class ChartLoginTest {
 
   private static void connect(InstalledBroker broker, String user, String password)
       throws Exception {
-    String url = "tcp://127.0.0.1:" + broker.address("tcp").getPort();
     try (Connection connection =
-        new ActiveMQConnectionFactory(url).createConnection(user, password)) {
+        new ActiveMQConnectionFactory(broker.url()).createConnection(user, password)) {
       connection.start();
     }
   }

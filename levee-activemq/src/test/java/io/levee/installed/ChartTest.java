@@ -28,7 +28,7 @@ final class ChartTest {
 
   @BeforeAll
   static void unpack() throws Exception {
-    DeployTools.assumeInstalled("helm");
+    Terminal.assumeInstalled("helm");
     Zip.BROKER_REPLICATION.unpackInto(home);
   }
 
@@ -105,8 +105,7 @@ final class ChartTest {
 
     variables.forEach((name, value) -> {
       assertThat(container(release).at("env").named(name).text("value")).isEqualTo(value);
-      assertThat(release.object("ConfigMap", "mq-config").text("data", "activemq.xml"))
-          .contains("${" + name + ":");
+      assertThat(release.configuration()).contains("${" + name + ":");
     });
     assertThat(pod(release).at("spec", "initContainers").named("maintenance").list("volumeMounts"))
         .contains(mount);
@@ -125,7 +124,7 @@ final class ChartTest {
   void theClientsTimeoutBecomesAProperty() throws Exception {
     Manifest release = Manifest.render(home, "--set clientInactivityTimeoutMillis=2000");
 
-    assertThat(release.object("ConfigMap", "mq-config").text("data", "activemq.xml"))
+    assertThat(release.configuration())
         .contains("  <property name=\"clientInactivityTimeoutMillis\" value=\"2000\"/>\n");
   }
 
@@ -213,9 +212,7 @@ final class ChartTest {
   }
 
   private static String config(String options) throws Exception {
-    return Manifest.render(home, options)
-        .object("ConfigMap", "mq-config")
-        .text("data", "activemq.xml");
+    return Manifest.render(home, options).configuration();
   }
 
   @Test
@@ -224,8 +221,7 @@ final class ChartTest {
     Files.writeString(home.resolve("own.xml"), own);
     Manifest release = Manifest.render(home, ANONYMOUS + " --set-file config=own.xml");
 
-    assertThat(release.object("ConfigMap", "mq-config").text("data", "activemq.xml"))
-        .isEqualTo(own);
+    assertThat(release.configuration()).isEqualTo(own);
     assertThat(pod(release)).isNotEqualTo(pod(Manifest.render(home, ANONYMOUS)));
   }
 

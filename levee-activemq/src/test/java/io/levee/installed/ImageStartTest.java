@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import jakarta.jms.Connection;
-import jakarta.jms.JMSException;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
@@ -12,9 +11,9 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,8 +30,7 @@ final class ImageStartTest {
 
   @BeforeEach
   void buildImage() throws Exception {
-    installation = Installation.make(directory);
-    installation.addLevee();
+    installation = Installation.withLevee(directory);
     new Terminal(installation.home(), installation.home())
         .output(
             "touch conf/activemq.xml && sh levee/deploy/prepare-image"
@@ -47,9 +45,7 @@ final class ImageStartTest {
   @Test
   void aContainerWithANewDataDirectoryGoesOnWithItsOldVolumeButNotWithout() throws Exception {
     try (InstalledBroker broker = run()) {
-      JmsClient client = JmsClient.overOpenWire(broker.address("tcp"));
-      client.send("from the first container");
-      client.close();
+      broker.send(List.of("from the first container"));
       broker.terminate();
     }
     new Terminal(directory, directory)
@@ -58,9 +54,7 @@ final class ImageStartTest {
                 + " && mv volume 'its data/levee'");
 
     try (InstalledBroker broker = run()) {
-      JmsClient client = JmsClient.overOpenWire(broker.address("tcp"));
-      assertThat(client.awaitMessage()).isEqualTo("from the first container");
-      client.close();
+      broker.assertReceives(List.of("from the first container"));
     }
 
     Files.move(installation.data().resolve("levee"), directory.resolve("unmounted"));
@@ -70,7 +64,8 @@ final class ImageStartTest {
   @Test
   void aDelayedMessageWaits() throws Exception {
     try (InstalledBroker broker = run();
-        Connection connection = connect(broker.address("tcp"))) {
+        Connection connection = new ActiveMQConnectionFactory(broker.url()).createConnection()) {
+      connection.start();
       Session session = connection.createSession();
       Queue queue = session.createQueue("orders");
       MessageProducer producer = session.createProducer(queue);
@@ -100,12 +95,5 @@ final class ImageStartTest {
 
   private static void probe(String address, int port) throws IOException {
     new Socket(InetAddress.getAllByName(address)[0], port).close();
-  }
-
-  private static Connection connect(URI broker) throws JMSException {
-    Connection connection =
-        new ActiveMQConnectionFactory("tcp://" + broker.getAuthority()).createConnection();
-    connection.start();
-    return connection;
   }
 }

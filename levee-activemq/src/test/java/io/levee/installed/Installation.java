@@ -39,7 +39,14 @@ record Installation(Path home, Path data, boolean runsAsNobody) {
     return create(directory, version, Platform.isRoot());
   }
 
-  /** The same without a change of user, which needs setpriv and a JDK that others can read. */
+  /** Makes an installation with the released archive unpacked over it. */
+  static Installation withLevee(Path directory) throws IOException {
+    Installation installation = make(directory);
+    installation.addLevee();
+    return installation;
+  }
+
+  /** Makes one without a change of user, which needs setpriv and a JDK that others can read. */
   static Installation makeForThisUser(Path directory) throws IOException {
     return create(directory, ActiveMq.BUILT, false);
   }
@@ -107,6 +114,11 @@ record Installation(Path home, Path data, boolean runsAsNobody) {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r-xr-xr-x"));
       }
     }
+  }
+
+  /** A shell in the data directory, with this installation's command. */
+  Terminal terminal() {
+    return new Terminal(data, home.resolve("bin/levee"));
   }
 
   /** Starts a line of a {@link Terminal} that runs the command as the brokers' user. */

@@ -1,6 +1,7 @@
 package io.levee.installed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.tools.attach.VirtualMachine;
@@ -163,6 +164,30 @@ final class InstalledBroker implements AutoCloseable {
       throw new AssertionError("no connector for " + scheme + ": " + console());
     }
     return URI.create(line.group(1));
+  }
+
+  /** Its OpenWire URL on the loopback address. */
+  String url() throws IOException {
+    return "tcp://127.0.0.1:" + address("tcp").getPort();
+  }
+
+  /** Sends each text over OpenWire, on a new connection. */
+  void send(List<String> texts) throws Exception {
+    JmsClient client = JmsClient.overOpenWire(address("tcp"));
+    for (String text : texts) {
+      client.send(text);
+    }
+    client.close();
+  }
+
+  /** Receives these texts in order over OpenWire, and nothing else. */
+  void assertReceives(List<String> texts) throws Exception {
+    JmsClient client = JmsClient.overOpenWire(address("tcp"));
+    for (String text : texts) {
+      assertThat(client.awaitMessage()).isEqualTo(text);
+    }
+    assertThat(client.take()).isNull();
+    client.close();
   }
 
   /** A connection to its management beans, as a program on the same machine gets it. */

@@ -28,8 +28,7 @@ final class InstalledBrokerTest {
   @Test
   void nothingConfirmedIsLostOrDoubledWhenItsProcessIsKilled(@TempDir Path directory)
       throws Exception {
-    Installation installation = Installation.make(directory);
-    installation.addLevee();
+    Installation installation = Installation.withLevee(directory);
     Configuration configuration = Configuration.released().onFreeLocalPorts().withAmqpNoDelay();
 
     installation.configure(configuration.withConnectorsOn());
@@ -77,8 +76,7 @@ final class InstalledBrokerTest {
 
   @Test
   void aBrokerGoesOnWithWhatKahaDbHas(@TempDir Path directory) throws Exception {
-    Installation installation = Installation.make(directory);
-    installation.addLevee();
+    Installation installation = Installation.withLevee(directory);
     Configuration levee = Configuration.released().onFreeLocalPorts();
     List<String> orders = IntStream.range(0, 50).mapToObj(number -> "order " + number).toList();
 
@@ -88,11 +86,7 @@ final class InstalledBrokerTest {
     installation.configure(levee);
     try (InstalledBroker broker = InstalledBroker.start(installation)) {
       assertThat(broker.console()).contains("Copied 50 messages").doesNotContain("mixed versions");
-      JmsClient client = JmsClient.overOpenWire(broker.address("tcp"));
-      for (String order : orders) {
-        assertThat(client.awaitMessage()).isEqualTo(order);
-      }
-      client.close();
+      broker.assertReceives(orders);
     }
   }
 
@@ -124,18 +118,13 @@ final class InstalledBrokerTest {
 
   private static void sendAll(Installation installation, List<String> texts) throws Exception {
     try (InstalledBroker broker = InstalledBroker.start(installation)) {
-      JmsClient client = JmsClient.overOpenWire(broker.address("tcp"));
-      for (String text : texts) {
-        client.send(text);
-      }
-      client.close();
+      broker.send(texts);
     }
   }
 
   @Test
   void theQueuesOfKahaDbMoveOver(@TempDir Path directory) throws Exception {
-    Installation installation = Installation.make(directory);
-    installation.addLevee();
+    Installation installation = Installation.withLevee(directory);
     Configuration levee = Configuration.released().onFreeLocalPorts();
     Path kahaDb = installation.data().resolve("another place");
     List<String> orders = IntStream.range(0, 50).mapToObj(number -> "order " + number).toList();
@@ -149,12 +138,7 @@ final class InstalledBrokerTest {
       installation.configure("mover.xml", Configuration.fromKahaDb(kahaDb, address));
       try (InstalledBroker mover = InstalledBroker.start(installation, "mover.xml")) {
         assertThat(mover.console()).contains("from-kahadb");
-        JmsClient client = JmsClient.overOpenWire(address);
-        for (String order : orders) {
-          assertThat(client.awaitMessage()).isEqualTo(order);
-        }
-        assertThat(client.take()).isNull();
-        client.close();
+        broker.assertReceives(orders);
       }
     }
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -77,14 +78,13 @@ final class InstalledCommandTest {
   /** The steps of rollback.md. Where the tests run as root, the broker is another user. */
   @Test
   void theBrokerZipTakesABacklogBackToKahaDb() throws Exception {
-    Installation installation = Installation.make(directory);
-    installation.addLevee();
-    Terminal terminal = new Terminal(installation.data(), installation.home().resolve("bin/levee"));
+    Installation installation = Installation.withLevee(directory);
+    Terminal terminal = installation.terminal();
     Configuration levee = Configuration.released().onFreeLocalPorts();
 
     installation.configure(levee);
     try (InstalledBroker broker = InstalledBroker.start(installation)) {
-      String url = "tcp://127.0.0.1:" + broker.address("tcp").getPort();
+      String url = broker.url();
       terminal.output("seq 3 | levee send --file - --lines --queue 'over openwire' --url " + url);
     }
     if (installation.runsAsNobody()) {
@@ -95,10 +95,7 @@ final class InstalledCommandTest {
 
     installation.configure(levee.withKahaDb(installation.data().resolve("back")));
     try (InstalledBroker broker = InstalledBroker.start(installation)) {
-      JmsClient client = JmsClient.overOpenWire(broker.address("tcp"));
-      assertThat(new String[] {client.awaitMessage(), client.awaitMessage(), client.awaitMessage()})
-          .containsExactly("1", "2", "3");
-      client.close();
+      broker.assertReceives(List.of("1", "2", "3"));
     }
   }
 }

@@ -55,4 +55,9 @@ record Manifest(Object value) {
         .findFirst()
         .orElseThrow(() -> new AssertionError("no " + kind + " " + name));
   }
+
+  /** The release's {@code activemq.xml}. */
+  String configuration() {
+    return object("ConfigMap", "mq-config").text("data", "activemq.xml");
+  }
 }

@@ -50,7 +50,7 @@ final class RollingRestart {
     render("replicas=3");
     Files.writeString(
         Files.createDirectory(directory.resolve("config")).resolve("activemq.xml"),
-        release.object("ConfigMap", "mq-config").text("data", "activemq.xml"));
+        release.configuration());
     network = new PodNetwork(directory);
   }
 

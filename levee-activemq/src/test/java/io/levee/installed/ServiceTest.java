@@ -19,7 +19,7 @@ final class ServiceTest {
 
   @Test
   void systemdAcceptsTheUnit() throws Exception {
-    DeployTools.assumeInstalled("systemd-analyze");
+    Terminal.assumeInstalled("systemd-analyze");
     Zip.BROKER.unpackInto(directory);
     String unit = Files.readString(directory.resolve(UNIT));
     Files.writeString(
@@ -34,7 +34,7 @@ final class ServiceTest {
 
   @Test
   void sigtermClosesTheStoreAndCountsAsSuccess() throws Exception {
-    Installation installation = installed();
+    Installation installation = Installation.withLevee(directory);
     installation.configure(Configuration.released().onFreeLocalPorts());
     Files.writeString(
         installation.home().resolve("bin/setenv"),
@@ -78,7 +78,7 @@ final class ServiceTest {
 
   @Test
   void aFailedStartEndsTheProcess() throws Exception {
-    Installation installation = installed();
+    Installation installation = Installation.withLevee(directory);
     installation.configure(
         new Configuration(Configuration.released().onFreeLocalPorts().text().replace("1gb", "x")));
 
@@ -90,19 +90,13 @@ final class ServiceTest {
 
   @Test
   void aMissingDataDirectoryIsNotCreated() throws Exception {
-    Path home = installed().home();
+    Path home = Installation.withLevee(directory).home();
 
     Terminal.Result result = new Terminal(home, home).run("levee/deploy/run-broker");
 
     assertThat(result.status()).isOne();
     assertThat(result.err()).contains("/data is not a directory", "Create or mount it");
     assertThat(home.resolve("data")).doesNotExist();
-  }
-
-  private Installation installed() throws Exception {
-    Installation installation = Installation.make(directory);
-    installation.addLevee();
-    return installation;
   }
 
   private static InstalledBroker run(Installation installation) throws Exception {

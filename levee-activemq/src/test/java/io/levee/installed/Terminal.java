@@ -1,10 +1,12 @@
 package io.levee.installed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -44,5 +46,13 @@ record Terminal(Path directory, Path launcher) {
     assertThat(result.status()).as("%s: %s", line, result).isZero();
     assertThat(result.err()).doesNotContain("WARNING", "SLF4J");
     return result.out();
+  }
+
+  /** Skips the test without {@code program}, which a developer's machine may lack. */
+  static void assumeInstalled(String program) {
+    boolean installed =
+        Arrays.stream(System.getenv("PATH").split(":", -1))
+            .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
+    assumeTrue(installed, program + " is not installed");
   }
 }

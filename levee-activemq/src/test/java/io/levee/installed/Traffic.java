@@ -7,7 +7,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.FutureTask;
 
 /** What clients of one protocol sent and took, as far as the broker has confirmed it. */
 final class Traffic {
@@ -23,53 +25,33 @@ final class Traffic {
     this.protocol = protocol;
   }
 
-  /** Work that goes on until the broker is gone. */
-  private interface Work {
-    void on(Client client) throws Exception;
-  }
-
-  private Traffic start(Client client, Work work) {
-    Thread worker =
-        new Thread(
-            () -> {
-              try {
-                work.on(client);
-              } catch (Exception expected) {
-                // The broker is gone. What was not confirmed may or may not have happened.
-              }
-            },
-            protocol);
-    worker.setDaemon(true);
-    worker.start();
-    workers.add(worker);
-    return this;
+  /** Starts work that goes on until the broker is gone. */
+  private void start(Callable<Void> work) {
+    // The task keeps the exception. What was not confirmed may or may not have happened.
+    workers.add(Thread.ofPlatform().name(protocol).daemon().start(new FutureTask<>(work)));
   }
 
   /** Sends until the broker is gone. */
-  Traffic sending(Client client) {
-    return start(client, this::send);
-  }
-
-  private void send(Client client) throws Exception {
-    for (int number = 0; ; number++) {
-      String text = protocol + " " + number;
-      client.send(text);
-      sent.add(text);
-    }
+  void sending(Client client) {
+    start(() -> {
+      for (int number = 0; ; number++) {
+        String text = protocol + " " + number;
+        client.send(text);
+        sent.add(text);
+      }
+    });
   }
 
   /** Takes until the broker is gone. */
-  Traffic taking(Client client) {
-    return start(client, this::take);
-  }
-
-  private void take(Client client) throws Exception {
-    while (true) {
-      String text = client.take();
-      if (text != null) {
-        taken.add(text);
+  void taking(Client client) {
+    start(() -> {
+      while (true) {
+        String text = client.take();
+        if (text != null) {
+          taken.add(text);
+        }
       }
-    }
+    });
   }
 
   boolean hasSent(int count) {

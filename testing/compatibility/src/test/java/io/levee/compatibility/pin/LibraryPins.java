@@ -1,5 +1,7 @@
 package io.levee.compatibility.pin;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.compatibility.fixture.Fixture;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.micrometer.ArchiveMeters;
@@ -13,15 +15,21 @@ import io.levee.store.StoreException;
 import io.levee.store.XaRecoveryStatus;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Observes the Micrometer meters and the error codes. */
+/** Observes the Micrometer meters, the error codes and the Spring properties. */
 final class LibraryPins {
+  private static final String METADATA = "META-INF/spring-configuration-metadata.json";
+
   private LibraryPins() {}
 
   static List<String> meters(Path scratch) {
@@ -52,5 +60,18 @@ final class LibraryPins {
     return Stream.of(StoreException.Code.values())
         .map(code -> "StoreException " + code.name() + ": " + code.category().name())
         .toList();
+  }
+
+  /** The {@code levee.*} properties that the Spring Boot starter declares. */
+  static List<String> springProperties() throws IOException {
+    List<String> pins = new ArrayList<>();
+    for (URL metadata : Collections.list(ClassLoader.getSystemResources(METADATA))) {
+      try (InputStream json = metadata.openStream()) {
+        for (JsonNode property : new ObjectMapper().readTree(json).path("properties")) {
+          pins.add(property.path("name").asText() + ": " + property.path("type").asText());
+        }
+      }
+    }
+    return pins.stream().filter(pin -> pin.startsWith("levee.")).toList();
   }
 }

@@ -21,8 +21,8 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * Observes the JSON of the commands that work on a stopped store or a backup, and the records of an
- * export.
+ * Observes the JSON of the commands that work on a stopped store, a backup or an archive, and the
+ * records of an export.
  */
 final class StoreResultPins {
   private final List<String> pins = new ArrayList<>();
@@ -45,6 +45,28 @@ final class StoreResultPins {
     observer.delayedJobs();
     observer.repairWithLosses();
     return observer.pins;
+  }
+
+  /** The commands that read an archive, or a store that has one. */
+  static List<String> archiveResults(Path scratch) throws IOException {
+    StoreResultPins observer = new StoreResultPins(scratch);
+    observer.readArchives();
+    return observer.pins;
+  }
+
+  private void readArchives() throws IOException {
+    Path library = unpack("archives/library-1");
+    Path archive = unpack("archives/broker-1").resolve("archive");
+    pins.addAll(JsonPins.stats("stats", library.resolve("killed")));
+    // Only the library's archive has a gap and a second timeline.
+    observe("backup --verify", "backup", "--verify", library.resolve("archive"));
+
+    Path export = scratch.resolve("removed.jsonl");
+    observe("restore", "restore", archive, scratch.resolve("restored"));
+    observe("browse", "browse", archive, "orders");
+    observe("browse --removed", "browse", archive, "inbox", "--removed");
+    observe("export", "export", archive, export, "--destination=inbox", "--removed");
+    observeRecords(export);
   }
 
   private Path copy(String writer) throws IOException {
@@ -135,11 +157,15 @@ final class StoreResultPins {
   private Path export(Path store) throws IOException {
     Path export = scratch.resolve(store.getFileName() + ".jsonl");
     observe("export", "export", store, export, "--in-doubt=rollback");
+    observeRecords(export);
+    return export;
+  }
+
+  private void observeRecords(Path export) throws IOException {
     for (String line : Files.readAllLines(export)) {
       String type = new ObjectMapper().readTree(line).path("type").asText();
       pins.addAll(JsonPins.fields("export record " + type, line));
     }
-    return export;
   }
 
   private void transfer(Path store) throws IOException {

@@ -35,11 +35,11 @@ enum Surface {
           case COMMANDS -> CommandPins.commands();
           case JSON_FIELDS -> JsonPins.outputs(scratch);
           case STORE_RESULTS -> StoreResultPins.results(scratch);
-          case ARCHIVE_RESULTS -> ArchiveResultPins.results(scratch);
+          case ARCHIVE_RESULTS -> StoreResultPins.archiveResults(scratch);
           case CLUSTER_RESULTS -> ClusterResultPins.results(scratch);
           case BROKER_RESULTS -> BrokerResultPins.results(scratch);
           case BEAN_PROPERTIES -> AdapterPins.beanProperties();
-          case SPRING_PROPERTIES -> SpringPins.properties();
+          case SPRING_PROPERTIES -> LibraryPins.springProperties();
           case JMX -> AdapterPins.jmx(scratch);
           case REPLICATION_JMX -> AdapterPins.replicationJmx(scratch);
           case METERS -> LibraryPins.meters(scratch);
