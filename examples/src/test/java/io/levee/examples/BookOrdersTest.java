@@ -113,12 +113,7 @@ class BookOrdersTest {
 
   /** Has a program work in the directory, which halts itself. */
   private void die(Class<?> program, String... args) throws IOException {
-    try (ForkedJvm halted = ForkedJvm.start(program, inDirectory(args))) {
-      List<String> output = halted.readAll();
-      assertThat(halted.exitCode())
-          .as(() -> String.join("\n", output))
-          .isEqualTo(HaltedBookOrders.HALTED);
-    }
+    output(program, HaltedBookOrders.HALTED, args);
   }
 
   /** What the program says of orders. */
@@ -127,15 +122,17 @@ class BookOrdersTest {
   }
 
   private List<String> output(String... orders) throws IOException {
-    try (ForkedJvm program = ForkedJvm.start(BookOrders.class, inDirectory(orders))) {
-      List<String> output = program.readAll();
-      assertThat(program.exitCode()).as(() -> String.join("\n", output)).isZero();
-      return output;
-    }
+    return output(BookOrders.class, 0, orders);
   }
 
-  private String[] inDirectory(String... args) {
-    return Stream.concat(Stream.of(directory.toString()), Stream.of(args)).toArray(String[]::new);
+  private List<String> output(Class<?> main, int status, String... args) throws IOException {
+    String[] all =
+        Stream.concat(Stream.of(directory.toString()), Stream.of(args)).toArray(String[]::new);
+    try (ForkedJvm program = ForkedJvm.start(main, all)) {
+      List<String> output = program.readAll();
+      assertThat(program.exitCode()).as(() -> String.join("\n", output)).isEqualTo(status);
+      return output;
+    }
   }
 
   /** Every row and every message; nothing may be in doubt. */

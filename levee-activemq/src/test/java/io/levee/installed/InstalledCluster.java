@@ -16,15 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** ActiveMQ installations with TLS, set up from the replication zip as its manual says. */
 final class InstalledCluster implements AutoCloseable {
 
   private static final Duration LIMIT = Duration.ofMinutes(4);
   private static final String PASSWORD = "not-for-the-log";
-  private static final Pattern KEYTOOL_SCRIPT = Pattern.compile("(?s)```sh\n(hosts=.*?)```");
 
   private final Path directory;
   private final List<String> ids;
@@ -87,13 +84,12 @@ final class InstalledCluster implements AutoCloseable {
   }
 
   private void createCertificates() throws Exception {
-    Matcher script = KEYTOOL_SCRIPT.matcher(zip.text("levee/docs/replication.md"));
-    assertThat(script.find()).as("the manual has the script").isTrue();
+    String script = new ManualPage(zip.text("levee/docs/replication.md")).example("hosts=");
     new Terminal(directory, directory)
         .output(
             "set -e; export PATH=\"$JAVA_HOME/bin:$PATH\" JAVA_TOOL_OPTIONS=\"$LEVEE_JAVA_OPTS\""
                 + (" CA_PASSWORD=another PASSWORD=" + PASSWORD + "\n")
-                + script.group(1).replaceFirst("hosts=.*", "hosts=localhost"));
+                + script.replaceFirst("hosts=.*", "hosts=localhost"));
   }
 
   InstalledBroker broker(String id) {

@@ -73,14 +73,21 @@ public record BranchStore(Path directory) {
     return answer;
   }
 
+  /** As {@link #open}, for work without a result. */
+  public void change(Consumer<MessageStore> work) throws IOException {
+    open(store -> {
+      work.accept(store);
+      return null;
+    });
+  }
+
   /** As many branches as {@code bodies}, each of which stores one. */
   public void prepare(String... bodies) throws IOException {
-    open(store -> {
+    change(store -> {
       for (int number = 1; number <= bodies.length; number++) {
         String body = bodies[number - 1];
         prepare(store, branch(number), tx -> tx.enqueue(ORDERS, message(body)));
       }
-      return null;
     });
   }
 

@@ -154,4 +154,14 @@ final class WrongInputTest {
     assertThat(status).isEqualTo(Exit.FAILED);
     assertThat(err.toString(UTF_8)).contains("LEVEE_JAVA_OPTS=-Xmx");
   }
+
+  /** The JVM passes undecodable bytes as U+FFFD. The zip's tests cover real locales. */
+  @ParameterizedTest
+  @MethodSource("io.levee.cli.CommandHelpTest#commands")
+  void everyCommandRefusesAnUndecodableArgumentFirst(String command) {
+    String line = command.substring("levee ".length()) + " gr\ufffd\ufffdn --no-such-option";
+    Levee.Result result = Levee.run((Object[]) line.split(" ", -1));
+
+    result.assertRefused(Exit.USAGE, "Cannot decode the argument 'gr??n'", "LC_ALL");
+  }
 }

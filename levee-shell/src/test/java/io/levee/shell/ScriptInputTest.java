@@ -232,4 +232,13 @@ final class ScriptInputTest extends ShellCase {
         .startsWith("line 4: StatementTooLarge: The statement has more than " + limit);
     assertThat(reads("READ FROM t;")).isEmpty();
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"READ FROM t LIMIT %s;", "DEFINE TOPIC t RETAIN BYTES %skb;"})
+  void aLongNumberIsRefusedWithoutBeingParsedOrRepeated(String statement) {
+    assertThatExceptionOfType(ShellException.class)
+        .isThrownBy(() -> does(statement.formatted("9".repeat(10_000))))
+        .withMessageContaining("at most 100 characters")
+        .satisfies(e -> assertThat(e.getMessage()).hasSizeLessThan(200));
+  }
 }

@@ -1,12 +1,12 @@
 package io.levee.shell;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import org.jline.reader.EOFError;
@@ -20,6 +20,18 @@ import org.junit.jupiter.api.io.TempDir;
 final class TerminalTest extends ShellCase {
 
   private final TypedLine.Parser parser = new TypedLine.Parser();
+
+  @TempDir private Path home;
+
+  /** Types at a terminal, and returns what it shows. */
+  private String talk(String typed) throws IOException {
+    ByteArrayInputStream keys = new ByteArrayInputStream(typed.getBytes(UTF_8));
+    ByteArrayOutputStream shown = new ByteArrayOutputStream();
+    try (Terminal terminal = new DumbTerminal("typed", Terminal.TYPE_DUMB, keys, shown, UTF_8)) {
+      shell.talk(terminal, home.resolve("history"), true);
+    }
+    return shown.toString(UTF_8);
+  }
 
   /** Returns the completions for the last word of {@code typed}. */
   private List<String> offers(String typed) {
@@ -61,9 +73,8 @@ final class TerminalTest extends ShellCase {
   }
 
   @Test
-  void aLineMayHaveAnyCharacters(@TempDir Path home) throws IOException {
+  void aLineMayHaveAnyCharacters() throws IOException {
     does("DEFINE TOPIC t;");
-    ByteArrayOutputStream shown = new ByteArrayOutputStream();
     String typed =
         """
         USE NAMESPACE shop; USE DATABASE orders;
@@ -71,48 +82,31 @@ final class TerminalTest extends ShellCase {
         READ FROM t; -- %1$s
         """
             .formatted("\uD83D\uDE00");
-    try (Terminal terminal =
-        new DumbTerminal(
-            "typed",
-            Terminal.TYPE_DUMB,
-            new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)),
-            shown,
-            StandardCharsets.UTF_8)) {
-      shell.talk(terminal, home.resolve("history"), true);
-    }
+    String shown = talk(typed);
     String answer = "\"position\":1,\"value\":\"%1$s%1$s%1$s\"".formatted("\uD83D\uDE00");
-    assertThat(shown.toString(StandardCharsets.UTF_8)).containsSubsequence(answer, answer);
+    assertThat(shown).containsSubsequence(answer, answer);
     assertThat(offers("READ FROM t; -- \uD83D\uDC4D\nCO")).containsExactly("COMMIT");
   }
 
   @Test
-  void aDropAsksFirst(@TempDir Path home) throws IOException {
+  void aDropAsksFirst() throws IOException {
     does("DEFINE TOPIC kept; CREATE kept = 1; DEFINE TOPIC dropped;");
     String typed =
         "USE NAMESPACE shop; USE DATABASE orders;\nDROP TOPIC kept;\nno\ndrop topic dropped;\nyes\n";
-    try (Terminal terminal =
-        new DumbTerminal(
-            new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)),
-            new ByteArrayOutputStream())) {
-      shell.talk(terminal, home.resolve("history"), true);
-    }
+    talk(typed);
 
     assertThat(reads("READ FROM kept;")).isEqualTo("1");
     assertThat(offers("READ FROM ")).containsExactly("kept");
   }
 
   @Test
-  void whatIsTypedIsAnswered(@TempDir Path home) throws IOException {
-    ByteArrayOutputStream shown = new ByteArrayOutputStream();
+  void whatIsTypedIsAnswered() throws IOException {
     String typed = "DEFINE NAMESPACE\n other; READ FROM t;\nUSE NAMESPACE other;\n";
-    Path history = home.resolve("history");
-    try (Terminal terminal =
-        new DumbTerminal(new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)), shown)) {
-      shell.talk(terminal, history, true);
-    }
 
-    assertThat(shown.toString(StandardCharsets.UTF_8))
+    String shown = talk(typed);
+
+    assertThat(shown)
         .contains("{\"defined\":true}", "NoSuchDatabase: ", "{\"using\":\"other\"}", "other> ");
-    assertThat(history).content().contains("USE NAMESPACE other;");
+    assertThat(home.resolve("history")).content().contains("USE NAMESPACE other;");
   }
 }

@@ -57,9 +57,8 @@ final class CheckTest {
 
   @Test
   void aWholeStoreHasNoFaults() {
-    Levee.Result result = Levee.run("check", directory);
+    Levee.Result result = Levee.run("check", directory).assertDone();
     assertThat(result.out()).containsExactly("no faults in " + directory);
-    assertThat(result.status()).isEqualTo(Exit.DONE);
   }
 
   @Test
@@ -151,12 +150,11 @@ final class CheckTest {
     byte[] startOfARecord = {1, 2, 3, 4, 5};
     Files.write(Collections.max(files("segment.*")), startOfARecord, StandardOpenOption.APPEND);
 
-    Levee.Result result = Levee.run(command, directory);
+    Levee.Result result = Levee.run(command, directory).assertDone();
     assertThat(result.err())
         .singleElement()
         .asString()
         .startsWith("The store in " + directory + " was not closed properly: ");
-    assertThat(result.status()).isEqualTo(Exit.DONE);
     LevelDbMessageStore.open(directory, StoreOptions.DEFAULT).close();
     assertThat(Levee.run(command, directory).err()).isEmpty();
   }
@@ -166,7 +164,7 @@ final class CheckTest {
   void lookingChangesNoFile(String command) throws IOException {
     List<Path> before = files(".*");
 
-    assertThat(Levee.run(command, directory).status()).isEqualTo(Exit.DONE);
+    Levee.run(command, directory).assertDone();
     assertThat(files(".*")).as("a writer renames the epoch and the manifest").isEqualTo(before);
   }
 

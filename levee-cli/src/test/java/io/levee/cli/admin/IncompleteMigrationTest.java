@@ -107,11 +107,10 @@ final class IncompleteMigrationTest {
       note(store, BrokerCollections.MIGRATION, "c0ffe");
       note(store, "deployments", "begun"); // an application's own item
 
-      assertThat(Levee.run("backup", broker, directory.resolve("backup")).status())
-          .isEqualTo(Exit.DONE);
+      Levee.run("backup", broker, directory.resolve("backup")).assertDone();
     }
     assertThat(Levee.run("stats", broker).err()).isEmpty();
-    assertThat(Levee.run("check", broker).status()).isEqualTo(Exit.DONE);
+    Levee.run("check", broker).assertDone();
   }
 
   @Test
@@ -120,7 +119,7 @@ final class IncompleteMigrationTest {
     LevelDbMessageStore.open(orders, StoreOptions.DEFAULT).close();
     Files.createDirectory(directory.resolve("orders.partial"));
 
-    assertThat(Levee.run("check", orders).status()).isEqualTo(Exit.DONE);
+    Levee.run("check", orders).assertDone();
   }
 
   @Test
@@ -128,7 +127,7 @@ final class IncompleteMigrationTest {
     Path empty = directory.resolve("empty");
     LevelDbEngine.open(empty, EngineOptions.defaults()).engine().close();
 
-    assertThat(Levee.run("check", empty).status()).isEqualTo(Exit.DONE);
+    Levee.run("check", empty).assertDone();
   }
 
   @Test

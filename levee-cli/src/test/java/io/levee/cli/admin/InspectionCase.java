@@ -51,7 +51,7 @@ abstract class InspectionCase {
   }
 
   final void backUp() {
-    assertThat(Levee.run("backup", store, backup).status()).isEqualTo(Exit.DONE);
+    Levee.run("backup", store, backup).assertDone();
   }
 
   /** What the commands show, without what depends on the source. {@code of} is empty if stopped. */

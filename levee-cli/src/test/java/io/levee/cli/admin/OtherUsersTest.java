@@ -123,8 +123,7 @@ final class OtherUsersTest {
       String ready =
           lines.lines().filter(line -> line.contains("ready on")).findFirst().orElseThrow();
       String url = ready.replaceAll(".*ready on |,.*", "");
-      assertThat(Levee.run("send", "--url", url, "--queue", "orders", "--count", 3).status())
-          .isZero();
+      Levee.run("send", "--url", url, "--queue", "orders", "--count", 3).assertDone();
 
       OPERATOR.does("backup data/levee copies/backup");
       OPERATOR.does("export data/levee copies/export.jsonl");
@@ -152,8 +151,8 @@ final class OtherUsersTest {
     chmod(store, 0755);
     Path copies = directory("roots", 0, 0755);
 
-    assertThat(Levee.run("backup", store, copies.resolve("backup")).status()).isZero();
-    assertThat(Levee.run("export", store, copies.resolve("export.jsonl")).status()).isZero();
+    Levee.run("backup", store, copies.resolve("backup")).assertDone();
+    Levee.run("export", store, copies.resolve("export.jsonl")).assertDone();
 
     assertThat(BROKER.readableFiles("roots")).contains("roots/backup/backup.manifest");
     directory("again", BROKER.id(), 0755);
@@ -166,7 +165,7 @@ final class OtherUsersTest {
     Path store = root.resolve("small");
     LevelDbMessageStore.open(store, StoreOptions.DEFAULT).close();
     directory("volume", 0, 0777);
-    assertThat(Levee.run("backup", store, root.resolve("backups")).status()).isZero();
+    Levee.run("backup", store, root.resolve("backups")).assertDone();
     for (Path path : FileTree.paths(root.resolve("backups"))) {
       Files.setAttribute(path, "unix:uid", BROKER.id());
     }

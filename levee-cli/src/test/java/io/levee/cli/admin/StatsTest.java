@@ -32,7 +32,7 @@ class StatsTest {
 
   @Test
   void theLargestHoldersComeFirst() throws IOException {
-    new BranchStore(directory).open(StatsTest::fill);
+    new BranchStore(directory).change(StatsTest::fill);
 
     assertThat(Levee.run("stats", directory).text())
         .contains(
@@ -60,7 +60,7 @@ class StatsTest {
 
   @Test
   void keptFilesCountOnceAndNotAsTheLog() throws IOException {
-    new BranchStore(directory).open(StatsTest::fill);
+    new BranchStore(directory).change(StatsTest::fill);
     Path segment;
     try (Stream<Path> files = Files.walk(directory)) {
       segment =
@@ -81,7 +81,7 @@ class StatsTest {
 
   @Test
   void programsAreToldTheSame() throws IOException {
-    new BranchStore(directory).open(StatsTest::fill);
+    new BranchStore(directory).change(StatsTest::fill);
 
     JsonNode stats = Levee.run("stats", directory, "--json").json();
     assertThat(stats.at("/holders/0/kind").asText()).isEqualTo("destination");
@@ -95,7 +95,7 @@ class StatsTest {
 
   @Test
   void logTopicsAreListedWithTheirReadersAndGroups() throws IOException {
-    new BranchStore(directory).open(StatsTest::fillLogTopics);
+    new BranchStore(directory).change(StatsTest::fillLogTopics);
 
     assertThat(Levee.run("stats", directory).text())
         .contains(
@@ -119,7 +119,7 @@ class StatsTest {
 
   @Test
   void aDeadLetterThatABranchHoldsCountsForItsOrigin() throws IOException {
-    new BranchStore(directory).open(StatsTest::holdADeadLetter);
+    new BranchStore(directory).change(StatsTest::holdADeadLetter);
 
     JsonNode stats = Levee.run("stats", directory, "--json").json();
 
@@ -128,26 +128,24 @@ class StatsTest {
     assertThat(stats.at("/destinations/1/heldCount").asLong()).isEqualTo(1);
   }
 
-  private static Void fillLogTopics(MessageStore store) {
+  private static void fillLogTopics(MessageStore store) {
     store.topics().create("quiet\u001b", TopicOptions.KEEP_ALL);
     Topic clicks = store.topics().create("clicks", TopicOptions.KEEP_ALL);
     Stream.of("a", "b", "c").forEach(value -> clicks.append(TopicMessage.of(Bytes.utf8(value))));
     clicks.reader("billing").read(1);
     clicks.createGroup("workers", GroupOptions.withAckDeadlineMillis(86_400_000)).poll(1);
-    return null;
   }
 
-  private static Void holdADeadLetter(MessageStore store) {
+  private static void holdADeadLetter(MessageStore store) {
     store.declare(Destination.deadLetterChannel("dead"));
     StoreTransaction failure = store.begin();
     failure.deadLetter(
         BranchStore.put(store, BranchStore.ORDERS, BranchStore.message("x")), "dead", "invalid");
     Position letter = failure.commit().outcomes().get(0).position().orElseThrow();
     BranchStore.prepare(store, BranchStore.branch(1), work -> work.acknowledge(letter));
-    return null;
   }
 
-  private static Void fill(MessageStore store) {
+  private static void fill(MessageStore store) {
     store.declare(NEWS);
     store.subscriptions().subscribe(NEWS, Bytes.utf8("4:desk"), Bytes.EMPTY, Start.AT_FIRST);
     BranchStore.put(store, BranchStore.ORDERS, BranchStore.message("x".repeat(30)));
@@ -160,6 +158,5 @@ class StatsTest {
         store,
         BranchStore.branch(1),
         work -> work.enqueue(BranchStore.ORDERS, BranchStore.message("new")));
-    return null;
   }
 }

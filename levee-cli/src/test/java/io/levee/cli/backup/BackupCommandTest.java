@@ -62,7 +62,7 @@ final class BackupCommandTest {
     assertThat(Levee.run("restore", backup, restored).out().get(0)).startsWith("Restored ");
     assertThat(restored.resolve("store")).isDirectory();
     assertThat(json("stats", restored, "--json").get("messageCount").asLong()).isEqualTo(205);
-    assertThat(Levee.run("check", restored).status()).isEqualTo(Exit.DONE);
+    Levee.run("check", restored).assertDone();
   }
 
   @ParameterizedTest
@@ -83,7 +83,7 @@ final class BackupCommandTest {
 
     assertThat(written.get("warnings").toString().contains("restores as format 2"))
         .isEqualTo(fixture.startsWith("format-1"));
-    assertThat(Levee.run("check", restored).status()).isEqualTo(Exit.DONE);
+    Levee.run("check", restored).assertDone();
     JsonNode again = json("backup", restored, backup, "--json");
     assertThat(again.get("bytes")).isEqualTo(written.get("bytes"));
     assertThat(again.get("copiedBytes").asLong()).isZero();
@@ -116,7 +116,7 @@ final class BackupCommandTest {
     json("backup", data, root.resolve("new/./../link/../backup"), "--json");
     json("restore", root.resolve("x/backup"), root.resolve("new/../restored"), "--json");
 
-    assertThat(Levee.run("check", root.resolve("restored")).status()).isEqualTo(Exit.DONE);
+    Levee.run("check", root.resolve("restored")).assertDone();
     assertThat(root.resolve("new")).doesNotExist();
   }
 

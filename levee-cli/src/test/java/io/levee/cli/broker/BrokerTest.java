@@ -127,10 +127,9 @@ final class BrokerTest {
 
     Files.move(archive, directory.resolve("data-archive"));
     assertThat(stats().get("messageCount").asLong()).isEqualTo(3);
-    assertThat(Levee.run("check", directory).status()).isEqualTo(Exit.DONE);
-    assertThat(Levee.run("backup", directory, other.resolve("b")).status()).isEqualTo(Exit.DONE);
-    assertThat(Levee.run("repair", directory, "--to", other.resolve("r")).status())
-        .isEqualTo(Exit.DONE);
+    Levee.run("check", directory).assertDone();
+    Levee.run("backup", directory, other.resolve("b")).assertDone();
+    Levee.run("repair", directory, "--to", other.resolve("r")).assertDone();
   }
 
   @Test
@@ -164,10 +163,9 @@ final class BrokerTest {
       url(broker);
       for (String command : List.of("stats", "check", "xa list")) {
         String[] words = (command + " " + directory).split(" ");
-        Levee.Result result = Levee.run((Object[]) words);
+        Levee.Result result = Levee.run((Object[]) words).assertDone();
         assertThat(result.err())
             .anyMatch(line -> line.startsWith("Showing a snapshot of the running store in "));
-        assertThat(result.status()).isEqualTo(Exit.DONE);
       }
       Levee.Result purge = Levee.run("purge", directory, "q", "--yes");
       assertThat(purge.err())

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,5 +50,24 @@ final class StoreLimitTest {
   @Test
   void aLimitThatWasAskedForIsTheLimit() throws IOException {
     assertThat(StoreBroker.storeLimitBytes(settings(directory, 77), 1_000)).isEqualTo(77);
+  }
+
+  /** A standby measures a store in which the active broker is at work. */
+  @Test
+  void filesThatVanishAreSkipped(@TempDir Path store) throws Exception {
+    Files.write(Files.createDirectory(store.resolve("owner")).resolve("kept"), new byte[100]);
+    FutureTask<Void> active =
+        new FutureTask<>(() -> {
+          for (int number = 0; number < 5_000; number++) {
+            Files.delete(Files.createFile(store.resolve("brief-" + number)));
+          }
+          return null;
+        });
+    new Thread(active, "active").start();
+
+    do {
+      assertThat(StoreBroker.bytesIn(store.toFile())).isEqualTo(100);
+    } while (!active.isDone());
+    active.get();
   }
 }

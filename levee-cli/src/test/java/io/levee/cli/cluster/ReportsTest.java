@@ -33,10 +33,12 @@ final class ReportsTest {
 
   @Test
   void aClusterIsHealthyOnlyIfEveryMemberFollowsClosely() {
-    ClusterStatus.Node leader = node("a", LEADER, 7, true, Map.of("b", 1000L, "c", 1001L));
+    ClusterStatus.Node leader =
+        node("a", LEADER, 7, true, Map.of("b", 1000L, "c", 1001L), Optional.empty());
 
     assertThat(problems(leader, member("b", FOLLOWER, 7))).isEmpty();
-    assertThat(problems(leader, node("d", JOINING, 0, false, Map.of()))).isEmpty();
+    assertThat(problems(leader, node("d", JOINING, 0, false, Map.of(), Optional.empty())))
+        .isEmpty();
     assertThat(problems(leader, member("c", FOLLOWER, 7)))
         .containsExactly("node c is 1,001 entries behind");
     assertThat(problems(leader, member("b", FOLLOWER, 6), member("c", LEADER, 6)))
@@ -65,12 +67,12 @@ final class ReportsTest {
     Duration brief = Duration.ofMillis(2999);
     Duration minute = Duration.ofMinutes(1);
 
-    assertThat(problems(withHealth(leader, brief, brief, null))).isEmpty();
-    assertThat(problems(withHealth(leader, minute, Duration.ZERO, null)))
+    assertThat(problems(withHealth("a", LEADER, brief, brief, null))).isEmpty();
+    assertThat(problems(withHealth("a", LEADER, minute, Duration.ZERO, null)))
         .containsExactly("node a has waited 60 s for a commit");
-    assertThat(problems(leader, withHealth(member("b", FOLLOWER, 7), Duration.ZERO, minute, null)))
+    assertThat(problems(leader, withHealth("b", FOLLOWER, Duration.ZERO, minute, null)))
         .containsExactly("node b has waited 60 s for its disk");
-    assertThat(problems(leader, withHealth(member("b", FOLLOWER, 7), brief, brief, "a bad block")))
+    assertThat(problems(leader, withHealth("b", FOLLOWER, brief, brief, "a bad block")))
         .containsExactly("node b is recovering from damage");
     assertThat(StatusReport.of(new ClusterStatus(List.of(leader)), 9).healthy()).isTrue();
     assertThat(StatusReport.of(new ClusterStatus(List.of(leader)), 10).problems())
@@ -84,7 +86,7 @@ final class ReportsTest {
             new ClusterStatus(
                 List.of(
                     member("a", LEADER, 7),
-                    withHealth(member("b", FOLLOWER, 7), Duration.ZERO, Duration.ZERO, null))));
+                    withHealth("b", FOLLOWER, Duration.ZERO, Duration.ZERO, null))));
 
     assertThat(text(report::print))
         .contains("unknown (format 1)", ESCAPED + " (format 2)", "different releases", "Healthy.")
@@ -92,8 +94,7 @@ final class ReportsTest {
   }
 
   private static ClusterStatus.Node withHealth(
-      ClusterStatus.Node node, Duration commit, Duration disk, String damage) {
-    ReplicaStatus own = node.status().orElseThrow();
+      String id, ReplicaRole role, Duration commit, Duration disk, String damage) {
     ReplicaHealth health =
         new ReplicaHealth(
             HOSTILE,
@@ -103,22 +104,7 @@ final class ReportsTest {
             Optional.ofNullable(damage),
             Optional.empty(),
             Optional.empty());
-    ReplicaStatus status =
-        new ReplicaStatus(
-            own.nodeId(),
-            own.clusterId(),
-            own.role(),
-            own.term(),
-            own.leaderId(),
-            9,
-            9,
-            List.of(),
-            Map.of(),
-            0,
-            "",
-            Optional.empty(),
-            Optional.of(health));
-    return new ClusterStatus.Node(node.peer(), true, Optional.of(status), "");
+    return node(id, role, 7, true, Map.of(), Optional.of(health));
   }
 
   @Test
@@ -158,11 +144,16 @@ final class ReportsTest {
   }
 
   private static ClusterStatus.Node member(String id, ReplicaRole role, long term) {
-    return node(id, role, term, true, Map.of());
+    return node(id, role, term, true, Map.of(), Optional.empty());
   }
 
   private static ClusterStatus.Node node(
-      String id, ReplicaRole role, long term, boolean member, Map<String, Long> lag) {
+      String id,
+      ReplicaRole role,
+      long term,
+      boolean member,
+      Map<String, Long> lag,
+      Optional<ReplicaHealth> health) {
     ReplicaStatus status =
         new ReplicaStatus(
             id,
@@ -177,7 +168,7 @@ final class ReportsTest {
             0,
             HOSTILE,
             Optional.empty(),
-            Optional.empty());
+            health);
     return new ClusterStatus.Node(peer(id), member, Optional.of(status), "");
   }
 

@@ -31,8 +31,7 @@ final class ConvertCommandTest {
     Path store = directory.resolve("store");
     LevelDbMessageStore.open(store, OPTIONS).close();
 
-    Levee.Result away = Levee.run("convert", directory, "--to", "LevelDB");
-    assertThat(away.status()).isEqualTo(Exit.DONE);
+    Levee.Result away = Levee.run("convert", directory, "--to", "LevelDB").assertDone();
     assertThat(away.text())
         .startsWith("Converted the index of " + store + " from RocksDB to Level");
 
@@ -44,16 +43,15 @@ final class ConvertCommandTest {
     for (String field : new String[] {"from", "to", "converted"}) {
       assertThat(back.get(field)).isEqualTo(documented.get(field));
     }
-    assertThat(Levee.run("check", directory).status()).isEqualTo(Exit.DONE);
+    Levee.run("check", directory).assertDone();
   }
 
   @Test
   void theSameIndexIsNoError() {
     LevelDbMessageStore.open(directory, OPTIONS).close();
 
-    Levee.Result result = Levee.run("convert", directory, "--to", "rocksdb");
+    Levee.Result result = Levee.run("convert", directory, "--to", "rocksdb").assertDone();
 
-    assertThat(result.status()).isEqualTo(Exit.DONE);
     assertThat(result.text()).endsWith("already has a RocksDB index.");
   }
 

@@ -26,25 +26,25 @@ final class DemoTest {
   @Tag("slow")
   void nothingIsLostOrDuplicatedWhenTheBrokerIsKilledTwice() {
     Levee.Result result =
-        Levee.run("demo", "--messages", 3000, "--producers", 8, "--consumers", 2, "--kills", 2);
+        Levee.run("demo", "--messages", 3000, "--producers", 8, "--consumers", 2, "--kills", 2)
+            .assertDone();
     assertThat(result.lastLine()).isEqualTo("sent=3000 received=3000 lost=0 duplicated=0");
     assertThat(result.out()).filteredOn(line -> line.startsWith("broker killed")).hasSize(2);
     assertThat(result.err()).isEmpty();
-    assertThat(result.status()).isEqualTo(Exit.DONE);
   }
 
   @Test
   @Tag("slow") // four broker processes
   void anotherReplicaTakesOverWhenTheLeaderIsKilled() {
     Levee.Result result =
-        Levee.run("demo", "--replicas", 3, "--messages", 600, "--producers", 8, "--consumers", 2);
+        Levee.run("demo", "--replicas", 3, "--messages", 600, "--producers", 8, "--consumers", 2)
+            .assertDone();
 
     assertThat(result.err()).isEmpty();
     assertThat(result.text())
         .containsPattern("(?s)leader (\\w) killed .*\nleader (?!\\1)\\w ready")
         .contains("3 replicas equal", "3 stores checked: 0 faults, 0 messages left");
     assertThat(result.lastLine()).isEqualTo("sent=600 received=600 lost=0 duplicated=0");
-    assertThat(result.status()).isEqualTo(Exit.DONE);
     assertThat(Path.of(result.text().replaceFirst("(?s).*stores in ([^\n]+).*", "$1")))
         .doesNotExist();
   }
@@ -98,6 +98,6 @@ final class DemoTest {
         .map(field -> report.get(field).asInt())
         .containsExactly(200, 200, 0, 0, 1);
     assertThat(Files.exists(given.resolve("store").resolve("CURRENT"))).isTrue();
-    assertThat(Levee.run("check", given).status()).isEqualTo(Exit.DONE);
+    Levee.run("check", given).assertDone();
   }
 }

@@ -39,10 +39,10 @@ final class EditTest {
   /** orders: a, b (held), c. dead: late and bad from orders. news: x, y (held for one). */
   @BeforeEach
   void fill() throws IOException {
-    new BranchStore(directory).open(EditTest::fill);
+    new BranchStore(directory).change(EditTest::fill);
   }
 
-  private static Void fill(MessageStore store) {
+  private static void fill(MessageStore store) {
     store.declare(Destination.deadLetterChannel("dead"));
     store.declare(NEWS);
     store.subscriptions().subscribe(NEWS, Bytes.utf8("one"), Bytes.EMPTY, Start.AT_FIRST);
@@ -62,7 +62,6 @@ final class EditTest {
           work.acknowledge(orders.get(1));
           work.settle(NEWS, Bytes.utf8("one"), 2);
         });
-    return null;
   }
 
   /** Runs a command line, split at spaces, in which DIR is the store and _ is a space. */

@@ -9,7 +9,6 @@ import io.levee.activemq.schema.BrokerDestinations;
 import io.levee.activemq.schema.JmsMessages;
 import io.levee.cli.Levee;
 import io.levee.cli.Main;
-import io.levee.cli.console.Exit;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.Destination;
@@ -63,7 +62,7 @@ final class InterruptedMoveTest {
       }
     }
 
-    assertThat(Levee.run("check", directory).status()).isEqualTo(Exit.DONE);
+    Levee.run("check", directory).assertDone();
     assertThat(sequences(PARKED)).isNotEmpty();
     assertThat(sequences(PARKED, ORDERS)).isEqualTo(all());
     Levee.run("move", directory, "orders", "--to", "parked", "--all", "--yes");

@@ -62,14 +62,13 @@ final class RepairCommandTest {
     assertThat(Levee.run("check", data).text()).contains("levee repair");
     Map<Path, ByteBuffer> before = files(data);
 
-    Levee.Result result = Levee.run("repair", data, "--to", repaired);
+    Levee.Result result = Levee.run("repair", data, "--to", repaired).assertDone();
 
-    assertThat(result.status()).as("%s", result).isEqualTo(Exit.DONE);
     assertThat(result.text()).contains("MANIFEST", "200 saved, 0 lost", "Nothing is lost.");
     assertThat(files(data)).isEqualTo(before);
     assertThat(repaired.resolve("broker")).hasContent("shop");
     assertThat(repaired.resolve("store/CURRENT")).exists();
-    assertThat(Levee.run("check", repaired).status()).isEqualTo(Exit.DONE);
+    Levee.run("check", repaired).assertDone();
   }
 
   @Test
@@ -80,7 +79,7 @@ final class RepairCommandTest {
 
     assertThat(result.status()).as("%s", result).isEqualTo(Exit.BAD);
     assertThat(Files.readString(MANUAL)).contains(result.text().replace(work + "/", ""));
-    assertThat(Levee.run("check", repaired).status()).isEqualTo(Exit.DONE);
+    Levee.run("check", repaired).assertDone();
   }
 
   @Test

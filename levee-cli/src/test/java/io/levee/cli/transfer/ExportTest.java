@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.cli.Levee;
 import io.levee.cli.Levee.Result;
 import io.levee.cli.console.Exit;
+import io.levee.cli.transfer.format.RecordType;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.store.MessageStore;
 import io.levee.testkit.ForkedJvm;
@@ -21,18 +22,21 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Targets, selection and large bodies. */
+/** Targets, selection, file modes and large bodies. */
 final class ExportTest {
 
   @TempDir Path root;
@@ -173,6 +177,59 @@ final class ExportTest {
     try (ForkedJvm child = ForkedJvm.start(List.of("-Xmx64m"), io.levee.cli.Main.class, args)) {
       List<String> output = child.readAll();
       assertThat(child.exitCode()).as("%s", output).isZero();
+    }
+  }
+
+  private static String subscription(int number, String name, String more) {
+    return "{'type':'subscription','destination':'topic://prices','clientId':'c','name':'%s','number':%d,'firstPending':1%s}"
+        .formatted(name, number, more);
+  }
+
+  @Test
+  void exportToKahaDbNamesTheSubscriptionsThatItMayRepeatMessagesTo() throws IOException {
+    Path topics = root.resolve("topics");
+    Path file =
+        write(
+            root,
+            subscription(1, "skipping", ""),
+            subscription(2, "waiting", ""),
+            subscription(3, "selecting", ",'selector':'JMSPriority = 1'"),
+            "{'destination':'topic://prices','sequence':1,'priority':1,'body':'a'}",
+            "{'destination':'topic://prices','sequence':2,'priority':9,'acknowledgedBy':[1,3],'body':'b'}");
+    succeed("import", file, topics);
+
+    assertThat(succeed("export", topics, "--kahadb", root.resolve("kahadb")).err())
+        .filteredOn(line -> line.contains("out of order"))
+        .singleElement()
+        .asString()
+        .contains("c:skipping", "1 message", "consume its backlog on Levee");
+  }
+
+  private String mode(String name) throws IOException {
+    return PosixFilePermissions.toString(Files.getPosixFilePermissions(root.resolve(name)));
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void theCopiesOfAPrivateFileArePrivate() throws IOException {
+    Path data = root.resolve("private");
+    succeed("import", write(root, "{'destination':'q','body':'secret'}"), data);
+    succeed("export", data, root.resolve("all.jsonl"));
+    succeed("export", data, "--kahadb", root.resolve("kahadb"));
+    succeed("browse", data, "q", "--id", "1/1", "--save-body", root.resolve("body"));
+
+    assertThat(mode("private")).isEqualTo("rwx------");
+    assertThat(mode("kahadb")).isEqualTo("rwx------");
+    assertThat(mode("all.jsonl")).isEqualTo("rw-------");
+    assertThat(mode("body")).isEqualTo("rw-------");
+  }
+
+  @Test
+  void everyRecordTypeIsDocumented() throws IOException {
+    String page = Files.readString(Path.of("export-format.md"));
+    for (RecordType type : RecordType.values()) {
+      assertThat(page)
+          .contains("\n| `" + type.name().toLowerCase(Locale.ROOT).replace('_', '-') + "` ");
     }
   }
 }

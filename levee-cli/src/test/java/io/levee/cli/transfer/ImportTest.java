@@ -345,4 +345,19 @@ final class ImportTest {
     assertThat(records(store())).isEqualTo(before);
     assertThat(succeed("import", "--undo", store()).text()).startsWith("No import was interrupted");
   }
+
+  /** A subscription that was copied from JDBC comes without its noLocal flag. */
+  @Test
+  void aFailedImportLeavesNoNoteOfAnUnknownNoLocal() throws IOException {
+    String subscription =
+        "{'type':'subscription','destination':'topic://prices','clientId':'client:1','name':'all'";
+    String unknown = subscription + ",'noLocalUnknown':true}";
+    String both = subscription + ",'noLocal':true,'noLocalUnknown':true}";
+    succeed("import", write(root, "{'destination':'orders','body':'kept'}"), store());
+    assertThat(fail("import", write(root, unknown, "{'type':'other'}"), store())).contains("other");
+    assertThat(fail("import", write(root, both), store())).contains("cannot have both");
+
+    succeed("import", write(root, subscription + "}"), store());
+    assertThat(records(store())).noneMatch(line -> line.contains("noLocal"));
+  }
 }

@@ -54,7 +54,8 @@ final class XaEndTest {
 
   @Test
   void branchesAreCommittedByTheirNames() throws IOException {
-    Levee.Result result = Levee.run("xa", "commit", directory, branch(3), branch(1), "--yes");
+    Levee.Result result =
+        Levee.run("xa", "commit", directory, branch(3), branch(1), "--yes").assertDone();
 
     assertThat(result.err()).containsExactly(CAUTION);
     assertThat(result.out())
@@ -62,21 +63,19 @@ final class XaEndTest {
             "committed  7:747833:62  1 operation, 772 bytes",
             "committed  7:747831:62  1 operation, 772 bytes",
             "2 branches committed in " + directory);
-    assertThat(result.status()).isEqualTo(Exit.DONE);
     assertThat(branches.bodies()).containsExactly("c", "a");
     assertInDoubt(1);
   }
 
   @Test
   void aBranchIsRolledBackByItsName() throws IOException {
-    Levee.Result result = Levee.run("xa", "rollback", directory, branch(2), "--yes");
+    Levee.Result result = Levee.run("xa", "rollback", directory, branch(2), "--yes").assertDone();
 
     assertThat(result.err()).containsExactly(CAUTION);
     assertThat(result.out())
         .containsExactly(
             "rolled back  7:747832:62  1 operation, 772 bytes",
             "1 branch rolled back in " + directory);
-    assertThat(result.status()).isEqualTo(Exit.DONE);
     assertThat(branches.bodies()).isEmpty();
     assertInDoubt(2);
   }
@@ -114,9 +113,8 @@ final class XaEndTest {
             "committed  7:747833:62  1 operation, 772 bytes",
             "2 branches committed in " + directory);
     assertThat(branches.bodies()).containsExactly("a", "c");
-    Levee.Result again = Levee.run("xa", "commit", directory, "--all", "--yes");
+    Levee.Result again = Levee.run("xa", "commit", directory, "--all", "--yes").assertDone();
     assertThat(again.out()).containsExactly("no in-doubt branches in " + directory);
-    assertThat(again.status()).isEqualTo(Exit.DONE);
   }
 
   @Test
@@ -145,9 +143,8 @@ final class XaEndTest {
             "forgotten  7:747832:62  1 operation, 0 bytes", "1 branch forgotten in " + directory);
     assertThat(Levee.run("xa", "forget", directory, "--all").lastLine())
         .isEqualTo("2 branches forgotten in " + directory);
-    Levee.Result none = Levee.run("xa", "forget", directory, "--all");
+    Levee.Result none = Levee.run("xa", "forget", directory, "--all").assertDone();
     assertThat(none.out()).containsExactly("no heuristically completed branches in " + directory);
-    assertThat(none.status()).isEqualTo(Exit.DONE);
   }
 
   @ParameterizedTest

@@ -11,7 +11,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.cli.BranchStore;
 import io.levee.cli.Levee;
-import io.levee.cli.console.Exit;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
@@ -51,9 +50,8 @@ final class XaListTest {
   }
 
   private Levee.Result done(Object... args) {
-    Levee.Result result = Levee.run(args);
+    Levee.Result result = Levee.run(args).assertDone();
     assertThat(result.err()).isEmpty();
-    assertThat(result.status()).isEqualTo(Exit.DONE);
     return result;
   }
 
@@ -69,10 +67,7 @@ final class XaListTest {
   @Test
   void eachBranchIsALineWithItsNameItsAgeAndItsSize() throws IOException {
     branches.prepare("a", "b");
-    branches.open(store -> {
-      store.dtx().forceRollback(branch(2));
-      return null;
-    });
+    branches.change(store -> store.dtx().forceRollback(branch(2)));
 
     Levee.Result list = done("xa", "list", directory);
 
@@ -124,7 +119,7 @@ final class XaListTest {
 
   @Test
   void eachOperationOfABranchIsShown() throws IOException {
-    branches.open(XaListTest::prepareOneOfEachKind);
+    branches.change(XaListTest::prepareOneOfEachKind);
 
     Levee.Result show = done("xa", "show", directory, branch(1));
 
@@ -148,10 +143,8 @@ final class XaListTest {
   @Test
   void aMessageOfABrokerIsShownWithItsJmsId(@TempDir Path broker) throws Exception {
     Bytes header = headerOfAdapter(broker);
-    branches.open(store -> {
-      prepare(store, branch(1), tx -> tx.enqueue(ORDERS, Message.of(header, Bytes.EMPTY)));
-      return null;
-    });
+    branches.change(store ->
+        prepare(store, branch(1), tx -> tx.enqueue(ORDERS, Message.of(header, Bytes.EMPTY))));
 
     assertThat(done("xa", "show", directory, branch(1)).lastLine())
         .isEqualTo(
@@ -179,7 +172,7 @@ final class XaListTest {
                 .header());
   }
 
-  private static Void prepareOneOfEachKind(MessageStore store) {
+  private static void prepareOneOfEachKind(MessageStore store) {
     Destination bills = Destination.queue("bills");
     Destination news = Destination.topic("news");
     store.declare(bills);
@@ -204,7 +197,6 @@ final class XaListTest {
           tx.restore(dead, Optional.of(bills));
           tx.settle(news, reader, 1);
         });
-    return null;
   }
 
   private static Position giveUp(MessageStore store, Position position) {
@@ -236,10 +228,7 @@ final class XaListTest {
   @Test
   void aNameThatBeginsWithAMinusIsAName() throws IOException {
     BranchId negative = new BranchId(-5, Bytes.utf8("tx"), Bytes.EMPTY);
-    branches.open(store -> {
-      prepare(store, negative, tx -> tx.enqueue(ORDERS, message("a")));
-      return null;
-    });
+    branches.change(store -> prepare(store, negative, tx -> tx.enqueue(ORDERS, message("a"))));
 
     assertThat(done("xa", "show", directory, "-5:7478:").text()).contains("branch      -5:7478:");
   }

@@ -1,21 +1,14 @@
 package io.levee.compatibility.upgrade;
 
+import io.levee.compatibility.fixture.ScriptedXaClient;
 import io.levee.system.TestBroker;
 import io.levee.system.TestCluster;
-import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
-import org.apache.activemq.command.ActiveMQQueue;
-import org.apache.activemq.command.ActiveMQTextMessage;
 import org.apache.activemq.command.Command;
-import org.apache.activemq.command.ConnectionId;
-import org.apache.activemq.command.ConnectionInfo;
 import org.apache.activemq.command.ExceptionResponse;
-import org.apache.activemq.command.MessageId;
-import org.apache.activemq.command.ProducerInfo;
-import org.apache.activemq.command.SessionInfo;
-import org.apache.activemq.command.TransactionInfo;
 import org.apache.activemq.transport.DefaultTransportListener;
 import org.apache.activemq.transport.ResponseCorrelator;
 import org.apache.activemq.transport.Transport;
@@ -28,25 +21,14 @@ import org.apache.activemq.util.IntSequenceGenerator;
  */
 final class ReplayedBranch {
 
-  private static final String NAME = "replayed";
-  private static final ConnectionId CONNECTION = new ConnectionId(NAME);
+  private static final List<String> STEPS =
+      List.of("connect", "session", "producer", "begin", "send", "end", "prepare", "commit");
 
   private ReplayedBranch() {}
 
   /** Runs the branch up to its commit, and returns the steps that the broker refused. */
   static List<String> run(TestBroker broker, boolean replay) throws Exception {
-    ConnectionInfo connection = new ConnectionInfo(CONNECTION);
-    connection.setClientId(NAME);
-    connection.setFaultTolerant(true);
-    connection.setFailoverReconnect(replay);
-    SessionInfo session = new SessionInfo(connection, 1);
-    ProducerInfo producer = new ProducerInfo(session, 1);
-    ActiveMQTextMessage message = new ActiveMQTextMessage();
-    message.setProducerId(producer.getProducerId());
-    message.setMessageId(new MessageId(producer, 1));
-    message.setDestination(new ActiveMQQueue(NAME));
-    message.setTransactionId(DeferredWork.xid(NAME));
-    message.setPersistent(true);
+    Iterator<Command> commands = ScriptedXaClient.commands("replayed", replay, true).iterator();
 
     IntSequenceGenerator numbers = new IntSequenceGenerator();
     Transport transport =
@@ -56,30 +38,18 @@ final class ReplayedBranch {
     transport.start();
     try {
       List<String> refused = new ArrayList<>();
-      request(transport, "connect", connection, refused);
-      request(transport, "session", session, refused);
-      request(transport, "producer", producer, refused);
-      request(transport, "begin", step(TransactionInfo.BEGIN), refused);
-      request(transport, "send", message, refused);
-      numbers.getNextSequenceId();
-      request(transport, "end", step(TransactionInfo.END), refused);
-      request(transport, "prepare", step(TransactionInfo.PREPARE), refused);
-      request(transport, "commit", step(TransactionInfo.COMMIT_TWO_PHASE), refused);
+      for (String step : STEPS) {
+        if (step.equals("end")) {
+          numbers.getNextSequenceId();
+        }
+        if (transport.request(commands.next(), (int) TestCluster.TIMEOUT.toMillis())
+            instanceof ExceptionResponse) {
+          refused.add(step);
+        }
+      }
       return refused;
     } finally {
       transport.stop();
-    }
-  }
-
-  private static Command step(byte type) {
-    return new TransactionInfo(CONNECTION, DeferredWork.xid(NAME), type);
-  }
-
-  private static void request(
-      Transport transport, String name, Command command, List<String> refused) throws IOException {
-    if (transport.request(command, (int) TestCluster.TIMEOUT.toMillis())
-        instanceof ExceptionResponse) {
-      refused.add(name);
     }
   }
 }
