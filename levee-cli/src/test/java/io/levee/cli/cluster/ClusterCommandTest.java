@@ -273,7 +273,7 @@ final class ClusterCommandTest {
   void withoutTheReplicationJarsTheCommandSaysSo() throws Exception {
     String plain =
         Stream.of(CLASS_PATH.split(File.pathSeparator))
-            .filter(entry -> !entry.matches(".*[-/\\\\]ratis[-/\\\\].*"))
+            .filter(entry -> !entry.matches(".*[-/\\\\](ratis|replication/target)[-/\\\\].*"))
             .collect(joining(File.pathSeparator));
 
     Levee.Result result = forkLevee(plain, Map.of(), "cluster", "status", "--peers", a);
