@@ -1,5 +1,6 @@
 package io.levee.dtx;
 
+import static io.levee.testkit.contract.StoreContractCase.bodiesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -14,11 +15,11 @@ import io.levee.store.Message;
 import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
 import io.levee.store.Position;
-import io.levee.store.StoreTransaction;
 import io.levee.testkit.FaultyEngine;
 import io.levee.testkit.ManualClock;
 import io.levee.testkit.MemoryDisk;
 import io.levee.testkit.MemoryEngine;
+import io.levee.testkit.contract.Commits;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -114,15 +115,11 @@ public abstract class XaCase {
   }
 
   Position put(String body) {
-    StoreTransaction transaction = store.begin();
-    transaction.enqueue(ORDERS, message(body));
-    return transaction.commit().outcomes().get(0).position().orElseThrow();
+    return Commits.put(store, ORDERS, message(body));
   }
 
   protected List<String> bodies() {
-    return store.browse(ORDERS, PageRequest.first(1000)).items().stream()
-        .map(message -> message.body().orElseThrow().toUtf8())
-        .toList();
+    return bodiesOf(store.browse(ORDERS, PageRequest.first(1000)));
   }
 
   protected List<Xid> recovered() throws XAException {

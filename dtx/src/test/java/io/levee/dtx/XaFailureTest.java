@@ -20,6 +20,7 @@ import io.levee.store.Position;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
+import io.levee.testkit.contract.Commits;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.junit.jupiter.api.Test;
@@ -32,9 +33,7 @@ class XaFailureTest extends XaCase {
   @Test
   void whatTheStoreRefusesRollsTheBranchBack() throws XAException {
     Message twin = message("a").withIdentity(new MessageIdentity(Bytes.utf8("p"), 1));
-    StoreTransaction first = store.begin();
-    first.enqueue(ORDERS, twin);
-    first.commit();
+    Commits.put(store, ORDERS, twin);
 
     resource.start(ONE, TMNOFLAGS);
     session.transaction().enqueue(ORDERS, message("with it"));

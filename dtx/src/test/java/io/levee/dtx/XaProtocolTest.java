@@ -1,5 +1,6 @@
 package io.levee.dtx;
 
+import static io.levee.testkit.contract.StoreContractCase.join;
 import static javax.transaction.xa.XAException.XAER_DUPID;
 import static javax.transaction.xa.XAException.XAER_INVAL;
 import static javax.transaction.xa.XAException.XAER_NOTA;
@@ -544,18 +545,18 @@ class XaProtocolTest extends XaCase {
     standstill.enqueue(ORDERS, message("before"));
     standstill.beforeVisible(receipt -> {
       stands.countDown();
-      awaitUninterruptibly(goOn);
+      join(goOn);
     });
     CompletableFuture<Receipt> before = standstill.commitAsync(CommitDurability.SYNC);
     stands.await();
     sendAndEnd(ONE, "a");
     FutureTask<Integer> vote = new FutureTask<>(() -> resource.prepare(ONE));
-    Thread preparing = started(vote);
+    Thread preparing = Thread.ofPlatform().start(vote);
     await().until(() -> preparing.getState() == Thread.State.WAITING);
 
     XAResource other = manager.openSession().resource();
     FutureTask<Integer> again = new FutureTask<>(() -> codeOf(() -> other.start(ONE, TMNOFLAGS)));
-    Thread starting = started(again);
+    Thread starting = Thread.ofPlatform().start(again);
     await().until(() -> starting.getState() == Thread.State.WAITING || again.isDone());
     goOn.countDown();
 
@@ -564,19 +565,5 @@ class XaProtocolTest extends XaCase {
     assertThat(again.get()).isEqualTo(XAER_DUPID);
     resource.commit(ONE, false);
     assertThat(bodies()).containsExactly("before", "a");
-  }
-
-  private static Thread started(Runnable task) {
-    Thread thread = new Thread(task);
-    thread.start();
-    return thread;
-  }
-
-  private static void awaitUninterruptibly(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
   }
 }

@@ -1,11 +1,12 @@
 package io.levee.leveldb;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static io.levee.leveldb.MemoryStores.NO_UPKEEP;
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 
 import io.levee.engine.Engine;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.engine.LevelDbEngine;
+import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.Message;
@@ -30,8 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class BackupCase {
 
   static final Destination QUEUE = Destination.queue("orders");
-  static final StoreOptions OPTIONS =
-      StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0);
+  static final StoreOptions OPTIONS = NO_UPKEEP;
 
   private final SplittableRandom random = new SplittableRandom(28);
 
@@ -101,9 +101,7 @@ abstract class BackupCase {
   }
 
   static List<Path> list(Path directory) throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.toList();
-    }
+    return DurableFiles.list(directory);
   }
 
   static Path largestIn(Path directory, String prefix) throws IOException {
@@ -120,8 +118,6 @@ abstract class BackupCase {
   }
 
   static void assertRefused(StoreException.Code code, String words, ThrowingCallable call) {
-    assertThatThrownBy(call)
-        .hasMessageContaining(words)
-        .isInstanceOfSatisfying(StoreException.class, e -> assertThat(e.code()).isEqualTo(code));
+    assertCode(code, call).hasMessageContaining(words);
   }
 }

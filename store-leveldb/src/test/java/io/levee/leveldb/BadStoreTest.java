@@ -1,10 +1,14 @@
 package io.levee.leveldb;
 
+import static io.levee.leveldb.MemoryStores.NO_UPKEEP;
+import static io.levee.leveldb.MemoryStores.assertSound;
+import static io.levee.leveldb.MemoryStores.replace;
+import static io.levee.leveldb.MemoryStores.write;
+import static io.levee.testkit.contract.Commits.put;
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.levee.engine.Batch;
-import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.key.FormatRecord;
@@ -26,6 +30,7 @@ import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
 import io.levee.testkit.MemoryDisk;
 import io.levee.testkit.MemoryEngine;
+import io.levee.testkit.contract.Commits;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -36,26 +41,22 @@ import org.junit.jupiter.api.Test;
 class BadStoreTest {
 
   private static final Destination QUEUE = Destination.queue("orders");
-  private static final StoreOptions OPTIONS =
-      StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0);
 
   private final MemoryDisk disk = new MemoryDisk();
   private Position stored;
 
   @BeforeEach
   void storeOneMessage() {
-    try (MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), OPTIONS)) {
+    try (MessageStore store = MemoryStores.open(disk, NO_UPKEEP)) {
       store.declare(QUEUE);
-      StoreTransaction transaction = store.begin();
-      transaction.enqueue(QUEUE, Message.of(Bytes.utf8("header"), Bytes.utf8("body")));
-      stored = transaction.commit().outcomes().get(0).position().orElseThrow();
+      stored = put(store, QUEUE, Message.of(Bytes.utf8("header"), Bytes.utf8("body")));
     }
   }
 
   @Test
   void aNewerFormatIsRefused() {
     byte[] key = Keys.store(FormatRecord.NAME);
-    write(key, new FormatRecord(2, new UUID(1, 2), 3).toBytes(key));
+    replace(disk, key, new FormatRecord(2, new UUID(1, 2), 3).toBytes(key));
 
     StoreException refusal = openingIsRefused();
 
@@ -65,7 +66,7 @@ class BadStoreTest {
 
   @Test
   void aKeyOfAnUnknownFamilyIsRefused() {
-    write(new byte[] {0x77, 1, 2}, new byte[] {3});
+    replace(disk, new byte[] {0x77, 1, 2}, new byte[] {3});
 
     StoreException refusal = openingIsRefused();
 
@@ -76,16 +77,10 @@ class BadStoreTest {
   @Test
   void aMapThatHoldsSomethingElseIsRefused() {
     MemoryDisk other = new MemoryDisk();
-    try (Engine engine = MemoryEngine.open(other)) {
-      Batch batch = new Batch();
-      batch.put(new byte[] {'k'}, new byte[] {'v'});
-      engine.write(batch, Durability.SYNC);
-    }
+    write(other, batch -> batch.put(new byte[] {'k'}, new byte[] {'v'}));
 
     StoreException refusal =
-        catchThrowableOfType(
-            StoreException.class,
-            () -> LevelDbMessageStore.open(MemoryEngine.open(other), OPTIONS));
+        catchThrowableOfType(StoreException.class, () -> MemoryStores.open(other, NO_UPKEEP));
 
     assertThat(refusal.code()).isEqualTo(Code.CORRUPT);
     assertThat(refusal).hasMessageContaining("no format record");
@@ -93,7 +88,7 @@ class BadStoreTest {
 
   @Test
   void aStoreWithoutItsCountersIsRefused() {
-    delete(Keys.counters(stored.destinationId()));
+    replace(disk, Keys.counters(stored.destinationId()), null);
 
     assertThat(openingIsRefused())
         .hasMessageContaining("counters are missing")
@@ -102,15 +97,13 @@ class BadStoreTest {
 
   @Test
   void aDamagedMessageIsNamedAndTheOthersAreRead() {
-    write(Keys.entry(stored), new byte[] {1, 2, 3, 4, 5, 6});
+    replace(disk, Keys.entry(stored), new byte[] {1, 2, 3, 4, 5, 6});
 
-    try (MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), OPTIONS)) {
+    try (MessageStore store = MemoryStores.open(disk, NO_UPKEEP)) {
       StoreException damage =
           catchThrowableOfType(
               StoreException.class, () -> store.browse(QUEUE, PageRequest.first(10)));
-      StoreTransaction transaction = store.begin();
-      transaction.enqueue(QUEUE, Message.of(Bytes.EMPTY, Bytes.utf8("next")));
-      Position next = transaction.commit().outcomes().get(0).position().orElseThrow();
+      Position next = put(store, QUEUE, Message.of(Bytes.EMPTY, Bytes.utf8("next")));
 
       assertThat(damage.code()).isEqualTo(Code.CORRUPT);
       assertThat(damage).hasMessageContaining("message 1 of " + QUEUE);
@@ -121,13 +114,13 @@ class BadStoreTest {
   @Test
   void aPageEndsBeforeADamagedMessage() {
     Position next;
-    try (MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), OPTIONS)) {
+    try (MessageStore store = MemoryStores.open(disk, NO_UPKEEP)) {
       next = enqueue(store, "next");
       enqueue(store, "last");
     }
-    write(Keys.entry(next), new byte[] {1, 2, 3, 4, 5, 6});
+    replace(disk, Keys.entry(next), new byte[] {1, 2, 3, 4, 5, 6});
 
-    try (MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), OPTIONS)) {
+    try (MessageStore store = MemoryStores.open(disk, NO_UPKEEP)) {
       Page<StoredMessage> page = store.browse(QUEUE, PageRequest.first(10));
       Code refusal =
           catchThrowableOfType(
@@ -145,15 +138,15 @@ class BadStoreTest {
   void aDamagedMessageIsPassedOverOnRequestAndStays() {
     Position next;
     Position last;
-    try (MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), OPTIONS)) {
+    try (MessageStore store = MemoryStores.open(disk, NO_UPKEEP)) {
       next = enqueue(store, "next");
       last = enqueue(store, "last");
     }
     byte[] damage = {1, 2, 3, 4, 5, 6};
-    write(Keys.entry(next), damage);
+    replace(disk, Keys.entry(next), damage);
 
-    StoreOptions skipping = OPTIONS.withSkipDamagedMessages(true);
-    try (MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), skipping)) {
+    StoreOptions skipping = NO_UPKEEP.withSkipDamagedMessages(true);
+    try (MessageStore store = MemoryStores.open(disk, skipping)) {
       Page<StoredMessage> page = store.browse(QUEUE, PageRequest.first(10));
 
       assertThat(page.items()).extracting(StoredMessage::position).containsExactly(stored, last);
@@ -167,7 +160,7 @@ class BadStoreTest {
 
   @Test
   void aDamagedItemIsPassedOverOnRequest() {
-    try (MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), OPTIONS)) {
+    try (MessageStore store = MemoryStores.open(disk, NO_UPKEEP)) {
       store.collections().declare("c");
       StoreTransaction transaction = store.begin();
       for (String key : List.of("a", "b", "c")) {
@@ -175,15 +168,14 @@ class BadStoreTest {
       }
       transaction.commit();
     }
-    write(Keys.item(1, Bytes.utf8("a")), new byte[] {1, 2, 3, 4, 5, 6});
+    replace(disk, Keys.item(1, Bytes.utf8("a")), new byte[] {1, 2, 3, 4, 5, 6});
 
-    assertThat(items(OPTIONS.withSkipDamagedMessages(true))).containsExactly("b", "c");
-    assertThat(catchThrowableOfType(StoreException.class, () -> items(OPTIONS)).code())
-        .isEqualTo(Code.CORRUPT);
+    assertThat(items(NO_UPKEEP.withSkipDamagedMessages(true))).containsExactly("b", "c");
+    assertCode(Code.CORRUPT, () -> items(NO_UPKEEP));
   }
 
   private List<String> items(StoreOptions options) {
-    try (MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), options)) {
+    try (MessageStore store = MemoryStores.open(disk, options)) {
       return store.collections().browse("c", ItemRequest.first(10)).items().stream()
           .map(item -> item.key().toUtf8())
           .toList();
@@ -194,37 +186,32 @@ class BadStoreTest {
   @Test
   void aNewerFormatIsNotChecked() {
     byte[] key = Keys.store(FormatRecord.NAME);
-    write(key, new FormatRecord(2, new UUID(1, 2), 3).toBytes(key));
+    replace(disk, key, new FormatRecord(2, new UUID(1, 2), 3).toBytes(key));
     try (Engine engine = MemoryEngine.open(disk)) {
-      assertThat(catchThrowableOfType(StoreException.class, () -> StoreCheck.faults(engine)).code())
-          .isEqualTo(Code.NEWER_FORMAT);
+      assertCode(Code.NEWER_FORMAT, () -> StoreCheck.faults(engine));
     }
   }
 
   private static Position enqueue(MessageStore store, String body) {
-    StoreTransaction transaction = store.begin();
-    transaction.enqueue(QUEUE, Message.of(Bytes.EMPTY, Bytes.utf8(body)));
-    return transaction.commit().outcomes().get(0).position().orElseThrow();
+    return put(store, QUEUE, Message.of(Bytes.EMPTY, Bytes.utf8(body)));
   }
 
   @Test
   void acknowledgingADamagedMessageIsRefusedAndChangesNothing() {
-    write(Keys.entry(stored), new byte[] {1, 2, 3, 4, 5, 6});
+    replace(disk, Keys.entry(stored), new byte[] {1, 2, 3, 4, 5, 6});
 
-    try (MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), OPTIONS)) {
+    try (MessageStore store = MemoryStores.open(disk, NO_UPKEEP)) {
       StoreTransaction transaction = store.begin();
       transaction.acknowledge(stored);
-      StoreException damage = catchThrowableOfType(StoreException.class, transaction::commit);
-
-      assertThat(damage.code()).isEqualTo(Code.CORRUPT);
+      assertCode(Code.CORRUPT, transaction::commit);
       assertThat(store.find(QUEUE).orElseThrow().messageCount()).isEqualTo(1);
     }
   }
 
   @Test
   void belowTheReserveNothingIsStoredAndEverythingCanBeConsumed() {
-    StoreOptions options = OPTIONS.withDiskReserveBytes(1 << 20);
-    try (MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), options)) {
+    StoreOptions options = NO_UPKEEP.withDiskReserveBytes(1 << 20);
+    try (MessageStore store = MemoryStores.open(disk, options)) {
       disk.setCapacityBytes(store.status().diskBytes() + (900 << 10));
 
       StoreException refusal = catchThrowableOfType(StoreException.class, () -> enqueue(store));
@@ -247,8 +234,8 @@ class BadStoreTest {
 
   @Test
   void aTransactionCanUseTheWholeReserveButNotTheFloor() {
-    StoreOptions options = OPTIONS.withDiskReserveBytes(1 << 20);
-    try (MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), options)) {
+    StoreOptions options = NO_UPKEEP.withDiskReserveBytes(1 << 20);
+    try (MessageStore store = MemoryStores.open(disk, options)) {
       disk.setCapacityBytes(store.status().diskBytes() + (640 << 10));
       store.collections().declare("state");
       assertThat(refusalOfPut(store, StoreTransaction::useReserve).code())
@@ -270,18 +257,15 @@ class BadStoreTest {
 
   @Test
   void belowTheReserveNoNewMessageIsPromisedAndWhatWasPromisedIsDone() {
-    StoreOptions options = OPTIONS.withDiskReserveBytes(1 << 20);
-    try (MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), options)) {
+    StoreOptions options = NO_UPKEEP.withDiskReserveBytes(1 << 20);
+    try (MessageStore store = MemoryStores.open(disk, options)) {
       for (int number = 1; number <= 4; number++) {
         prepare(store, number, Message.of(Bytes.EMPTY, bytesOf(64 << 10)));
       }
       disk.setCapacityBytes(store.status().diskBytes() + (900 << 10));
 
-      StoreException refusal =
-          catchThrowableOfType(
-              StoreException.class,
-              () -> prepare(store, 5, Message.of(Bytes.EMPTY, Bytes.utf8("small"))));
-      assertThat(refusal.code()).isEqualTo(Code.DISK_RESERVE);
+      assertCode(
+          Code.DISK_RESERVE, () -> prepare(store, 5, Message.of(Bytes.EMPTY, Bytes.utf8("small"))));
       assertThat(store.dtx().find(branch(5))).isEmpty();
 
       store.dtx().commit(branch(1));
@@ -295,13 +279,13 @@ class BadStoreTest {
           .extracting(BranchInfo::id)
           .containsOnly(branch(4));
     }
-    assertSound();
+    assertSound(disk);
   }
 
   @Test
   void belowTheReserveABranchThatOnlyTakesMessagesIsPromised() {
-    StoreOptions options = OPTIONS.withDiskReserveBytes(1 << 20);
-    try (MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), options)) {
+    StoreOptions options = NO_UPKEEP.withDiskReserveBytes(1 << 20);
+    try (MessageStore store = MemoryStores.open(disk, options)) {
       disk.setCapacityBytes(store.status().diskBytes() + (900 << 10));
       StoreTransaction work = store.begin();
       work.acknowledge(stored);
@@ -309,13 +293,7 @@ class BadStoreTest {
       assertThat(store.dtx().prepare(branch(1), work)).isEqualTo(Vote.PREPARED);
       assertThat(store.dtx().commit(branch(1)).appliedCount()).isEqualTo(1);
     }
-    assertSound();
-  }
-
-  private void assertSound() {
-    try (Engine engine = MemoryEngine.open(disk)) {
-      assertThat(StoreCheck.faults(engine)).isEmpty();
-    }
+    assertSound(disk);
   }
 
   private static BranchId branch(int number) {
@@ -323,9 +301,7 @@ class BadStoreTest {
   }
 
   private static void prepare(MessageStore store, int number, Message message) {
-    StoreTransaction transaction = store.begin();
-    transaction.enqueue(QUEUE, message);
-    store.dtx().prepare(branch(number), transaction);
+    Commits.prepare(store, branch(number), tx -> tx.enqueue(QUEUE, message));
   }
 
   private static Bytes bytesOf(int size) {
@@ -334,30 +310,25 @@ class BadStoreTest {
 
   @Test
   void belowTheFloorNotEvenAnAcknowledgementIsWritten() {
-    StoreOptions options = OPTIONS.withDiskReserveBytes(1 << 20);
-    try (MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), options)) {
+    StoreOptions options = NO_UPKEEP.withDiskReserveBytes(1 << 20);
+    try (MessageStore store = MemoryStores.open(disk, options)) {
       disk.setCapacityBytes(store.status().diskBytes() + (300 << 10));
       StoreTransaction transaction = store.begin();
       transaction.acknowledge(stored);
 
-      StoreException refusal = catchThrowableOfType(StoreException.class, transaction::commit);
-
-      assertThat(refusal.code()).isEqualTo(Code.DISK_FULL);
+      assertCode(Code.DISK_FULL, transaction::commit);
       assertThat(store.read(stored)).isPresent();
     }
   }
 
   private static void enqueue(MessageStore store) {
-    StoreTransaction transaction = store.begin();
-    transaction.enqueue(QUEUE, Message.of(Bytes.EMPTY, Bytes.utf8("another")));
-    transaction.commit();
+    put(store, QUEUE, Message.of(Bytes.EMPTY, Bytes.utf8("another")));
   }
 
   private StoreException openingIsRefused() {
     String before = contents();
     StoreException refusal =
-        catchThrowableOfType(
-            StoreException.class, () -> LevelDbMessageStore.open(MemoryEngine.open(disk), OPTIONS));
+        catchThrowableOfType(StoreException.class, () -> MemoryStores.open(disk, NO_UPKEEP));
     assertThat(refusal).isNotNull();
     assertThat(contents()).isEqualTo(before);
     return refusal;
@@ -374,21 +345,5 @@ class BadStoreTest {
           });
     }
     return text.toString();
-  }
-
-  private void write(byte[] key, byte[] value) {
-    try (Engine engine = MemoryEngine.open(disk)) {
-      Batch batch = new Batch();
-      batch.put(key, value);
-      engine.write(batch, Durability.SYNC);
-    }
-  }
-
-  private void delete(byte[] key) {
-    try (Engine engine = MemoryEngine.open(disk)) {
-      Batch batch = new Batch();
-      batch.delete(key);
-      engine.write(batch, Durability.SYNC);
-    }
   }
 }

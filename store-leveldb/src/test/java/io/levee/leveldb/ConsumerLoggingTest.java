@@ -1,5 +1,6 @@
 package io.levee.leveldb;
 
+import static io.levee.testkit.contract.Commits.put;
 import static io.levee.testkit.contract.StoreContractCase.eventually;
 import static io.levee.testkit.contract.StoreContractCase.message;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,7 +24,6 @@ import io.levee.store.topic.TopicOptions;
 import io.levee.store.topic.TopicSubscription;
 import io.levee.testkit.ForkedJvm;
 import io.levee.testkit.MemoryDisk;
-import io.levee.testkit.MemoryEngine;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -59,12 +59,9 @@ class ConsumerLoggingTest {
   private final MessageStore store = open();
 
   private static MessageStore open() {
-    MessageStore store =
-        LevelDbMessageStore.open(MemoryEngine.open(new MemoryDisk()), StoreOptions.DEFAULT);
+    MessageStore store = MemoryStores.open(new MemoryDisk(), StoreOptions.DEFAULT);
     store.declare(JOBS);
-    StoreTransaction send = store.begin();
-    send.enqueue(JOBS, message("job"));
-    send.commit();
+    put(store, JOBS, message("job"));
     store.topics().create("events", TopicOptions.KEEP_ALL).append(TopicMessage.of(Bytes.EMPTY));
     return store;
   }

@@ -1,5 +1,6 @@
 package io.levee.leveldb;
 
+import static io.levee.testkit.contract.Commits.put;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,7 +26,6 @@ import io.levee.store.topic.TopicConsumer;
 import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicOptions;
 import io.levee.testkit.MemoryDisk;
-import io.levee.testkit.MemoryEngine;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -50,16 +50,13 @@ final class ConsumerWorkersTest {
   private static final Destination JOBS = Destination.queue("jobs");
   private static final Destination RESULTS = Destination.queue("results");
 
-  private final MessageStore store =
-      LevelDbMessageStore.open(MemoryEngine.open(new MemoryDisk()), StoreOptions.DEFAULT);
+  private final MessageStore store = MemoryStores.open(new MemoryDisk(), StoreOptions.DEFAULT);
 
   @BeforeEach
   void sendAJob() {
     store.declare(JOBS);
     store.declare(RESULTS);
-    StoreTransaction send = store.begin();
-    send.enqueue(JOBS, Message.of(Bytes.EMPTY, Bytes.EMPTY));
-    send.commit();
+    put(store, JOBS, Message.of(Bytes.EMPTY, Bytes.EMPTY));
   }
 
   @AfterEach

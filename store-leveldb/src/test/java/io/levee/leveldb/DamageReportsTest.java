@@ -1,5 +1,7 @@
 package io.levee.leveldb;
 
+import static io.levee.testkit.contract.Commits.commit;
+import static io.levee.testkit.contract.Commits.prepare;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.levee.engine.Engine;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
+import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
@@ -67,25 +70,22 @@ class DamageReportsTest {
       sends.enqueue(NEWS, message("news", 2, 1000));
       sends.put("stock", Bytes.utf8("tea"), body("item", 1000));
       sends.commit();
-      StoreTransaction move = store.begin();
-      move.deadLetter(new Position(1, 1, 29), DEAD.name(), "poison");
-      move.commit();
+      commit(store, tx -> tx.deadLetter(new Position(1, 1, 29), DEAD.name(), "poison"));
 
       Topic clicks = store.topics().create("clicks", TopicOptions.KEEP_ALL);
       clicks.append(TopicMessage.of(body("click1", 1000)));
-      StoreTransaction pack = store.begin();
-      pack.append(
-          "clicks",
-          List.of(
-              TopicMessage.of(body("click2", 1000)).withIdentity("c2"),
-              TopicMessage.of(body("click3", 1000))));
-      pack.commit();
+      commit(
+          store,
+          tx ->
+              tx.append(
+                  "clicks",
+                  List.of(
+                      TopicMessage.of(body("click2", 1000)).withIdentity("c2"),
+                      TopicMessage.of(body("click3", 1000)))));
       clicks.append(TopicMessage.of(body("click4", 1000)));
       clicks.appendAt(TopicMessage.of(body("later", 1000)).withIdentity("reminder"), DUE);
 
-      StoreTransaction branch = store.begin();
-      branch.enqueue(ORDERS, message("xa", 1, 1000));
-      store.dtx().prepare(XID, branch);
+      prepare(store, XID, tx -> tx.enqueue(ORDERS, message("xa", 1, 1000)));
     }
   }
 
@@ -99,12 +99,8 @@ class DamageReportsTest {
   }
 
   /** Overwrites 16 bytes of the newest copy of each body. */
-  private static void damage(Path store, String... names) throws IOException {
-    Path segment;
-    try (Stream<Path> files = Files.list(store)) {
-      segment =
-          files.filter(file -> file.toString().contains("segment-")).sorted().findFirst().get();
-    }
+  static void damage(Path store, String... names) throws IOException {
+    Path segment = NumberedFiles.in(store, NumberedFiles.SEGMENT).firstEntry().getValue();
     byte[] content = Files.readAllBytes(segment);
     String text = new String(content, ISO_8859_1);
     for (String name : names) {

@@ -1,6 +1,5 @@
 package io.levee.leveldb;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import io.levee.engine.Engine;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
+import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.key.DelayedEntryKeys;
 import io.levee.leveldb.key.Due;
 import io.levee.leveldb.key.Keys;
@@ -32,12 +32,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,19 +79,6 @@ class DamagedJobsTest {
     }
   }
 
-  private void damageInSegment(int job) throws IOException {
-    Path segment;
-    try (Stream<Path> files = Files.list(source)) {
-      segment =
-          files.filter(file -> file.toString().contains("segment-")).sorted().findFirst().get();
-    }
-    byte[] content = Files.readAllBytes(segment);
-    int at = new String(content, ISO_8859_1).lastIndexOf("<job" + job + ">");
-    assertThat(at).isPositive();
-    Arrays.fill(content, at + 100, at + 116, (byte) '!');
-    Files.write(segment, content);
-  }
-
   private Engine engine() {
     return LevelDbEngine.openExisting(source, EngineOptions.defaults()).engine();
   }
@@ -126,8 +113,8 @@ class DamagedJobsTest {
 
   @Test
   void checkCancelAndRepairNameADamagedJob() throws IOException {
-    damageInSegment(4);
-    damageInSegment(6);
+    DamageReportsTest.damage(source, "job4");
+    DamageReportsTest.damage(source, "job6");
 
     try (Engine engine = engine()) {
       assertThat(String.join("\n", StoreCheck.faults(engine)))
@@ -165,7 +152,7 @@ class DamagedJobsTest {
 
   @Test
   void aDamagedJobHoldsUpNoOtherAndIsStillListedAfterItsTime() throws IOException {
-    damageInSegment(4);
+    DamageReportsTest.damage(source, "job4");
     clock.advance(DELAY);
 
     assertThat(drain(source)).containsExactly(1L, 2L, 3L, 5L, 6L);
@@ -205,17 +192,9 @@ class DamagedJobsTest {
   }
 
   private void damageLargestTable() throws IOException {
-    Path table;
-    try (Stream<Path> files = Files.list(source)) {
-      table =
-          files
-              .filter(file -> file.toString().matches(".*\\.(sst|ldb)"))
-              .max(Comparator.comparingLong(file -> file.toFile().length()))
-              .orElseThrow();
-    }
-    byte[] content = Files.readAllBytes(table);
-    content[content.length / 2] ^= 1;
-    Files.write(table, content);
+    Collection<Path> tables = NumberedFiles.in(source, NumberedFiles.TABLE).values();
+    BackupCase.flipMiddleByte(
+        Collections.max(tables, Comparator.comparingLong(file -> file.toFile().length())));
   }
 
   @Test

@@ -1,11 +1,11 @@
 package io.levee.leveldb;
 
+import static io.levee.leveldb.MemoryStores.assertSound;
 import static io.levee.testkit.contract.StoreContractCase.ORDERS;
 import static io.levee.testkit.contract.StoreContractCase.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.levee.engine.Engine;
 import io.levee.store.Bytes;
 import io.levee.store.DeadLetter;
 import io.levee.store.Destination;
@@ -21,7 +21,7 @@ import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
 import io.levee.testkit.ManualClock;
 import io.levee.testkit.MemoryDisk;
-import io.levee.testkit.MemoryEngine;
+import io.levee.testkit.contract.Commits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -58,7 +58,7 @@ class FailedElsewhereTest {
     session(store -> {
       WorkQueue queue = store.workQueue(ORDERS);
       assertThat(queue.receive(0)).isEmpty();
-      commit(
+      Commits.commit(
           store,
           tx -> {
             tx.enqueueFailed(ORDERS, job(1, 10), redeliveries, clock.millis() + 1_000);
@@ -79,7 +79,7 @@ class FailedElsewhereTest {
   void aStoredMessageKeepsItsOwnCount() {
     commit(tx -> tx.enqueueFailed(ORDERS, job(1, 10), 0, 0));
     session(store -> {
-      Receipt receipt = commit(store, tx -> tx.enqueueFailed(ORDERS, job(1, 10), 5, 0));
+      Receipt receipt = Commits.commit(store, tx -> tx.enqueueFailed(ORDERS, job(1, 10), 5, 0));
       assertThat(receipt.outcomes())
           .extracting(Receipt.Outcome::status)
           .containsExactly(Status.DUPLICATE);
@@ -94,7 +94,8 @@ class FailedElsewhereTest {
   void aDeadLetterPassesNoConsumerAndCanBeRestored(int bytes) {
     session(store -> {
       WorkQueue queue = store.workQueue(ORDERS);
-      commit(store, tx -> tx.enqueueDeadLetter(ORDERS, job(1, bytes), 4, "dead", "no stock"));
+      Commits.commit(
+          store, tx -> tx.enqueueDeadLetter(ORDERS, job(1, bytes), 4, "dead", "no stock"));
       assertThat(queue.receive(0)).isEmpty();
     });
     session(store -> {
@@ -104,7 +105,7 @@ class FailedElsewhereTest {
       assertThat(letter.message().redeliveries()).isEqualTo(4);
       assertThat(store.deadLetters().origins("dead")).containsExactly(ORDERS);
 
-      commit(store, tx -> tx.restore(letter.message().position(), Optional.empty()));
+      Commits.commit(store, tx -> tx.restore(letter.message().position(), Optional.empty()));
       QueueDelivery restored = store.workQueue(ORDERS).receive(0).orElseThrow();
       assertThat(restored.attempt()).isOne();
       assertThat(restored.message().identity()).contains(MessageIdentity.of("app", 1));
@@ -134,9 +135,12 @@ class FailedElsewhereTest {
           .isThrownBy(
               () -> store.begin().enqueueDeadLetter(ORDERS, job, 0, "dead", "x".repeat(1025)));
       assertThat(
-              refusal(() -> commit(store, tx -> tx.enqueueDeadLetter(ORDERS, job, 0, "none", ""))))
+              refusal(() ->
+                  Commits.commit(store, tx -> tx.enqueueDeadLetter(ORDERS, job, 0, "none", ""))))
           .isEqualTo(Code.UNKNOWN_DESTINATION);
-      assertThat(refusal(() -> commit(store, tx -> tx.enqueueDeadLetter(DEAD, job, 0, "dead", ""))))
+      assertThat(
+              refusal(() ->
+                  Commits.commit(store, tx -> tx.enqueueDeadLetter(DEAD, job, 0, "dead", ""))))
           .isEqualTo(Code.WRONG_KIND);
     });
   }
@@ -153,23 +157,15 @@ class FailedElsewhereTest {
   /** Every state that these tests leave must pass the check. */
   private void session(Consumer<MessageStore> work) {
     StoreOptions options = SmallStore.options(clock).withHousekeepingIntervalMillis(0);
-    try (MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), options)) {
+    try (MessageStore store = MemoryStores.open(disk, options)) {
       store.declare(ORDERS);
       store.declare(DEAD);
       work.accept(store);
     }
-    try (Engine engine = MemoryEngine.open(disk)) {
-      assertThat(StoreCheck.faults(engine)).isEmpty();
-    }
+    assertSound(disk);
   }
 
   private void commit(Consumer<StoreTransaction> work) {
-    session(store -> commit(store, work));
-  }
-
-  private static Receipt commit(MessageStore store, Consumer<StoreTransaction> work) {
-    StoreTransaction transaction = store.begin();
-    work.accept(transaction);
-    return transaction.commit();
+    session(store -> Commits.commit(store, work));
   }
 }

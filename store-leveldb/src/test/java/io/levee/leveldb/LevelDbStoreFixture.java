@@ -2,6 +2,7 @@ package io.levee.leveldb;
 
 import io.levee.engine.Engine;
 import io.levee.leveldb.engine.LevelDbEngine;
+import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.store.MessageStore;
 import io.levee.testkit.StoreFixture;
 import io.levee.testkit.StoreLimits;
@@ -10,10 +11,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /** Opens the store in a directory of its own, which it deletes in the end. */
 class LevelDbStoreFixture implements StoreFixture {
@@ -58,10 +57,8 @@ class LevelDbStoreFixture implements StoreFixture {
 
   @Override
   public void close() {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
+    try {
+      DurableFiles.deleteTree(directory);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,5 +1,7 @@
 package io.levee.leveldb;
 
+import static io.levee.testkit.contract.Commits.commit;
+import static io.levee.testkit.contract.Commits.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +12,6 @@ import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.MessageStore;
 import io.levee.store.Position;
-import io.levee.store.StoreTransaction;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -56,9 +57,7 @@ final class LostBodiesTest {
       kept = send(store, 300_000);
       assertThatThrownBy(() -> read(store, lost))
           .hasMessageContaining("segment-0000000001 is missing");
-      StoreTransaction taking = store.begin();
-      taking.acknowledge(lost);
-      taking.commit();
+      commit(store, tx -> tx.acknowledge(lost));
     }
     assertThat(faults()).isEmpty();
     try (MessageStore store = open()) {
@@ -71,9 +70,7 @@ final class LostBodiesTest {
   }
 
   private static Position send(MessageStore store, int bytes) {
-    StoreTransaction sending = store.begin();
-    sending.enqueue(QUEUE, Message.of(Bytes.EMPTY, Bytes.wrap(new byte[bytes])));
-    return sending.commit().outcomes().get(0).position().orElseThrow();
+    return put(store, QUEUE, Message.of(Bytes.EMPTY, Bytes.wrap(new byte[bytes])));
   }
 
   private static byte[] read(MessageStore store, Position position) throws IOException {

@@ -1,6 +1,7 @@
 package io.levee.leveldb;
 
-import io.levee.engine.Engine;
+import static io.levee.leveldb.MemoryStores.faults;
+
 import io.levee.store.MessageStore;
 import io.levee.testkit.CrashableFixture;
 import io.levee.testkit.FaultyEngine;
@@ -24,9 +25,7 @@ final class MemoryStoreFixture implements CrashableFixture {
 
   @Override
   public List<String> check() {
-    try (Engine closed = MemoryEngine.open(disk)) {
-      return StoreCheck.faults(closed);
-    }
+    return faults(disk);
   }
 
   @Override

@@ -1,13 +1,14 @@
 package io.levee.leveldb;
 
+import static io.levee.leveldb.MemoryStores.assertSound;
 import static io.levee.store.PriorityLanes.HIGH;
 import static io.levee.store.PriorityLanes.LOW;
+import static io.levee.testkit.contract.Commits.commit;
 import static io.levee.testkit.contract.StoreContractCase.ORDERS;
 import static io.levee.testkit.contract.StoreContractCase.message;
 import static io.levee.testkit.contract.StoreContractCase.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.engine.Engine;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
@@ -21,7 +22,6 @@ import io.levee.store.WorkQueue;
 import io.levee.store.topic.Settlement;
 import io.levee.testkit.ManualClock;
 import io.levee.testkit.MemoryDisk;
-import io.levee.testkit.MemoryEngine;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -150,21 +150,13 @@ class PriorityLanesTest {
   /** Every state that these tests leave must pass the check. */
   private void session(Consumer<MessageStore> work) {
     StoreOptions options = SmallStore.options(clock).withHousekeepingIntervalMillis(0);
-    try (MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), options)) {
+    try (MessageStore store = MemoryStores.open(disk, options)) {
       work.accept(store);
     }
-    try (Engine engine = MemoryEngine.open(disk)) {
-      assertThat(StoreCheck.faults(engine)).isEmpty();
-    }
+    assertSound(disk);
   }
 
   private static void send(MessageStore store, String body, int lane) {
     commit(store, tx -> tx.enqueue(ORDERS, message(body).inLane(lane)));
-  }
-
-  private static void commit(MessageStore store, Consumer<StoreTransaction> work) {
-    StoreTransaction transaction = store.begin();
-    work.accept(transaction);
-    transaction.commit();
   }
 }

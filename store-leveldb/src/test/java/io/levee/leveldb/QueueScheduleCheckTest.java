@@ -1,11 +1,12 @@
 package io.levee.leveldb;
 
+import static io.levee.leveldb.MemoryStores.faults;
+import static io.levee.leveldb.MemoryStores.replace;
+import static io.levee.testkit.contract.Commits.prepare;
 import static io.levee.testkit.contract.StoreContractCase.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.levee.engine.Batch;
-import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.leveldb.key.CountersRecord;
 import io.levee.leveldb.key.DelayedEntryKeys;
@@ -25,7 +26,6 @@ import io.levee.store.Destination;
 import io.levee.store.DiskHolder;
 import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
-import io.levee.store.MessageStore;
 import io.levee.store.Position;
 import io.levee.store.QueueDelivery;
 import io.levee.store.StoreException.Code;
@@ -35,6 +35,7 @@ import io.levee.store.WorkQueueOptions;
 import io.levee.testkit.ManualClock;
 import io.levee.testkit.MemoryDisk;
 import io.levee.testkit.MemoryEngine;
+import io.levee.testkit.contract.Commits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -85,20 +86,14 @@ class QueueScheduleCheckTest {
   /** Every state that these tests leave must pass the check. */
   private void change(Consumer<LevelDbMessageStore> work) {
     StoreOptions options = SmallStore.options(clock).withHousekeepingIntervalMillis(0);
-    try (LevelDbMessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), options)) {
+    try (LevelDbMessageStore store = MemoryStores.open(disk, options)) {
       work.accept(store);
     }
-    assertThat(faults()).isEmpty();
+    assertThat(faults(disk)).isEmpty();
   }
 
   private void commit(Consumer<StoreTransaction> work) {
-    change(store -> commit(store, work));
-  }
-
-  private static void commit(MessageStore store, Consumer<StoreTransaction> work) {
-    StoreTransaction transaction = store.begin();
-    work.accept(transaction);
-    transaction.commit();
+    change(store -> Commits.commit(store, work));
   }
 
   @Test
@@ -129,10 +124,10 @@ class QueueScheduleCheckTest {
     change(store -> {
       MessageIdentity identity = MessageIdentity.of("app", 1);
       DelayedJob.Key key = store.delays().findJob(QUEUE, identity).orElseThrow().key();
-      commit(store, tx -> tx.consumeJob(QUEUE, key));
+      Commits.commit(store, tx -> tx.consumeJob(QUEUE, key));
 
       assertThat(store.delays().findJob(QUEUE, identity)).isEmpty();
-      assertThat(refusal(() -> commit(store, tx -> tx.consumeJob(QUEUE, key))))
+      assertThat(refusal(() -> Commits.commit(store, tx -> tx.consumeJob(QUEUE, key))))
           .isEqualTo(Code.MESSAGE_GONE);
     });
   }
@@ -154,9 +149,7 @@ class QueueScheduleCheckTest {
   void acceptsPreparedAndAdmittedJobs() {
     BranchId xid = new BranchId(7, Bytes.utf8("g"), Bytes.utf8("b"));
     change(store -> {
-      StoreTransaction work = store.begin();
-      work.enqueueAt(QUEUE, job(3, 10), DUE);
-      store.dtx().prepare(xid, work);
+      prepare(store, xid, tx -> tx.enqueueAt(QUEUE, job(3, 10), DUE));
     });
     change(store -> store.dtx().commit(xid));
     clock.advance(Duration.ofHours(1));
@@ -279,34 +272,15 @@ class QueueScheduleCheckTest {
 
   /** Checks the store with one value replaced, or deleted if it is null. */
   private List<String> faultsWith(byte[] key, byte[] value) {
-    byte[] before = read(key);
-    write(key, value);
-    List<String> faults = faults();
-    write(key, before);
+    byte[] before = replace(disk, key, value);
+    List<String> faults = faults(disk);
+    replace(disk, key, before);
     return faults;
   }
 
   private byte[] read(byte[] key) {
     try (Engine engine = MemoryEngine.open(disk)) {
       return engine.get(key).orElse(null);
-    }
-  }
-
-  private void write(byte[] key, byte[] value) {
-    try (Engine engine = MemoryEngine.open(disk)) {
-      Batch batch = new Batch();
-      if (value == null) {
-        batch.delete(key);
-      } else {
-        batch.put(key, value);
-      }
-      engine.write(batch, Durability.SYNC);
-    }
-  }
-
-  private List<String> faults() {
-    try (Engine engine = MemoryEngine.open(disk)) {
-      return StoreCheck.faults(engine);
     }
   }
 }

@@ -1,7 +1,8 @@
 package io.levee.leveldb;
 
+import static io.levee.testkit.contract.Commits.put;
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
@@ -9,7 +10,6 @@ import io.levee.store.Message;
 import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
 import io.levee.store.StoreException;
-import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,10 +36,7 @@ final class ReadOnlyStoreTest {
     }
 
     try (MessageStore store = LevelDbMessageStore.openReadOnly(copy, OPTIONS)) {
-      assertThatThrownBy(() -> send(store))
-          .isInstanceOfSatisfying(
-              StoreException.class,
-              e -> assertThat(e.code()).isEqualTo(StoreException.Code.READ_ONLY));
+      assertCode(StoreException.Code.READ_ONLY, () -> send(store));
       store.flush();
 
       List<StoredMessage> messages = store.browse(QUEUE, PageRequest.first(10)).items();
@@ -48,8 +45,6 @@ final class ReadOnlyStoreTest {
   }
 
   private static void send(MessageStore store) {
-    StoreTransaction transaction = store.begin();
-    transaction.enqueue(QUEUE, Message.of(Bytes.EMPTY, BODY));
-    transaction.commit();
+    put(store, QUEUE, Message.of(Bytes.EMPTY, BODY));
   }
 }

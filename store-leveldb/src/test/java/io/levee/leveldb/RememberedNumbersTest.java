@@ -1,5 +1,7 @@
 package io.levee.leveldb;
 
+import static io.levee.leveldb.MemoryStores.NO_UPKEEP;
+import static io.levee.testkit.contract.Commits.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.engine.Engine;
@@ -36,12 +38,7 @@ class RememberedNumbersTest {
   }
 
   private static LevelDbMessageStore open(Engine engine) {
-    return LevelDbMessageStore.open(
-        engine,
-        StoreOptions.DEFAULT
-            .withDiskReserveBytes(0)
-            .withHousekeepingIntervalMillis(0)
-            .withMaxProducers(2));
+    return LevelDbMessageStore.open(engine, NO_UPKEEP.withMaxProducers(2));
   }
 
   private static Position send(LevelDbMessageStore store, String producer, long sequence) {
@@ -62,9 +59,7 @@ class RememberedNumbersTest {
       assertThat(store.lastProducerSequence(Bytes.utf8("a"))).isEmpty();
 
       Position last = send(store, "a", 11);
-      StoreTransaction taking = store.begin();
-      taking.acknowledge(last);
-      taking.commit();
+      commit(store, tx -> tx.acknowledge(last));
 
       assertThat(store.lastProducerSequence(Bytes.utf8("a"))).hasValue(11);
     }

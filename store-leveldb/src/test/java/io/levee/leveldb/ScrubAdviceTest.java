@@ -18,7 +18,6 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -54,8 +53,7 @@ class ScrubAdviceTest {
   }
 
   private Path oldest(Pattern name) throws IOException {
-    SortedMap<Long, Path> files = NumberedFiles.in(directory, name);
-    return files.get(files.firstKey());
+    return NumberedFiles.in(directory, name).firstEntry().getValue();
   }
 
   private static void overwrite(Path path, long at) throws IOException {

@@ -1,9 +1,10 @@
 package io.levee.leveldb;
 
+import static io.levee.leveldb.MemoryStores.faults;
+import static io.levee.leveldb.MemoryStores.replace;
+import static io.levee.testkit.contract.Commits.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.engine.Batch;
-import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.key.ChunkRecord;
@@ -44,16 +45,16 @@ class StoreCheckTest {
   void storeARecordOfEveryKind() {
     StoreOptions options =
         SmallStore.options(InstantSource.system()).withHousekeepingIntervalMillis(0);
-    try (MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), options)) {
+    try (MessageStore store = MemoryStores.open(disk, options)) {
       store.declare(QUEUE, DestinationOptions.DEFAULT.withLanes(2));
       store.declare(TOPIC);
       store.declare(Destination.deadLetterChannel("dead"));
       store.subscriptions().subscribe(TOPIC, SUBSCRIPTION, Bytes.EMPTY, Start.AFTER_LAST);
       store.subscriptions().subscribe(TOPIC, OTHER, Bytes.EMPTY, Start.AFTER_LAST);
-      Position rich = send(store, QUEUE, rich());
-      Position refused = send(store, QUEUE, SMALL);
+      Position rich = put(store, QUEUE, rich());
+      Position refused = put(store, QUEUE, SMALL);
       for (int number = 0; number < 3; number++) {
-        send(store, TOPIC, SMALL);
+        put(store, TOPIC, SMALL);
       }
       StoreTransaction changes = store.begin();
       changes.recordRedelivery(rich);
@@ -65,7 +66,7 @@ class StoreCheckTest {
       changes.put("stock", Bytes.utf8("tea"), Bytes.utf8("41"));
       changes.commit();
     }
-    assertThat(faults()).isEmpty();
+    assertThat(faults(disk)).isEmpty();
   }
 
   private static Message rich() {
@@ -75,21 +76,15 @@ class StoreCheckTest {
         .inLane(1);
   }
 
-  private static Position send(MessageStore store, Destination destination, Message message) {
-    StoreTransaction send = store.begin();
-    send.enqueue(destination, message);
-    return send.commit().outcomes().get(0).position().orElseThrow();
-  }
-
   @Test
   void theLossOfAnyRecordIsNoticedButThatOfAProducerOrAFenceOfDeadLetters() {
     List<String> unnoticed = new ArrayList<>();
     for (byte[] key : keys()) {
-      byte[] value = replace(key, null);
-      if (faults().isEmpty()) {
+      byte[] value = replace(disk, key, null);
+      if (faults(disk).isEmpty()) {
         unnoticed.add(KeyText.key(key));
       }
-      replace(key, value);
+      replace(disk, key, value);
     }
     assertThat(unnoticed)
         .satisfiesExactly(
@@ -99,9 +94,9 @@ class StoreCheckTest {
 
   @Test
   void theLossOfAMessageIsSeenFromEveryRecordThatLeadsToIt() {
-    replace(keyOf("ENTRY 1/1/1"), null);
+    replace(disk, keyOf("ENTRY 1/1/1"), null);
     String message = "message 1/1 of queue://orders";
-    assertThat(faults())
+    assertThat(faults(disk))
         .anyMatch(fault ->
             fault.matches(
                 "lane 1 of queue://orders records 1 messages .* contains 0 \\(0 bytes\\)"))
@@ -117,21 +112,21 @@ class StoreCheckTest {
   void aChunkWithoutOwnerIsNoticedWhateverItsId() {
     for (long id : new long[] {0, -1, 77}) {
       byte[] key = Keys.chunk(id, 0);
-      replace(key, new ChunkRecord(Bytes.utf8("orphan")).toBytes(key));
-      assertThat(faults()).contains("the chunks of body " + id + " belong to no message");
-      replace(key, null);
+      replace(disk, key, new ChunkRecord(Bytes.utf8("orphan")).toBytes(key));
+      assertThat(faults(disk)).contains("the chunks of body " + id + " belong to no message");
+      replace(disk, key, null);
     }
   }
 
   @Test
   void anItemMoreOrLessThanIsCountedIsNoticed() {
     byte[] tea = keyOf("ITEM 1/746561");
-    byte[] value = replace(tea, null);
-    assertThat(faults())
+    byte[] value = replace(disk, tea, null);
+    assertThat(faults(disk))
         .containsExactly("collection stock records 1 items (5 bytes) but contains 0 (0 bytes)");
-    replace(tea, value);
-    replace(keyOf("COLLECTION 1"), null);
-    assertThat(faults())
+    replace(disk, tea, value);
+    replace(disk, keyOf("COLLECTION 1"), null);
+    assertThat(faults(disk))
         .contains(
             "item 746561 of collection 1 belongs to no collection",
             "the fence of collection 1 belongs to no collection");
@@ -139,8 +134,8 @@ class StoreCheckTest {
 
   @Test
   void aBrokenSealIsNamedAndTheOthersAreCheckedAllTheSame() {
-    replace(keyOf("ENTRY 1/1/1"), new byte[] {1, 2, 3, 4, 5});
-    assertThat(faults())
+    replace(disk, keyOf("ENTRY 1/1/1"), new byte[] {1, 2, 3, 4, 5});
+    assertThat(faults(disk))
         .anyMatch(
             fault -> fault.equals("the checksum of message 1/1 of queue://orders does not match"))
         .anyMatch(fault -> fault.startsWith("lane 1 of queue://orders records 1 messages"));
@@ -153,9 +148,9 @@ class StoreCheckTest {
             .filter(key -> KeyText.key(key).startsWith("IDENTITY"))
             .findFirst()
             .orElseThrow();
-    replace(identity, new IdentityRecord(0, 2).toBytes(identity));
+    replace(disk, identity, new IdentityRecord(0, 2).toBytes(identity));
 
-    assertThat(faults())
+    assertThat(faults(disk))
         .contains(
             "the identity index does not point back to message 1/1 of queue://orders (id producer:1)");
   }
@@ -163,11 +158,9 @@ class StoreCheckTest {
   @Test
   void anIntactStoreNeedsNoLookupPerMessage() {
     int messages = 2_000;
-    try (MessageStore store =
-        LevelDbMessageStore.open(
-            MemoryEngine.open(disk), SmallStore.options(InstantSource.system()))) {
+    try (MessageStore store = MemoryStores.open(disk, SmallStore.options(InstantSource.system()))) {
       for (int number = 2; number < messages; number++) {
-        send(store, QUEUE, rich().withIdentity(MessageIdentity.of("producer", number)));
+        put(store, QUEUE, rich().withIdentity(MessageIdentity.of("producer", number)));
       }
     }
     List<String> calls = new ArrayList<>();
@@ -199,26 +192,5 @@ class StoreCheckTest {
       engine.scan(KeyRange.closedOpen(new byte[0], new byte[] {-1}), (key, value) -> keys.add(key));
     }
     return keys;
-  }
-
-  /** Puts {@code value}, or deletes where it is null; gives back what was there. */
-  private byte[] replace(byte[] key, byte[] value) {
-    try (Engine engine = MemoryEngine.open(disk)) {
-      byte[] before = engine.get(key).orElse(null);
-      Batch batch = new Batch();
-      if (value == null) {
-        batch.delete(key);
-      } else {
-        batch.put(key, value);
-      }
-      engine.write(batch, Durability.SYNC);
-      return before;
-    }
-  }
-
-  private List<String> faults() {
-    try (Engine engine = MemoryEngine.open(disk)) {
-      return StoreCheck.faults(engine);
-    }
   }
 }

@@ -1,5 +1,9 @@
 package io.levee.leveldb;
 
+import static io.levee.leveldb.MemoryStores.NO_UPKEEP;
+import static io.levee.leveldb.MemoryStores.assertSound;
+import static io.levee.testkit.contract.Commits.put;
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -49,18 +53,13 @@ class StoreMisuseTest {
   private final LevelDbMessageStore store = LevelDbMessageStore.open(engine, options());
 
   private StoreOptions options() {
-    return StoreOptions.DEFAULT
-        .withDiskReserveBytes(0)
-        .withHousekeepingIntervalMillis(0)
-        .withClock(clock);
+    return NO_UPKEEP.withClock(clock);
   }
 
   @AfterEach
   void checkTheWholeStore() {
     store.close();
-    try (var closed = MemoryEngine.open(disk)) {
-      assertThat(StoreCheck.faults(closed)).isEmpty();
-    }
+    assertSound(disk);
   }
 
   private void assertStillWorks() {
@@ -126,9 +125,7 @@ class StoreMisuseTest {
     DestinationOptions options =
         DestinationOptions.DEFAULT.deadLetteringExpiredTo("x".repeat(2000));
 
-    assertThatExceptionOfType(StoreException.class)
-        .isThrownBy(() -> store.declare(QUEUE, options))
-        .matches(e -> e.code() == Code.NAME_TOO_LONG);
+    assertCode(Code.NAME_TOO_LONG, () -> store.declare(QUEUE, options));
   }
 
   @Test
@@ -198,9 +195,7 @@ class StoreMisuseTest {
     buffered.commit(CommitDurability.BUFFERED);
     engine.setDiskFull(true);
 
-    assertThatExceptionOfType(StoreException.class)
-        .isThrownBy(store::flush)
-        .matches(e -> e.code() == Code.DISK_FULL);
+    assertCode(Code.DISK_FULL, store::flush);
     assertThat(store.find(QUEUE).orElseThrow().messageCount()).isEqualTo(1);
 
     engine.setDiskFull(false);
@@ -242,21 +237,17 @@ class StoreMisuseTest {
     store.declare(QUEUE);
     store.declare(Destination.queue("bills"));
     try (LevelDbMessageStore small =
-        LevelDbMessageStore.open(
-            MemoryEngine.open(new MemoryDisk()), options().withMaxTransactionBytes(1 << 20))) {
+        MemoryStores.open(new MemoryDisk(), options().withMaxTransactionBytes(1 << 20))) {
       small.declare(QUEUE);
       small.declare(Destination.queue("bills"));
       StoreTransaction moves = small.begin();
       for (int i = 0; i < 4; i++) {
-        StoreTransaction sends = small.begin();
-        sends.enqueue(QUEUE, Message.of(Bytes.wrap(new byte[900_000]), Bytes.EMPTY));
         moves.move(
-            sends.commit().outcomes().get(0).position().orElseThrow(), Destination.queue("bills"));
+            put(small, QUEUE, Message.of(Bytes.wrap(new byte[900_000]), Bytes.EMPTY)),
+            Destination.queue("bills"));
       }
 
-      assertThatExceptionOfType(StoreException.class)
-          .isThrownBy(moves::commit)
-          .matches(e -> e.code() == Code.TRANSACTION_TOO_LARGE);
+      assertCode(Code.TRANSACTION_TOO_LARGE, moves::commit);
       assertThat(small.find(QUEUE).orElseThrow().messageCount()).isEqualTo(4);
     }
   }

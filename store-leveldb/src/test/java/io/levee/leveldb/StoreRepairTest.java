@@ -1,5 +1,6 @@
 package io.levee.leveldb;
 
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,7 +12,6 @@ import io.levee.store.MessageStore;
 import io.levee.store.NameResolver;
 import io.levee.store.ProgressListener;
 import io.levee.store.RepairReport;
-import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
 import io.levee.testkit.StoreText;
@@ -55,9 +55,7 @@ class StoreRepairTest {
   }
 
   private void assertRefused(Path to, StoreOptions options, Code code, String text) {
-    assertThatThrownBy(() -> repair(to, options, ProgressListener.NONE))
-        .isInstanceOfSatisfying(StoreException.class, e -> assertThat(e.code()).isEqualTo(code))
-        .hasMessageContaining(text);
+    assertCode(code, () -> repair(to, options, ProgressListener.NONE)).hasMessageContaining(text);
   }
 
   @Test

@@ -1,19 +1,17 @@
 package io.levee.leveldb;
 
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
-import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.Subscriptions.Start;
 import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicOptions;
 import io.levee.testkit.MemoryDisk;
-import io.levee.testkit.MemoryEngine;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
@@ -26,8 +24,7 @@ final class TopicKindsTest {
 
   @AutoClose
   private final MessageStore store =
-      LevelDbMessageStore.open(
-          MemoryEngine.open(new MemoryDisk()), StoreOptions.DEFAULT.withDiskReserveBytes(0));
+      MemoryStores.open(new MemoryDisk(), StoreOptions.DEFAULT.withDiskReserveBytes(0));
 
   @Test
   void aJmsTopicUsedAsALogTopic() {
@@ -81,10 +78,6 @@ final class TopicKindsTest {
   }
 
   private static void assertRefused(ThrowingCallable call, Code code, String text) {
-    assertThatExceptionOfType(StoreException.class)
-        .isThrownBy(call)
-        .withMessageContaining(text)
-        .extracting(StoreException::code)
-        .isEqualTo(code);
+    assertCode(code, call).hasMessageContaining(text);
   }
 }

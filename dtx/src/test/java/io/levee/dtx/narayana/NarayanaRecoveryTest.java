@@ -1,6 +1,7 @@
 package io.levee.dtx.narayana;
 
 import static io.levee.dtx.narayana.WatchedResource.NOTHING;
+import static io.levee.testkit.contract.StoreContractCase.bodiesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -44,6 +45,8 @@ class NarayanaRecoveryTest extends XaCase {
   private static Narayana narayana;
 
   @TempDir Path directory;
+  private MessageStore first;
+  private MessageStore second;
   private MessageStore other;
   private XaResourceManager otherManager;
   private final List<NarayanaRecovery> registered = new ArrayList<>();
@@ -64,6 +67,10 @@ class NarayanaRecoveryTest extends XaCase {
   @AfterEach
   void closeOther() throws IOException {
     unregisterAll();
+    if (second != null) {
+      closeAt("first", first);
+      closeAt("second", second);
+    }
     closeAt("other", other);
     assertThat(decisions()).as("what Narayana still has in its log").isEmpty();
   }
@@ -71,10 +78,6 @@ class NarayanaRecoveryTest extends XaCase {
   @Test
   void whatADeadProcessHadDecidedIsCommitted() throws Exception {
     letASenderDie(Moment.DECIDED);
-    MessageStore first = openAt("first");
-    MessageStore second = openAt("second");
-    register("first", new XaResourceManager(first));
-    register("second", new XaResourceManager(second));
     assertThat(inDoubt(first)).hasSize(1);
     assertThat(inDoubt(second)).hasSize(1);
 
@@ -82,18 +85,11 @@ class NarayanaRecoveryTest extends XaCase {
 
     assertThat(bodies(first)).containsExactly("a");
     assertThat(bodies(second)).containsExactly("b");
-    unregisterAll();
-    closeAt("first", first);
-    closeAt("second", second);
   }
 
   @Test
   void whatADeadProcessHadNotDecidedIsRolledBack() throws Exception {
     letASenderDie(Moment.UNDECIDED);
-    MessageStore first = openAt("first");
-    MessageStore second = openAt("second");
-    register("first", new XaResourceManager(first));
-    register("second", new XaResourceManager(second));
     assertThat(inDoubt(first)).hasSize(1);
 
     narayana.recover();
@@ -101,18 +97,11 @@ class NarayanaRecoveryTest extends XaCase {
     assertThat(inDoubt(first)).isEmpty();
     assertThat(bodies(first)).isEmpty();
     assertThat(bodies(second)).isEmpty();
-    unregisterAll();
-    closeAt("first", first);
-    closeAt("second", second);
   }
 
   @Test
   void aStoreThatHadCommittedWhenTheProcessDiedIsKnownByItsName() throws Exception {
     letASenderDie(Moment.FIRST_COMMITTED);
-    MessageStore first = openAt("first");
-    MessageStore second = openAt("second");
-    register("first", new XaResourceManager(first));
-    register("second", new XaResourceManager(second));
     assertThat(inDoubt(first)).isEmpty();
     assertThat(inDoubt(second)).hasSize(1);
     assertThat(decisions()).hasSize(1);
@@ -122,11 +111,9 @@ class NarayanaRecoveryTest extends XaCase {
     assertThat(decisions()).isEmpty();
     assertThat(bodies(first)).containsExactly("a");
     assertThat(bodies(second)).containsExactly("b");
-    unregisterAll();
-    closeAt("first", first);
-    closeAt("second", second);
   }
 
+  /** Then opens its two stores, and registers them for recovery. */
   private void letASenderDie(Moment moment) throws Exception {
     try (ForkedJvm sender =
         ForkedJvm.start(
@@ -138,6 +125,10 @@ class NarayanaRecoveryTest extends XaCase {
       List<String> output = sender.readAll();
       assertThat(sender.exitCode()).as(() -> output.toString()).isEqualTo(DyingSender.DIED);
     }
+    first = openAt("first");
+    second = openAt("second");
+    register("first", new XaResourceManager(first));
+    register("second", new XaResourceManager(second));
   }
 
   @Test
@@ -246,8 +237,6 @@ class NarayanaRecoveryTest extends XaCase {
   }
 
   private static List<String> bodies(MessageStore store) {
-    return store.browse(ORDERS, PageRequest.first(1000)).items().stream()
-        .map(message -> message.body().orElseThrow().toUtf8())
-        .toList();
+    return bodiesOf(store.browse(ORDERS, PageRequest.first(1000)));
   }
 }

@@ -1,7 +1,7 @@
 package io.levee.ratis.admin;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static io.levee.testkit.contract.Commits.put;
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 
 import io.levee.ratis.TestReplicas;
 import io.levee.store.Bytes;
@@ -9,9 +9,7 @@ import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
-import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
-import io.levee.store.StoreTransaction;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
@@ -24,9 +22,7 @@ final class Orders {
 
   static void send(MessageStore store, String header, int bodyBytes) {
     store.declare(QUEUE);
-    StoreTransaction transaction = store.begin();
-    transaction.enqueue(QUEUE, Message.of(Bytes.utf8(header), Bytes.utf8("x".repeat(bodyBytes))));
-    transaction.commit();
+    put(store, QUEUE, Message.of(Bytes.utf8(header), Bytes.utf8("x".repeat(bodyBytes))));
   }
 
   static void send(TestReplicas cluster, String header) {
@@ -44,9 +40,6 @@ final class Orders {
   }
 
   static void assertFails(Code code, ThrowingCallable call, String... words) {
-    assertThatThrownBy(call)
-        .isInstanceOfSatisfying(
-            StoreException.class, e -> assertThat(e.code()).as("%s", e).isEqualTo(code))
-        .hasMessageContainingAll(words);
+    assertCode(code, call).hasMessageContainingAll(words);
   }
 }

@@ -1,8 +1,8 @@
 package io.levee.ratis.log;
 
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
@@ -65,10 +65,7 @@ final class StagedValuesTest {
       put(bytes("p"), bytes(stored));
     }
 
-    assertThatThrownBy(this::decodeRecorded)
-        .isInstanceOfSatisfying(
-            EngineException.class,
-            e -> assertThat(e.code()).isEqualTo(EngineException.Code.CORRUPT));
+    assertCode(EngineException.Code.CORRUPT, this::decodeRecorded);
   }
 
   /** A value can change in any way between its staging and its batch. */

@@ -1,5 +1,6 @@
 package io.levee.ratis.node;
 
+import static io.levee.testkit.contract.Commits.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.leveldb.StoreOptions;
@@ -10,7 +11,6 @@ import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.MessageStore;
 import io.levee.store.QueueDelivery;
-import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
 import io.levee.testkit.ManualClock;
@@ -48,9 +48,7 @@ final class DelayedJobsTest {
   }
 
   private static void delay(MessageStore store, long millis) {
-    StoreTransaction transaction = store.begin();
-    transaction.enqueueAfter(WORK, JOB, millis);
-    transaction.commit();
+    commit(store, tx -> tx.enqueueAfter(WORK, JOB, millis));
   }
 
   private static Optional<Bytes> take(MessageStore store) {

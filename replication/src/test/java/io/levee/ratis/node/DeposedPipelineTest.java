@@ -1,9 +1,9 @@
 package io.levee.ratis.node;
 
 import static io.levee.ratis.TestReplicas.LIMIT;
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.engine.Batch;
@@ -64,10 +64,7 @@ final class DeposedPipelineTest {
       raft.stepDown(LIMIT);
 
       for (PendingWrite write : inFlight) {
-        assertThatThrownBy(write::confirm)
-            .isInstanceOfSatisfying(
-                EngineException.class,
-                e -> assertThat(e.code()).isEqualTo(EngineException.Code.TAKEN_OVER));
+        assertCode(EngineException.Code.TAKEN_OVER, write::confirm);
       }
       resume.complete(null);
       cluster.stop(leader);

@@ -3,6 +3,7 @@ package io.levee.ratis.node;
 import static io.levee.ratis.Queues.blocks;
 import static io.levee.ratis.Queues.bodies;
 import static io.levee.ratis.Queues.send;
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -233,10 +234,7 @@ class HealingTest {
     }
     new NodeFiles(cluster.directory(damaged)).flip("store", sent.getLast());
 
-    assertThatThrownBy(() -> bodies(leader.store(), "orders"))
-        .isInstanceOfSatisfying(
-            StoreException.class,
-            e -> assertThat(e.code()).isEqualTo(StoreException.Code.TAKEN_OVER));
+    assertCode(StoreException.Code.TAKEN_OVER, () -> bodies(leader.store(), "orders"));
 
     awaitLeaderOtherThan(damaged, term);
     assertThat(bodies(cluster.awaitLeader().store(), "orders")).isEqualTo(sent);

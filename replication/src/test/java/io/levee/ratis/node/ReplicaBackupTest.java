@@ -3,6 +3,7 @@ package io.levee.ratis.node;
 import static io.levee.ratis.Queues.bodies;
 import static io.levee.ratis.Queues.send;
 import static io.levee.store.ProgressListener.NONE;
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -140,10 +141,7 @@ final class ReplicaBackupTest {
   }
 
   private static void assertRefused(ThrowingCallable backup, String reason) {
-    assertThatThrownBy(backup)
-        .isInstanceOfSatisfying(
-            StoreException.class,
-            e -> assertThat(e.code()).isEqualTo(StoreException.Code.CLUSTER_UNAVAILABLE))
+    assertCode(StoreException.Code.CLUSTER_UNAVAILABLE, backup)
         .hasMessageContainingAll(reason, "--rescue");
   }
 

@@ -1,6 +1,8 @@
 package io.levee.ratis.node;
 
 import static io.levee.ratis.TestReplicas.LIMIT;
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
+import static io.levee.testkit.contract.ErrorCodes.hasCode;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -272,8 +274,7 @@ final class ReplicatedEngineTest {
   void aCloseWaitsForTheCommitsInFlight() {
     openSlowStore();
     List<CompletableFuture<Receipt>> commits = List.of(send("1", 1), send("2", 2));
-    Thread closing = new Thread(store::close);
-    closing.start();
+    Thread closing = Thread.ofPlatform().start(store::close);
     waitFor(() -> closing.getState() == Thread.State.WAITING);
 
     raft.release();
@@ -362,18 +363,11 @@ final class ReplicatedEngineTest {
   }
 
   private static void assertTakenOver(ThrowingCallable call) {
-    assertThatThrownBy(call)
-        .isInstanceOfSatisfying(
-            EngineException.class,
-            e -> assertThat(e.code()).isEqualTo(EngineException.Code.TAKEN_OVER));
+    assertCode(EngineException.Code.TAKEN_OVER, call);
   }
 
   private static void assertTakenOver(CompletableFuture<Receipt> commit) {
-    assertThatThrownBy(commit::join)
-        .cause()
-        .isInstanceOfSatisfying(
-            StoreException.class,
-            e -> assertThat(e.code()).isEqualTo(StoreException.Code.TAKEN_OVER));
+    assertThatThrownBy(commit::join).cause().satisfies(hasCode(StoreException.Code.TAKEN_OVER));
   }
 
   /** Half of the keys end in a byte that is negative if it is read as signed. */

@@ -1,7 +1,7 @@
 package io.levee.ratis.node;
 
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.engine.Engine;
 import io.levee.engine.GuardedEngine;
@@ -183,9 +183,7 @@ final class StagedCommitsTest {
           var _ = put(KEY, KEY).commitAsync(CommitDurability.SYNC);
         };
 
-    assertThatThrownBy(large::commit)
-        .isInstanceOfSatisfying(
-            StoreException.class, e -> assertThat(e.code()).isEqualTo(Code.CONFLICT));
+    assertCode(Code.CONFLICT, large::commit);
 
     assertThat(store.collections().get("values", KEY)).contains(KEY);
     assertThat(unfinishedBodies()).isZero();
@@ -194,9 +192,7 @@ final class StagedCommitsTest {
   @Test
   void theNextLeaderDeletesThePiecesOfADeposedOne() {
     duringStaging = raft::refuseNext;
-    assertThatThrownBy(put(KEY, random(1))::commit)
-        .isInstanceOfSatisfying(
-            StoreException.class, e -> assertThat(e.code()).isEqualTo(Code.TAKEN_OVER));
+    assertCode(Code.TAKEN_OVER, put(KEY, random(1))::commit);
     assertThat(unfinishedBodies()).isEqualTo(2);
     duringStaging = () -> {};
 

@@ -149,8 +149,7 @@ final class CommitDelayTest {
 
   private Future<List<Commit>> takeAndAwaitTheDelay() {
     FutureTask<List<Commit>> group = new FutureTask<>(this::take);
-    Thread writer = new Thread(group);
-    writer.start();
+    Thread writer = Thread.ofPlatform().start(group);
     await()
         .pollInterval(Duration.ofMillis(5))
         .until(() -> group.isDone() || writer.getState() == Thread.State.TIMED_WAITING);

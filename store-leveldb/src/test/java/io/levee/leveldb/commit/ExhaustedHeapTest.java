@@ -1,6 +1,8 @@
 package io.levee.leveldb.commit;
 
+import static io.levee.leveldb.MemoryStores.NO_UPKEEP;
 import static io.levee.store.CommitDurability.SYNC;
+import static io.levee.testkit.contract.ErrorCodes.hasCode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -53,8 +55,6 @@ final class ExhaustedHeapTest {
   private static final Destination ORDERS = Destination.queue("orders");
   private static final Destination IDLE = Destination.queue("idle");
   private static final long HOUR_MILLIS = 3_600_000;
-  private static final StoreOptions OPTIONS =
-      StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0);
 
   @TempDir Path directory;
 
@@ -86,9 +86,7 @@ final class ExhaustedHeapTest {
         assertThatThrownBy(() -> call.get(1, MINUTES))
             .cause()
             .hasMessageContaining("ran out of memory")
-            .isInstanceOfSatisfying(
-                StoreException.class,
-                e -> assertThat(e.code()).isEqualTo(StoreException.Code.STORE_FAILED));
+            .satisfies(hasCode(StoreException.Code.STORE_FAILED));
       }
     }
     assertWorkResumes();
@@ -175,7 +173,7 @@ final class ExhaustedHeapTest {
   static final class IdleLeak {
     public static void main(String[] args) throws InterruptedException {
       StoreOptions options =
-          OPTIONS.withHousekeepingIntervalMillis(100).withScrubIntervalMillis(100);
+          NO_UPKEEP.withHousekeepingIntervalMillis(100).withScrubIntervalMillis(100);
       try (LevelDbMessageStore store = LevelDbMessageStore.open(Path.of(args[0]), options)) {
         store.declare(ORDERS);
         send(store).commit();
@@ -235,7 +233,7 @@ final class ExhaustedHeapTest {
   }
 
   private void assertWorkResumes() {
-    try (MessageStore store = LevelDbMessageStore.open(directory, OPTIONS)) {
+    try (MessageStore store = LevelDbMessageStore.open(directory, NO_UPKEEP)) {
       long before = store.find(ORDERS).orElseThrow().messageCount();
       send(store).commit();
       assertThat(before).isPositive();
@@ -246,10 +244,10 @@ final class ExhaustedHeapTest {
   /** Opens a store with one confirmed message, which runs {@code sync} before each fsync. */
   private static MessageStore open(
       Path directory, boolean overlapping, AtomicReference<Runnable> sync) {
-    Engine real = LevelDbEngine.open(directory, OPTIONS.engineOptions()).engine();
+    Engine real = LevelDbEngine.open(directory, NO_UPKEEP.engineOptions()).engine();
     MessageStore store =
         LevelDbMessageStore.open(
-            overlapping ? overlapping(real, sync) : serial(real, sync), OPTIONS);
+            overlapping ? overlapping(real, sync) : serial(real, sync), NO_UPKEEP);
     store.declare(ORDERS);
     send(store).commit();
     return store;
@@ -286,9 +284,7 @@ final class ExhaustedHeapTest {
 
   private static <T> Future<T> blocked(Callable<T> call) {
     FutureTask<T> task = new FutureTask<>(call);
-    Thread thread = new Thread(task);
-    thread.setDaemon(true);
-    thread.start();
+    Thread thread = Thread.ofPlatform().daemon().start(task);
     await().until(() -> LockSupport.getBlocker(thread) != null);
     return task;
   }

@@ -1,5 +1,6 @@
 package io.levee.leveldb.commit;
 
+import static io.levee.leveldb.MemoryStores.NO_UPKEEP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,9 +19,6 @@ import org.junit.jupiter.api.Test;
 /** When commits that nobody waits for survive a power cut all the same. */
 class FlushPolicyTest {
 
-  private static final StoreOptions OPTIONS =
-      StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0);
-
   private static Topic topic(MessageStore store) {
     return store.topics().create("events", TopicOptions.KEEP_ALL);
   }
@@ -32,7 +30,7 @@ class FlushPolicyTest {
   @Test
   void everySoManyCommitsOneIsForced() {
     try (MessageStore store =
-        LevelDbMessageStore.open(MemoryEngine.open(), OPTIONS.withFlushCommits(3))) {
+        LevelDbMessageStore.open(MemoryEngine.open(), NO_UPKEEP.withFlushCommits(3))) {
       Topic topic = topic(store);
       append(topic);
       append(topic);
@@ -47,7 +45,7 @@ class FlushPolicyTest {
   @Test
   void aCommitIsForcedAfterATimeAlsoWhenNothingFollows() {
     try (MessageStore store =
-        LevelDbMessageStore.open(MemoryEngine.open(), OPTIONS.withFlushIntervalMillis(1))) {
+        LevelDbMessageStore.open(MemoryEngine.open(), NO_UPKEEP.withFlushIntervalMillis(1))) {
       Topic topic = topic(store);
       append(topic);
 

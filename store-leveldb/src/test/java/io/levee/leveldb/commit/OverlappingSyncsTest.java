@@ -1,7 +1,10 @@
 package io.levee.leveldb.commit;
 
+import static io.levee.leveldb.MemoryStores.NO_UPKEEP;
 import static io.levee.store.CommitDurability.BUFFERED;
 import static io.levee.store.CommitDurability.SYNC;
+import static io.levee.testkit.contract.Commits.put;
+import static io.levee.testkit.contract.ErrorCodes.hasCode;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,7 +16,6 @@ import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.WritePipeline.PendingWrite;
 import io.levee.leveldb.LevelDbMessageStore;
-import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.store.BranchId;
@@ -69,10 +71,7 @@ final class OverlappingSyncsTest {
   @BeforeEach
   void openOnASlowDisk(@TempDir Path directory) {
     Engine engine = LevelDbEngine.open(directory, EngineOptions.defaults()).engine();
-    store =
-        LevelDbMessageStore.open(
-            new SlowDisk(engine),
-            StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0));
+    store = LevelDbMessageStore.open(new SlowDisk(engine), NO_UPKEEP);
     store.declare(QUEUE);
     for (int i = 0; i < SyncPolicy.WINDOW; i++) {
       store.collections().declare("c" + i);
@@ -213,9 +212,7 @@ final class OverlappingSyncsTest {
     for (CompletableFuture<Receipt> lost : List.of(failing, after)) {
       assertThatThrownBy(() -> lost.get(1, MINUTES))
           .cause()
-          .isInstanceOfSatisfying(
-              StoreException.class,
-              e -> assertThat(e.code()).isEqualTo(StoreException.Code.STORE_FAILED));
+          .satisfies(hasCode(StoreException.Code.STORE_FAILED));
     }
   }
 
@@ -265,9 +262,7 @@ final class OverlappingSyncsTest {
             CompletableFuture.supplyAsync(interrupted, task -> new Thread(task).start())
                 .get(1, MINUTES))
         .cause()
-        .isInstanceOfSatisfying(
-            StoreException.class,
-            e -> assertThat(e.code()).isEqualTo(StoreException.Code.INTERRUPTED));
+        .satisfies(hasCode(StoreException.Code.INTERRUPTED));
   }
 
   @Test
@@ -328,9 +323,7 @@ final class OverlappingSyncsTest {
   }
 
   private Position enqueueNow() {
-    StoreTransaction tx = store.begin();
-    tx.enqueue(QUEUE, MESSAGE);
-    return tx.commit().outcomes().get(0).position().orElseThrow();
+    return put(store, QUEUE, MESSAGE);
   }
 
   private long count() {

@@ -1,5 +1,7 @@
 package io.levee.leveldb.commit;
 
+import static io.levee.leveldb.MemoryStores.NO_UPKEEP;
+import static io.levee.testkit.contract.Commits.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.engine.Engine;
@@ -7,7 +9,6 @@ import io.levee.engine.ForwardingEngine;
 import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
 import io.levee.leveldb.LevelDbMessageStore;
-import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.key.KeyFamily;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
@@ -82,13 +83,7 @@ final class RecentDelayedKeysTest {
             return super.scan(range, visitor);
           }
         };
-    MessageStore store =
-        LevelDbMessageStore.open(
-            counting,
-            StoreOptions.DEFAULT
-                .withDiskReserveBytes(0)
-                .withHousekeepingIntervalMillis(0)
-                .withClock(clock));
+    MessageStore store = LevelDbMessageStore.open(counting, NO_UPKEEP.withClock(clock));
     store.declare(QUEUE);
     store.declare(OTHER);
     return store;
@@ -105,9 +100,7 @@ final class RecentDelayedKeysTest {
   /** Each commit admits the due jobs. */
   private List<String> queuedAfter(MessageStore store, int millis) {
     clock.advance(Duration.ofMillis(millis));
-    StoreTransaction any = store.begin();
-    any.enqueue(OTHER, Message.of(Bytes.EMPTY, Bytes.EMPTY));
-    any.commit();
+    put(store, OTHER, Message.of(Bytes.EMPTY, Bytes.EMPTY));
     return store.browse(QUEUE, PageRequest.after(0, 5_000)).items().stream()
         .map(message -> message.header().toUtf8())
         .toList();

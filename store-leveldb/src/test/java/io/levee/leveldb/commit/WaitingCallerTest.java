@@ -1,10 +1,13 @@
 package io.levee.leveldb.commit;
 
+import static io.levee.leveldb.MemoryStores.NO_UPKEEP;
+import static io.levee.leveldb.MemoryStores.assertSound;
+import static io.levee.testkit.contract.StoreContractCase.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.leveldb.LevelDbMessageStore;
-import io.levee.leveldb.StoreCheck;
+import io.levee.leveldb.MemoryStores;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
@@ -33,10 +36,7 @@ class WaitingCallerTest {
   private static final Destination QUEUE = Destination.queue("orders");
 
   private final MemoryDisk disk = new MemoryDisk();
-  private final LevelDbMessageStore store =
-      LevelDbMessageStore.open(
-          MemoryEngine.open(disk),
-          StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0));
+  private final LevelDbMessageStore store = MemoryStores.open(disk, NO_UPKEEP);
 
   @BeforeEach
   void declareQueue() {
@@ -46,9 +46,7 @@ class WaitingCallerTest {
   @AfterEach
   void checkTheWholeStore() {
     store.close();
-    try (var closed = MemoryEngine.open(disk)) {
-      assertThat(StoreCheck.faults(closed)).isEmpty();
-    }
+    assertSound(disk);
   }
 
   @Test
@@ -147,14 +145,6 @@ class WaitingCallerTest {
     } finally {
       waiting.countDown();
       CompletableFuture.allOf(busy, release).join();
-    }
-  }
-
-  private static void join(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
     }
   }
 

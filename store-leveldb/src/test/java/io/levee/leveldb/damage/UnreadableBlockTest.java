@@ -9,6 +9,7 @@ import io.levee.leveldb.StoreCheck;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
+import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.Message;
@@ -18,6 +19,8 @@ import io.levee.store.StoreTransaction;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
@@ -150,11 +153,7 @@ class UnreadableBlockTest {
   }
 
   private Path largestTable() throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      return files
-          .filter(file -> file.toString().endsWith(".sst"))
-          .max(Comparator.comparingLong(file -> file.toFile().length()))
-          .orElseThrow();
-    }
+    Collection<Path> tables = NumberedFiles.in(directory, NumberedFiles.TABLE).values();
+    return Collections.max(tables, Comparator.comparingLong(file -> file.toFile().length()));
   }
 }

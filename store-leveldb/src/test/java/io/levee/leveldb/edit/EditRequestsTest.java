@@ -15,8 +15,8 @@ import io.levee.store.Message;
 import io.levee.store.MessageStore;
 import io.levee.store.Position;
 import io.levee.store.StoreException;
-import io.levee.store.StoreTransaction;
 import io.levee.store.topic.DelayedAppend;
+import io.levee.testkit.contract.Commits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -136,8 +136,6 @@ final class EditRequestsTest {
 
   private static Position put(MessageStore store) {
     store.declare(ORDERS);
-    StoreTransaction send = store.begin();
-    send.enqueue(ORDERS, Message.of(Bytes.EMPTY, Bytes.utf8("order")));
-    return send.commit().outcomes().get(0).position().orElseThrow();
+    return Commits.put(store, ORDERS, Message.of(Bytes.EMPTY, Bytes.utf8("order")));
   }
 }

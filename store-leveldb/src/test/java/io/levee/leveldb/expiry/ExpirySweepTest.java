@@ -1,11 +1,10 @@
 package io.levee.leveldb.expiry;
 
+import static io.levee.leveldb.MemoryStores.NO_UPKEEP;
+import static io.levee.leveldb.MemoryStores.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.engine.Batch;
-import io.levee.engine.Durability;
-import io.levee.engine.Engine;
-import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.MemoryStores;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.key.Keys;
 import io.levee.store.Bytes;
@@ -17,7 +16,6 @@ import io.levee.store.StoreTransaction;
 import io.levee.store.Subscriptions;
 import io.levee.testkit.ManualClock;
 import io.levee.testkit.MemoryDisk;
-import io.levee.testkit.MemoryEngine;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,11 +29,7 @@ class ExpirySweepTest {
 
   private final MemoryDisk disk = new MemoryDisk();
   private final ManualClock clock = new ManualClock(Instant.ofEpochMilli(1_000));
-  private final StoreOptions options =
-      StoreOptions.DEFAULT
-          .withDiskReserveBytes(0)
-          .withHousekeepingIntervalMillis(0)
-          .withClock(clock);
+  private final StoreOptions options = NO_UPKEEP.withClock(clock);
 
   @Test
   void moreThanABatchGoesInOneSweep() {
@@ -92,7 +86,7 @@ class ExpirySweepTest {
   }
 
   private MessageStore open() {
-    return LevelDbMessageStore.open(MemoryEngine.open(disk), options);
+    return MemoryStores.open(disk, options);
   }
 
   private List<Position> send(MessageStore store, Destination queue, int count, long millis) {
@@ -107,10 +101,10 @@ class ExpirySweepTest {
   }
 
   private void damage(List<Position> positions) {
-    try (Engine engine = MemoryEngine.open(disk)) {
-      Batch batch = new Batch();
-      positions.forEach(position -> batch.put(Keys.entry(position), new byte[] {1, 2, 3, 4, 5}));
-      engine.write(batch, Durability.SYNC);
-    }
+    write(
+        disk,
+        batch ->
+            positions.forEach(
+                position -> batch.put(Keys.entry(position), new byte[] {1, 2, 3, 4, 5})));
   }
 }

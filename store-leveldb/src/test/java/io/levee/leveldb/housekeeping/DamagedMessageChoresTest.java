@@ -1,5 +1,6 @@
 package io.levee.leveldb.housekeeping;
 
+import static io.levee.testkit.contract.Commits.put;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -36,9 +37,7 @@ final class DamagedMessageChoresTest {
   }
 
   private static Position send(MessageStore store, Destination target, String word) {
-    StoreTransaction send = store.begin();
-    send.enqueue(target, Message.of(Bytes.EMPTY, Bytes.utf8(word + "x".repeat(1000))));
-    return send.commit().outcomes().get(0).position().orElseThrow();
+    return put(store, target, Message.of(Bytes.EMPTY, Bytes.utf8(word + "x".repeat(1000))));
   }
 
   @BeforeEach

@@ -1,15 +1,16 @@
 package io.levee.leveldb.housekeeping;
 
+import static io.levee.leveldb.MemoryStores.NO_UPKEEP;
+import static io.levee.leveldb.MemoryStores.assertSound;
+import static io.levee.leveldb.MemoryStores.write;
+import static io.levee.testkit.contract.Commits.put;
+import static io.levee.testkit.contract.StoreContractCase.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.levee.engine.Batch;
-import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.LevelDbMessageStore;
-import io.levee.leveldb.StoreCheck;
-import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.MemoryStores;
 import io.levee.leveldb.UnreadableEngine;
 import io.levee.leveldb.key.Keys;
 import io.levee.store.BranchId;
@@ -17,7 +18,6 @@ import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.Position;
-import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
 import io.levee.testkit.MemoryDisk;
@@ -27,8 +27,6 @@ import org.junit.jupiter.api.Test;
 /** What can neither be read nor done stops nothing else, and is not promised. */
 class DamagedUpkeepTest {
 
-  private static final StoreOptions OPTIONS =
-      StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0);
   private static final Destination ORDERS = Destination.queue("orders");
   private static final String STOCK = "stock";
   private static final BranchId BRANCH = new BranchId(1, Bytes.utf8("g"), Bytes.utf8("b"));
@@ -37,16 +35,13 @@ class DamagedUpkeepTest {
   private final MemoryDisk disk = new MemoryDisk();
 
   private LevelDbMessageStore open() {
-    return LevelDbMessageStore.open(MemoryEngine.open(disk), OPTIONS);
+    return MemoryStores.open(disk, NO_UPKEEP);
   }
 
   private LevelDbMessageStore openWithout(byte[] first, byte[] end) {
     KeyRange block = KeyRange.closedOpen(first, end);
-    return LevelDbMessageStore.open(new UnreadableEngine(MemoryEngine.open(disk), block), OPTIONS);
-  }
-
-  private static Code refusal(Runnable call) {
-    return catchThrowableOfType(StoreException.class, call::run).code();
+    return LevelDbMessageStore.open(
+        new UnreadableEngine(MemoryEngine.open(disk), block), NO_UPKEEP);
   }
 
   private static Bytes item(int number) {
@@ -59,12 +54,6 @@ class DamagedUpkeepTest {
       engine.scan(range, (key, value) -> ++count[0] > 0);
     }
     return count[0];
-  }
-
-  private void assertWhole() {
-    try (Engine engine = MemoryEngine.open(disk)) {
-      assertThat(StoreCheck.faults(engine)).isEmpty();
-    }
   }
 
   private static void stock(LevelDbMessageStore store, int count) {
@@ -93,7 +82,7 @@ class DamagedUpkeepTest {
       store.runHousekeeping();
     }
     assertThat(count(Keys.items(1, Bytes.EMPTY, Bytes.EMPTY))).isZero();
-    assertWhole();
+    assertSound(disk);
   }
 
   @Test
@@ -118,7 +107,7 @@ class DamagedUpkeepTest {
       store.runHousekeeping();
     }
     assertThat(count(Keys.entries(1, 0, 1, MANY))).isZero();
-    assertWhole();
+    assertSound(disk);
   }
 
   @Test
@@ -139,25 +128,19 @@ class DamagedUpkeepTest {
   void aBranchWhoseMessageIsDamagedCanBeRolledBack() {
     try (LevelDbMessageStore store = open()) {
       store.declare(ORDERS);
-      StoreTransaction send = store.begin();
-      send.enqueue(ORDERS, Message.of(Bytes.EMPTY, Bytes.utf8("first")));
-      Position held = send.commit().outcomes().get(0).position().orElseThrow();
+      Position held = put(store, ORDERS, Message.of(Bytes.EMPTY, Bytes.utf8("first")));
       StoreTransaction work = store.begin();
       work.enqueue(ORDERS, Message.of(Bytes.EMPTY, Bytes.EMPTY));
       work.acknowledge(held);
       store.dtx().prepare(BRANCH, work);
     }
-    try (Engine engine = MemoryEngine.open(disk)) {
-      Batch batch = new Batch();
-      batch.put(Keys.prepared(1, 0), new byte[] {1, 2, 3, 4, 5, 6});
-      engine.write(batch, Durability.SYNC);
-    }
+    write(disk, batch -> batch.put(Keys.prepared(1, 0), new byte[] {1, 2, 3, 4, 5, 6}));
     try (LevelDbMessageStore store = open()) {
       assertThat(refusal(() -> store.dtx().commit(BRANCH))).isEqualTo(Code.CORRUPT);
       store.dtx().rollback(BRANCH);
       assertThat(store.dtx().find(BRANCH)).isEmpty();
       assertThat(store.find(ORDERS).orElseThrow().heldCount()).isZero();
     }
-    assertWhole();
+    assertSound(disk);
   }
 }

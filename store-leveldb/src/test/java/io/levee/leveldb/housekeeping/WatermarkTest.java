@@ -1,11 +1,12 @@
 package io.levee.leveldb.housekeeping;
 
+import static io.levee.leveldb.MemoryStores.NO_UPKEEP;
+import static io.levee.leveldb.MemoryStores.assertSound;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.engine.Engine;
 import io.levee.leveldb.LevelDbMessageStore;
-import io.levee.leveldb.StoreCheck;
-import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.MemoryStores;
 import io.levee.leveldb.key.CountersRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.store.Bytes;
@@ -23,8 +24,6 @@ import org.junit.jupiter.api.Test;
 class WatermarkTest {
 
   private static final Destination QUEUE = Destination.queue("orders");
-  private static final StoreOptions OPTIONS =
-      StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0);
 
   private final MemoryDisk disk = new MemoryDisk();
   private int queueId;
@@ -70,9 +69,7 @@ class WatermarkTest {
     }
 
     assertThat(low()).isEqualTo(150);
-    try (Engine engine = MemoryEngine.open(disk)) {
-      assertThat(StoreCheck.faults(engine)).isEmpty();
-    }
+    assertSound(disk);
   }
 
   @Test
@@ -87,7 +84,7 @@ class WatermarkTest {
   }
 
   private LevelDbMessageStore open() {
-    LevelDbMessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), OPTIONS);
+    LevelDbMessageStore store = MemoryStores.open(disk, NO_UPKEEP);
     queueId = store.declare(QUEUE).id();
     return store;
   }

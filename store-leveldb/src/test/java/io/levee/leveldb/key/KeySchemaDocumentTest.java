@@ -1,10 +1,12 @@
 package io.levee.leveldb.key;
 
+import static io.levee.testkit.contract.Commits.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.engine.Engine;
 import io.levee.leveldb.Documents;
 import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.MemoryStores;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
@@ -33,7 +35,6 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -98,7 +99,7 @@ class KeySchemaDocumentTest {
 
   private static String dumpOfTheExample() {
     MemoryDisk disk = new MemoryDisk();
-    try (LevelDbMessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), OPTIONS)) {
+    try (LevelDbMessageStore store = MemoryStores.open(disk, OPTIONS)) {
       fill(store);
     }
     StringBuilder dump = new StringBuilder();
@@ -188,14 +189,10 @@ class KeySchemaDocumentTest {
   }
 
   private static Position put(LevelDbMessageStore store, Destination place, Message message) {
-    StoreTransaction transaction = store.begin();
-    transaction.enqueue(place, message, OnDuplicate.REFUSE);
-    return transaction.commit().outcomes().get(0).position().orElseThrow();
-  }
-
-  private static void commit(LevelDbMessageStore store, Consumer<StoreTransaction> work) {
-    StoreTransaction transaction = store.begin();
-    work.accept(transaction);
-    transaction.commit();
+    return commit(store, tx -> tx.enqueue(place, message, OnDuplicate.REFUSE))
+        .outcomes()
+        .get(0)
+        .position()
+        .orElseThrow();
   }
 }

@@ -1,7 +1,7 @@
 package io.levee.leveldb.key;
 
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.levee.store.StoreException;
 import io.levee.testkit.fuzz.Mutations;
@@ -28,8 +28,7 @@ class RecordFuzzTest {
     FieldWriter pack = new FieldWriter(64).u8(MessagePack.VERSION).u32(0).u64(0).u64(0).u64(0);
     byte[] stored = Seal.close(RecordSamples.KEY, pack.sealed(Keys.pack(0, 0)));
 
-    assertThatExceptionOfType(StoreException.class)
-        .isThrownBy(() -> DelayedRecord.fromBytes(RecordSamples.KEY, stored))
-        .matches(e -> e.code() == StoreException.Code.CORRUPT);
+    assertCode(
+        StoreException.Code.CORRUPT, () -> DelayedRecord.fromBytes(RecordSamples.KEY, stored));
   }
 }

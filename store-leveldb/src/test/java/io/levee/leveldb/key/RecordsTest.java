@@ -1,7 +1,7 @@
 package io.levee.leveldb.key;
 
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.levee.leveldb.key.TopicProducerRecord.Run;
 import io.levee.store.BranchId;
@@ -13,7 +13,6 @@ import io.levee.store.DestinationOptions;
 import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
 import io.levee.store.Position;
-import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.topic.Compaction;
 import io.levee.store.topic.PublicRate;
@@ -258,10 +257,7 @@ class RecordsTest {
   }
 
   private static void assertCorrupt(ThrowingCallable call) {
-    assertThatExceptionOfType(StoreException.class)
-        .isThrownBy(call)
-        .matches(e -> e.code() == Code.CORRUPT)
-        .withMessageContaining("ENTRY 1/0/");
+    assertCode(Code.CORRUPT, call).hasMessageContaining("ENTRY 1/0/");
   }
 
   private static EntryRecord chunked() {

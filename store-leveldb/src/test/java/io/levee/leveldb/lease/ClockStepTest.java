@@ -1,16 +1,16 @@
 package io.levee.leveldb.lease;
 
+import static io.levee.testkit.contract.Commits.put;
 import static io.levee.testkit.contract.StoreContractCase.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.MemoryStores;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.QueueConsumer;
 import io.levee.store.QueueDelivery;
-import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
 import io.levee.store.topic.ConsumerGroup;
@@ -26,7 +26,6 @@ import io.levee.store.worker.LeaseTiming;
 import io.levee.store.worker.MonotonicClock;
 import io.levee.testkit.ManualClock;
 import io.levee.testkit.MemoryDisk;
-import io.levee.testkit.MemoryEngine;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -214,9 +213,7 @@ class ClockStepTest {
 
   private WorkQueue queueWithAJob(WorkQueueOptions options) {
     store.declare(JOBS);
-    StoreTransaction send = store.begin();
-    send.enqueue(JOBS, message("job"));
-    send.commit();
+    put(store, JOBS, message("job"));
     return store.workQueue(JOBS, options);
   }
 
@@ -229,6 +226,6 @@ class ClockStepTest {
   }
 
   private MessageStore open() {
-    return LevelDbMessageStore.open(MemoryEngine.open(disk), StoreOptions.DEFAULT.withClock(clock));
+    return MemoryStores.open(disk, StoreOptions.DEFAULT.withClock(clock));
   }
 }

@@ -1,23 +1,22 @@
 package io.levee.leveldb.lease;
 
+import static io.levee.testkit.contract.Commits.put;
 import static io.levee.testkit.contract.StoreContractCase.eventually;
 import static io.levee.testkit.contract.StoreContractCase.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.MemoryStores;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.QueueConsumer;
 import io.levee.store.QueueHandler;
 import io.levee.store.StoreException;
-import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
 import io.levee.store.topic.Settlement;
 import io.levee.testkit.ManualClock;
 import io.levee.testkit.MemoryDisk;
-import io.levee.testkit.MemoryEngine;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -242,15 +241,11 @@ class CrashIsolationTest {
   }
 
   private void send(Destination queue, String body) {
-    StoreTransaction transaction = store.begin();
-    transaction.enqueue(queue, message(body));
-    transaction.commit();
+    put(store, queue, message(body));
   }
 
   private MessageStore open() {
-    MessageStore opened =
-        LevelDbMessageStore.open(
-            MemoryEngine.open(disk), StoreOptions.DEFAULT.withClock(this::readClock));
+    MessageStore opened = MemoryStores.open(disk, StoreOptions.DEFAULT.withClock(this::readClock));
     opened.declare(JOBS);
     opened.declare(OTHERS);
     return opened;

@@ -1,5 +1,7 @@
 package io.levee.leveldb.lease;
 
+import static io.levee.testkit.contract.Commits.commit;
+import static io.levee.testkit.contract.Commits.put;
 import static io.levee.testkit.contract.StoreContractCase.eventually;
 import static io.levee.testkit.contract.StoreContractCase.message;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +11,7 @@ import io.levee.engine.ForwardingEngine;
 import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
 import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.MemoryStores;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.Keys;
@@ -18,7 +21,6 @@ import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
 import io.levee.store.MessageStore;
 import io.levee.store.Position;
-import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
 import io.levee.testkit.ManualClock;
 import io.levee.testkit.MemoryDisk;
@@ -30,7 +32,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -146,12 +147,9 @@ class DelayedJobTest {
           clock.advance(Duration.ofMillis(1));
           return clock.instant();
         };
-    try (LevelDbMessageStore store =
-        LevelDbMessageStore.open(MemoryEngine.open(disk), options.withClock(ticking))) {
+    try (LevelDbMessageStore store = MemoryStores.open(disk, options.withClock(ticking))) {
       store.declare(JOBS);
-      StoreTransaction send = store.begin();
-      send.enqueue(JOBS, message("job"));
-      Position job = send.commit().outcomes().get(0).position().orElseThrow();
+      Position job = put(store, JOBS, message("job"));
 
       store.delayedJobs().setRetryAt(job, 5_000_000);
 
@@ -210,12 +208,6 @@ class DelayedJobTest {
         .takeWhile(Optional::isPresent)
         .map(job -> job.orElseThrow().readBody().toUtf8())
         .toList();
-  }
-
-  private static void commit(MessageStore store, Consumer<StoreTransaction> work) {
-    StoreTransaction transaction = store.begin();
-    work.accept(transaction);
-    transaction.commit();
   }
 
   private MessageStore open(StoreOptions chosen) {

@@ -1,11 +1,13 @@
 package io.levee.leveldb.lease;
 
+import static io.levee.testkit.contract.Commits.put;
 import static io.levee.testkit.contract.StoreContractCase.eventually;
 import static io.levee.testkit.contract.StoreContractCase.message;
 import static io.levee.testkit.contract.StoreContractCase.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.MemoryStores;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
@@ -77,8 +79,7 @@ class WorkQueueTest {
   @Test
   void idleWorkersDoNotPollAndASendWakesOne() {
     Destination idle = Destination.queue("idle");
-    try (MessageStore store =
-        LevelDbMessageStore.open(MemoryEngine.open(new MemoryDisk()), OPTIONS)) {
+    try (MessageStore store = MemoryStores.open(new MemoryDisk(), OPTIONS)) {
       store.declare(idle);
       store.declare(JOBS);
       WorkQueue queue = store.workQueue(idle, WorkQueueOptions.DEFAULT.withLeaseMillis(3_600_000));
@@ -127,8 +128,8 @@ class WorkQueueTest {
       WorkQueue queue = store.workQueue(JOBS);
       CompletableFuture<Code> woken = new CompletableFuture<>();
       Thread receiver =
-          new Thread(() -> woken.complete(refusal(() -> queue.receive(Long.MAX_VALUE))));
-      receiver.start();
+          Thread.ofPlatform()
+              .start(() -> woken.complete(refusal(() -> queue.receive(Long.MAX_VALUE))));
       waitsOnceIdle(List.of(receiver));
 
       engine.failBefore(1);
@@ -169,8 +170,7 @@ class WorkQueueTest {
   @Test
   void aRetryThatAFullDiskRefusesKeepsTheLease() {
     MemoryDisk disk = new MemoryDisk();
-    try (MessageStore store =
-        LevelDbMessageStore.open(MemoryEngine.open(disk), StoreOptions.DEFAULT)) {
+    try (MessageStore store = MemoryStores.open(disk, StoreOptions.DEFAULT)) {
       store.declare(JOBS);
       send(store, JOBS);
       WorkQueue queue = store.workQueue(JOBS);
@@ -189,7 +189,7 @@ class WorkQueueTest {
   @Test
   void aReadOnlyStoreHasNoWorkQueues() {
     MemoryDisk disk = new MemoryDisk();
-    try (MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), OPTIONS)) {
+    try (MessageStore store = MemoryStores.open(disk, OPTIONS)) {
       store.declare(JOBS);
     }
     try (MessageStore store = LevelDbMessageStore.openReadOnly(MemoryEngine.open(disk), OPTIONS)) {
@@ -198,8 +198,6 @@ class WorkQueueTest {
   }
 
   private static void send(MessageStore store, Destination queue) {
-    StoreTransaction transaction = store.begin();
-    transaction.enqueue(queue, message("job"));
-    transaction.commit();
+    put(store, queue, message("job"));
   }
 }

@@ -1,11 +1,16 @@
 package io.levee.leveldb.monitor;
 
+import static io.levee.leveldb.MemoryStores.NO_UPKEEP;
+import static io.levee.testkit.contract.Commits.commit;
+import static io.levee.testkit.contract.Commits.prepare;
+import static io.levee.testkit.contract.StoreContractCase.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.engine.Engine;
 import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.MemoryStores;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.key.Keys;
@@ -29,7 +34,7 @@ import io.levee.store.StoreMetrics.Volume;
 import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
 import io.levee.testkit.MemoryDisk;
-import io.levee.testkit.MemoryEngine;
+import io.levee.testkit.contract.Commits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +42,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,18 +51,16 @@ class StoreMetricsTest {
 
   private static final Destination ORDERS = Destination.queue("orders");
   private static final Destination BILLS = Destination.queue("bills");
-  private static final StoreOptions BY_HAND =
-      StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0);
 
   /** Dead values wait for a compaction only in tables; a checkpoint frees those in the log. */
-  private static final StoreOptions IN_TABLES = BY_HAND.withLogValueBytes(1 << 20);
+  private static final StoreOptions IN_TABLES = NO_UPKEEP.withLogValueBytes(1 << 20);
 
   private final MemoryDisk disk = new MemoryDisk();
 
   @TempDir private Path parent;
 
   private MessageStore open(StoreOptions options) {
-    MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), options);
+    MessageStore store = MemoryStores.open(disk, options);
     store.declare(ORDERS);
     store.declare(BILLS);
     return store;
@@ -66,7 +68,7 @@ class StoreMetricsTest {
 
   @Test
   void messagesAreCountedWhenTheyComeAndWhenTheyGo() {
-    try (MessageStore store = open(BY_HAND)) {
+    try (MessageStore store = open(NO_UPKEEP)) {
       Position first = put(store, ORDERS, 9);
       Position second = put(store, ORDERS, 9);
       put(store, ORDERS, 9);
@@ -84,7 +86,7 @@ class StoreMetricsTest {
       assertThat(store.metrics().in()).isEqualTo(new Volume(5, 140));
       assertThat(store.metrics().out()).isEqualTo(new Volume(5, 140));
     }
-    try (LevelDbMessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), BY_HAND)) {
+    try (LevelDbMessageStore store = MemoryStores.open(disk, NO_UPKEEP)) {
       store.runHousekeeping(); // erases what was purged, which went before
       assertThat(store.metrics().in()).isEqualTo(new Volume(0, 0));
       assertThat(store.metrics().out()).isEqualTo(new Volume(0, 0));
@@ -93,7 +95,7 @@ class StoreMetricsTest {
 
   @Test
   void aShorterHeaderTakesNothingBackFromWhatCame() {
-    try (MessageStore store = open(BY_HAND)) {
+    try (MessageStore store = open(NO_UPKEEP)) {
       Position message = put(store, ORDERS, 9);
       commit(store, tx -> tx.updateHeader(message, Bytes.EMPTY));
 
@@ -104,7 +106,7 @@ class StoreMetricsTest {
 
   @Test
   void everyAnswerIsMeasured() {
-    try (MessageStore store = open(BY_HAND)) {
+    try (MessageStore store = open(NO_UPKEEP)) {
       StoreMetrics before = store.metrics();
       put(store, ORDERS, 1);
       assertThatThrownBy(() -> put(store, Destination.queue("unknown"), 1))
@@ -122,13 +124,11 @@ class StoreMetricsTest {
   @Test
   void branchesInDoubtAreCounted() {
     BranchId branch = new BranchId(1, Bytes.utf8("b"), Bytes.EMPTY);
-    try (MessageStore store = open(BY_HAND)) {
-      StoreTransaction work = store.begin();
-      work.enqueue(ORDERS, message(1));
-      store.dtx().prepare(branch, work);
+    try (MessageStore store = open(NO_UPKEEP)) {
+      prepare(store, branch, tx -> tx.enqueue(ORDERS, message(1)));
       assertThat(store.metrics().branchesInDoubt()).isEqualTo(1);
     }
-    try (MessageStore store = open(BY_HAND)) {
+    try (MessageStore store = open(NO_UPKEEP)) {
       assertThat(store.metrics().branchesInDoubt()).isEqualTo(1);
       store.dtx().forceRollback(branch);
       assertThat(store.metrics().branchesInDoubt()).isZero();
@@ -139,7 +139,7 @@ class StoreMetricsTest {
 
   @Test
   void theDiskReserveHoldsProducersUpUntilSomethingIsStoredAgain() {
-    try (MessageStore store = open(BY_HAND.withDiskReserveBytes(1 << 20))) {
+    try (MessageStore store = open(NO_UPKEEP.withDiskReserveBytes(1 << 20))) {
       disk.setCapacityBytes(store.status().diskBytes() + (900 << 10));
       for (int i = 0; i < 2; i++) {
         assertThatThrownBy(() -> put(store, ORDERS, 1)).isInstanceOf(StoreException.class);
@@ -161,10 +161,10 @@ class StoreMetricsTest {
   @Test
   void producersThatWaitForRoomInTheQueueAreSeen() {
     CountDownLatch goOn = new CountDownLatch(1);
-    try (MessageStore store = open(BY_HAND)) {
+    try (MessageStore store = open(NO_UPKEEP)) {
       StoreTransaction first = store.begin();
       first.enqueue(ORDERS, message(1));
-      first.beforeVisible(receipt -> awaitUninterruptibly(goOn));
+      first.beforeVisible(receipt -> join(goOn));
       CompletableFuture<Receipt> held = first.commitAsync(CommitDurability.BUFFERED);
       CompletableFuture<Void> producer = CompletableFuture.runAsync(() -> overfillQueue(store));
 
@@ -186,14 +186,6 @@ class StoreMetricsTest {
       answers.add(next.commitAsync(CommitDurability.BUFFERED));
     }
     answers.forEach(CompletableFuture::join);
-  }
-
-  private static void awaitUninterruptibly(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   @Test
@@ -290,19 +282,11 @@ class StoreMetricsTest {
   }
 
   private static Position put(MessageStore store, Destination queue, int bodyBytes) {
-    StoreTransaction transaction = store.begin();
-    transaction.enqueue(queue, message(bodyBytes));
-    return transaction.commit().outcomes().get(0).position().orElseThrow();
+    return Commits.put(store, queue, message(bodyBytes));
   }
 
   /** With a header of one byte. */
   private static Message message(int bodyBytes) {
     return Message.of(Bytes.utf8("h"), Bytes.wrap(new byte[bodyBytes]));
-  }
-
-  private static void commit(MessageStore store, Consumer<StoreTransaction> work) {
-    StoreTransaction transaction = store.begin();
-    work.accept(transaction);
-    transaction.commit();
   }
 }

@@ -1,7 +1,7 @@
 package io.levee.leveldb.plan;
 
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.levee.engine.Batch;
 import io.levee.engine.Engine;
@@ -68,8 +68,8 @@ class PlannerTest {
     accept(new Intent.Subscribe(TOPIC, Bytes.utf8("bob"), Bytes.EMPTY, Start.AFTER_LAST, false));
     accept(enqueue(QUEUE, 1));
     accept(enqueue(TOPIC, 2));
-    accept(new Intent.Prepare(PREPARED, List.of(enqueue(OTHER, 77))));
-    accept(new Intent.Prepare(FORCED, List.of(enqueue(OTHER, 78))));
+    accept(prepare(PREPARED, List.of(enqueue(OTHER, 77))));
+    accept(prepare(FORCED, List.of(enqueue(OTHER, 78))));
     accept(new Intent.RollbackBranch(FORCED, true));
   }
 
@@ -99,10 +99,10 @@ class PlannerTest {
         new Intent.Subscribe(TOPIC, Bytes.utf8("carl"), Bytes.EMPTY, Start.AT_FIRST, false),
         new Intent.Unsubscribe(TOPIC, ANN),
         new Intent.Settle(TOPIC, ANN, 1),
-        new Intent.Prepare(
+        prepare(
             new BranchId(1, Bytes.utf8("g"), Bytes.EMPTY),
             List.of(new Intent.Acknowledge(FIRST), enqueue(OTHER, 3))),
-        new Intent.Prepare(
+        prepare(
             new BranchId(1, Bytes.utf8("g"), Bytes.EMPTY),
             List.of(new Intent.Settle(TOPIC, ANN, 1))),
         new Intent.CommitBranch(PREPARED, false, 0),
@@ -167,9 +167,9 @@ class PlannerTest {
     Draft draft = draft();
     Planner.plan(new Intent.Acknowledge(FIRST), draft);
 
-    assertThatExceptionOfType(StoreException.class)
-        .isThrownBy(() -> Planner.plan(enqueue(Destination.queue("none"), 3), draft))
-        .matches(e -> e.code() == StoreException.Code.UNKNOWN_DESTINATION);
+    assertCode(
+        StoreException.Code.UNKNOWN_DESTINATION,
+        () -> Planner.plan(enqueue(Destination.queue("none"), 3), draft));
 
     assertThat(state()).isEqualTo(before);
   }
@@ -202,6 +202,10 @@ class PlannerTest {
         Message.of(Bytes.utf8("h"), Bytes.utf8("b"))
             .withIdentity(MessageIdentity.of("p", sequence));
     return new Intent.Enqueue(destination, message, OnDuplicate.KEEP_STORED);
+  }
+
+  private static Intent prepare(BranchId branch, List<Intent> work) {
+    return new Intent.Prepare(branch, work, Optional.empty());
   }
 
   private Draft draft() {

@@ -38,8 +38,7 @@ final class KilledStore {
       String producer = "p" + i;
       new Thread(() -> produce(store, producer, first)).start();
     }
-    Thread consumer = new Thread(() -> consume(store));
-    consumer.start();
+    Thread consumer = Thread.ofPlatform().start(() -> consume(store));
     say("working");
     consumer.join();
   }

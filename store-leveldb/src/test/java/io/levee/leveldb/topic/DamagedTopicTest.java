@@ -1,14 +1,15 @@
 package io.levee.leveldb.topic;
 
+import static io.levee.leveldb.MemoryStores.NO_UPKEEP;
+import static io.levee.leveldb.MemoryStores.assertSound;
+import static io.levee.leveldb.MemoryStores.write;
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.levee.engine.Batch;
-import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.LevelDbMessageStore;
-import io.levee.leveldb.StoreCheck;
+import io.levee.leveldb.MemoryStores;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.UnreadableEngine;
 import io.levee.leveldb.key.Keys;
@@ -50,8 +51,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class DamagedTopicTest {
 
-  private static final StoreOptions OPTIONS =
-      StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0);
   private static final GroupOptions WORKERS =
       GroupOptions.withAckDeadlineMillis(60_000).holding(9).givingUpAfter(1);
 
@@ -68,7 +67,7 @@ class DamagedTopicTest {
   }
 
   private void open(Consumer<MessageStore> use) {
-    try (MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), OPTIONS)) {
+    try (MessageStore store = MemoryStores.open(disk, NO_UPKEEP)) {
       use.accept(store);
     }
   }
@@ -77,16 +76,8 @@ class DamagedTopicTest {
     open(store -> use.accept(store.topics().get("events")));
   }
 
-  private void write(Consumer<Batch> change) {
-    try (Engine engine = MemoryEngine.open(disk)) {
-      Batch batch = new Batch();
-      change.accept(batch);
-      engine.write(batch, Durability.SYNC);
-    }
-  }
-
   private void damage(long position) {
-    write(batch -> batch.put(Keys.pack(1, position), new byte[] {1, 2, 3, 4, 5, 6}));
+    write(disk, batch -> batch.put(Keys.pack(1, position), new byte[] {1, 2, 3, 4, 5, 6}));
   }
 
   private static List<Long> positions(TopicPage page) {
@@ -94,7 +85,7 @@ class DamagedTopicTest {
   }
 
   private static void assertCorrupt(ThrowingCallable read) {
-    assertThat(catchThrowableOfType(StoreException.class, read).code()).isEqualTo(Code.CORRUPT);
+    assertCode(Code.CORRUPT, read);
   }
 
   @Test
@@ -113,7 +104,7 @@ class DamagedTopicTest {
   @Test
   void aLostMessageIsNotPassedOver() {
     storeFive(TopicOptions.KEEP_ALL);
-    write(batch -> batch.delete(Keys.pack(1, 3)));
+    write(disk, batch -> batch.delete(Keys.pack(1, 3)));
 
     openTopic(topic -> {
       assertThat(positions(topic.read(Seek.beginning(), 9))).containsExactly(1L, 2L);
@@ -137,8 +128,8 @@ class DamagedTopicTest {
   @Test
   void whereMessagesAreKeptForATimeThoseBehindALostOneAreRead() {
     storeFive(TopicOptions.KEEP_ALL.retainingMillis(86_400_000));
-    write(batch -> batch.delete(Keys.pack(1, 1)));
-    write(batch -> batch.delete(Keys.pack(1, 2)));
+    write(disk, batch -> batch.delete(Keys.pack(1, 1)));
+    write(disk, batch -> batch.delete(Keys.pack(1, 2)));
 
     openTopic(topic -> {
       assertCorrupt(() -> topic.read(Seek.beginning(), 9));
@@ -149,10 +140,10 @@ class DamagedTopicTest {
   @Test
   void aDamagedMessageOfACompactedTopicGoesWithTheOthersWhenItsTimeIsOver() {
     ManualClock clock = new ManualClock(Instant.parse("2026-03-01T12:00:00Z"));
-    StoreOptions options = OPTIONS.withClock(clock);
+    StoreOptions options = NO_UPKEEP.withClock(clock);
     TopicOptions newest =
         TopicOptions.KEEP_ALL.compacting(Compaction.DEFAULT).retainingMillis(1_000);
-    try (MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), options)) {
+    try (MessageStore store = MemoryStores.open(disk, options)) {
       Topic topic = store.topics().create("events", newest);
       for (int i = 1; i <= 40; i++) {
         topic.append(TopicMessage.of(Bytes.utf8("m")).withKey(Bytes.utf8("k" + i)));
@@ -160,7 +151,7 @@ class DamagedTopicTest {
     }
     damage(20);
     clock.advance(Duration.ofSeconds(5));
-    try (LevelDbMessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), options)) {
+    try (LevelDbMessageStore store = MemoryStores.open(disk, options)) {
       Topic topic = store.topics().get("events");
       topic.append(TopicMessage.of(Bytes.utf8("m")).withKey(Bytes.utf8("new")));
       ConsumerGroup group = topic.createGroup("workers", WORKERS);
@@ -176,7 +167,7 @@ class DamagedTopicTest {
     TopicOptions four = TopicOptions.KEEP_ALL.compacting(Compaction.DEFAULT).retainingMessages(4);
     storeFive(TopicOptions.KEEP_ALL.compacting(Compaction.DEFAULT));
     damage(2);
-    try (LevelDbMessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), OPTIONS)) {
+    try (LevelDbMessageStore store = MemoryStores.open(disk, NO_UPKEEP)) {
       Topic topic = store.topics().get("events");
       store.topics().alter("events", four);
       assertThat(topic.info().count()).isEqualTo(4);
@@ -187,9 +178,7 @@ class DamagedTopicTest {
       }
       assertThat(positions(topic.read(Seek.beginning(), 9))).containsExactly(6L, 7L, 8L, 9L);
     }
-    try (Engine engine = MemoryEngine.open(disk)) {
-      assertThat(StoreCheck.faults(engine)).isEmpty();
-    }
+    assertSound(disk);
   }
 
   /** Nobody knows how many messages there were in what is damaged. */
@@ -208,7 +197,7 @@ class DamagedTopicTest {
     });
     damage(20);
     damage(30);
-    try (LevelDbMessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), OPTIONS)) {
+    try (LevelDbMessageStore store = MemoryStores.open(disk, NO_UPKEEP)) {
       store.topics().alter("events", options.retainingMessages(15).retainingMillis(86_400_000));
       store.runHousekeeping();
       Topic topic = store.topics().get("events");
@@ -221,8 +210,8 @@ class DamagedTopicTest {
   @Test
   void aTopicThatHasLostMessagesIsHeldToItsLimits() {
     storeFive(TopicOptions.KEEP_ALL);
-    write(batch -> batch.delete(Keys.pack(1, 1)));
-    write(batch -> batch.delete(Keys.pack(1, 2)));
+    write(disk, batch -> batch.delete(Keys.pack(1, 1)));
+    write(disk, batch -> batch.delete(Keys.pack(1, 2)));
 
     open(store -> {
       store.topics().alter("events", TopicOptions.KEEP_ALL.retainingMessages(4));
@@ -266,7 +255,7 @@ class DamagedTopicTest {
     });
     KeyRange block = KeyRange.closedOpen(Keys.pack(1, 10), Keys.pack(1, 15));
     Engine engine = new UnreadableEngine(MemoryEngine.open(disk), block);
-    try (MessageStore store = LevelDbMessageStore.open(engine, OPTIONS)) {
+    try (MessageStore store = LevelDbMessageStore.open(engine, NO_UPKEEP)) {
       store.topics().alter("events", compacting.retainingMessages(25));
       Topic topic = store.topics().get("events");
       assertThat(topic.info().count()).isEqualTo(25);

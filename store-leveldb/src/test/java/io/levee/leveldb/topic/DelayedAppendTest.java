@@ -1,7 +1,8 @@
 package io.levee.leveldb.topic;
 
+import static io.levee.leveldb.MemoryStores.NO_UPKEEP;
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
@@ -11,6 +12,7 @@ import io.levee.engine.ForwardingEngine;
 import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
 import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.MemoryStores;
 import io.levee.leveldb.StoreCheck;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.key.Due;
@@ -39,15 +41,11 @@ import org.junit.jupiter.api.Test;
 class DelayedAppendTest {
 
   private final ManualClock clock = new ManualClock(Instant.ofEpochMilli(1_000_000));
-  private final StoreOptions options =
-      StoreOptions.DEFAULT
-          .withDiskReserveBytes(0)
-          .withHousekeepingIntervalMillis(0)
-          .withClock(clock);
+  private final StoreOptions options = NO_UPKEEP.withClock(clock);
   private final MemoryDisk disk = new MemoryDisk();
 
   private LevelDbMessageStore open() {
-    return LevelDbMessageStore.open(MemoryEngine.open(disk), options);
+    return MemoryStores.open(disk, options);
   }
 
   private static TopicMessage message(String value) {
@@ -229,17 +227,14 @@ class DelayedAppendTest {
   @Test
   void belowTheReserveNothingIsDelayedAndWhatWasIsAppended() {
     StoreOptions reserving = options.withDiskReserveBytes(1 << 20);
-    try (LevelDbMessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), reserving)) {
+    try (LevelDbMessageStore store = MemoryStores.open(disk, reserving)) {
       Topic topic = store.topics().create("events", TopicOptions.KEEP_ALL);
       topic.appendAt(message("a"), clock.millis() + 1);
       disk.setCapacityBytes(store.status().diskBytes() + (900 << 10));
       clock.advance(Duration.ofMillis(1));
 
-      assertThat(
-              catchThrowableOfType(
-                      StoreException.class, () -> topic.appendAt(message("b"), clock.millis()))
-                  .code())
-          .isEqualTo(StoreException.Code.DISK_RESERVE);
+      assertCode(
+          StoreException.Code.DISK_RESERVE, () -> topic.appendAt(message("b"), clock.millis()));
       assertThat(values(topic)).containsExactly("a");
     }
   }
@@ -247,7 +242,7 @@ class DelayedAppendTest {
   @Test
   void whatCannotBeWrittenNowComesLaterAndTheRestIsRead() {
     StoreOptions reserving = options.withDiskReserveBytes(1 << 20);
-    try (LevelDbMessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), reserving)) {
+    try (LevelDbMessageStore store = MemoryStores.open(disk, reserving)) {
       Topic topic = store.topics().create("events", TopicOptions.KEEP_ALL);
       topic.append(message("a"));
       topic.appendAt(message("b"), clock.millis() + 1);

@@ -43,21 +43,15 @@ class ChangesTest {
     }
   }
 
-  private static void start(Runnable work) {
-    Thread thread = new Thread(work);
-    thread.setDaemon(true);
-    thread.start();
-  }
-
   /** Some of them give up waiting now and then, and then wait again. */
   @Test
   void allWhoWaitAreWokenByEachChange() {
     for (int reader = 0; reader < READERS; reader++) {
       long timeoutNanos = reader % 4 == 0 ? 100_000 : FOR_EVER;
-      start(() -> read(timeoutNanos));
+      Thread.ofPlatform().daemon().start(() -> read(timeoutNanos));
     }
 
-    assertThat(CompletableFuture.runAsync(this::write, ChangesTest::start))
+    assertThat(CompletableFuture.runAsync(this::write, Thread.ofPlatform().daemon()::start))
         .succeedsWithin(Duration.ofMinutes(1));
   }
 

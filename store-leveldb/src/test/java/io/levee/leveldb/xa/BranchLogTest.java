@@ -1,5 +1,7 @@
 package io.levee.leveldb.xa;
 
+import static io.levee.leveldb.MemoryStores.NO_UPKEEP;
+import static io.levee.testkit.contract.Commits.prepare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.engine.Batch;
@@ -8,7 +10,6 @@ import io.levee.engine.Engine;
 import io.levee.engine.ForwardingEngine;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreCheck;
-import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
@@ -32,9 +33,6 @@ final class BranchLogTest {
   private static final int BODY_BYTES = 1 << 20;
   private static final long FEW_BYTES = 1 << 10;
 
-  private static final StoreOptions OPTIONS =
-      StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0);
-
   @TempDir private Path directory;
 
   private static Bytes body() {
@@ -47,17 +45,17 @@ final class BranchLogTest {
   private long logged(Consumer<MessageStore> session) {
     AtomicLong bytes = new AtomicLong();
     Engine measured =
-        new ForwardingEngine(LevelDbEngine.open(directory, OPTIONS.engineOptions()).engine()) {
+        new ForwardingEngine(LevelDbEngine.open(directory, NO_UPKEEP.engineOptions()).engine()) {
           @Override
           public void write(Batch batch, Durability durability) {
             bytes.addAndGet(batch.sizeBytes());
             super.write(batch, durability);
           }
         };
-    try (MessageStore store = LevelDbMessageStore.open(measured, OPTIONS)) {
+    try (MessageStore store = LevelDbMessageStore.open(measured, NO_UPKEEP)) {
       session.accept(store);
     }
-    try (Engine closed = LevelDbEngine.open(directory, OPTIONS.engineOptions()).engine()) {
+    try (Engine closed = LevelDbEngine.open(directory, NO_UPKEEP.engineOptions()).engine()) {
       assertThat(StoreCheck.faults(closed)).isEmpty();
     }
     return bytes.get();
@@ -79,9 +77,7 @@ final class BranchLogTest {
   }
 
   private static void prepareTaking(MessageStore store, Position position) {
-    StoreTransaction transaction = store.begin();
-    transaction.acknowledge(position);
-    store.dtx().prepare(BRANCH, transaction);
+    prepare(store, BRANCH, tx -> tx.acknowledge(position));
   }
 
   @Test

@@ -1,9 +1,9 @@
 package io.levee.leveldb.xa;
 
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.MemoryStores;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
@@ -13,11 +13,10 @@ import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
 import io.levee.store.MessageStore;
 import io.levee.store.Position;
-import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
 import io.levee.testkit.MemoryDisk;
-import io.levee.testkit.MemoryEngine;
+import io.levee.testkit.contract.Commits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -41,8 +40,8 @@ class BranchSizeTest {
   @BeforeEach
   void open() {
     store =
-        LevelDbMessageStore.open(
-            MemoryEngine.open(new MemoryDisk()),
+        MemoryStores.open(
+            new MemoryDisk(),
             StoreOptions.DEFAULT
                 .withMaxTransactionBytes(1 << 20)
                 .withDiskReserveBytes(0)
@@ -61,9 +60,8 @@ class BranchSizeTest {
     for (int i = 0; i < count; i++) {
       Bytes producer = Bytes.wrap(new byte[producerBytes]);
       Message message = Message.of(Bytes.wrap(new byte[headerBytes]), Bytes.EMPTY);
-      StoreTransaction transaction = store.begin();
-      transaction.enqueue(ORDERS, message.withIdentity(new MessageIdentity(producer, i)));
-      positions.add(transaction.commit().outcomes().get(0).position().orElseThrow());
+      positions.add(
+          Commits.put(store, ORDERS, message.withIdentity(new MessageIdentity(producer, i))));
     }
     return positions;
   }
@@ -76,9 +74,7 @@ class BranchSizeTest {
 
   private void assertRefusedOrKept(
       List<Position> positions, BiConsumer<StoreTransaction, Position> operation) {
-    StoreException refusal =
-        catchThrowableOfType(StoreException.class, () -> prepare(positions, operation));
-    assertThat(refusal.code()).isEqualTo(Code.TRANSACTION_TOO_LARGE);
+    assertCode(Code.TRANSACTION_TOO_LARGE, () -> prepare(positions, operation));
     assertThat(store.dtx().find(ONE)).isEmpty();
     assertThat(store.find(ORDERS).orElseThrow().heldCount()).isZero();
 
@@ -101,9 +97,7 @@ class BranchSizeTest {
   void aBranchIsKnownAllTheWhileAnOperatorEndsIt() throws Exception {
     AtomicBoolean ended = new AtomicBoolean();
     AtomicInteger missed = new AtomicInteger();
-    StoreTransaction work = store.begin();
-    work.enqueue(ORDERS, Message.of(Bytes.EMPTY, Bytes.EMPTY));
-    store.dtx().prepare(ONE, work);
+    Commits.prepare(store, ONE, tx -> tx.enqueue(ORDERS, Message.of(Bytes.EMPTY, Bytes.EMPTY)));
     Thread reader =
         new Thread(() -> {
           while (!ended.get()) {

@@ -1,11 +1,11 @@
 package io.levee.leveldb.xa;
 
+import static io.levee.leveldb.MemoryStores.NO_UPKEEP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.engine.Engine;
 import io.levee.engine.ForwardingEngine;
 import io.levee.leveldb.LevelDbMessageStore;
-import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.key.KeyFamily;
 import io.levee.store.BranchId;
@@ -14,7 +14,7 @@ import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.MessageStore;
 import io.levee.store.Position;
-import io.levee.store.StoreTransaction;
+import io.levee.testkit.contract.Commits;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,8 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class PreparedCacheTest {
 
   private static final Destination QUEUE = Destination.queue("orders");
-  private static final StoreOptions OPTIONS =
-      StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0);
 
   private final AtomicInteger reads = new AtomicInteger();
   private MessageStore store;
@@ -36,7 +34,7 @@ final class PreparedCacheTest {
   @BeforeEach
   void open(@TempDir Path directory) {
     Engine counting =
-        new ForwardingEngine(LevelDbEngine.open(directory, OPTIONS.engineOptions()).engine()) {
+        new ForwardingEngine(LevelDbEngine.open(directory, NO_UPKEEP.engineOptions()).engine()) {
           @Override
           public Optional<byte[]> get(byte[] key) {
             if (key[0] == KeyFamily.PREPARED.tag()) {
@@ -45,7 +43,7 @@ final class PreparedCacheTest {
             return super.get(key);
           }
         };
-    store = LevelDbMessageStore.open(counting, OPTIONS);
+    store = LevelDbMessageStore.open(counting, NO_UPKEEP);
     store.declare(QUEUE);
   }
 
@@ -76,9 +74,10 @@ final class PreparedCacheTest {
   }
 
   private void prepare(int number, String header) {
-    StoreTransaction transaction = store.begin();
-    transaction.enqueue(QUEUE, Message.of(Bytes.utf8(header), Bytes.utf8("body")));
-    store.dtx().prepare(branch(number), transaction);
+    Commits.prepare(
+        store,
+        branch(number),
+        tx -> tx.enqueue(QUEUE, Message.of(Bytes.utf8(header), Bytes.utf8("body"))));
   }
 
   private String commit(int number) {

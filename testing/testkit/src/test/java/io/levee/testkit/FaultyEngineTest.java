@@ -1,12 +1,11 @@
 package io.levee.testkit;
 
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
 import io.levee.engine.Engine;
-import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -86,11 +85,5 @@ final class FaultyEngineTest extends EngineContract {
     Batch batch = new Batch();
     batch.put(new byte[] {(byte) key}, new byte[1]);
     engine.write(batch, Durability.SYNC);
-  }
-
-  private static void assertCode(Code code, Runnable call) {
-    assertThatThrownBy(call::run)
-        .isInstanceOfSatisfying(
-            EngineException.class, e -> assertThat(e.code()).as(e.getMessage()).isEqualTo(code));
   }
 }

@@ -1,5 +1,6 @@
 package io.levee.testkit;
 
+import static io.levee.testkit.contract.Commits.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.store.Bytes;
@@ -35,9 +36,7 @@ class StoreTextTest {
   }
 
   private Position enqueue(Destination destination, Message message) {
-    StoreTransaction transaction = store.begin();
-    transaction.enqueue(destination, message);
-    return transaction.commit().outcomes().get(0).position().orElseThrow();
+    return put(store, destination, message);
   }
 
   private static Message message(String body) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException.Code;
+import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.testkit.ForkedJvm;
 import java.io.IOException;
@@ -216,12 +217,10 @@ final class DirectoryTest {
 
   /** All but the epoch, which every try to open raises. */
   private List<String> names() throws IOException {
-    try (Stream<Path> files = Files.list(store)) {
-      return files
-          .map(file -> file.getFileName().toString())
-          .filter(name -> !name.startsWith(Epoch.PREFIX))
-          .sorted()
-          .toList();
-    }
+    return DurableFiles.list(store).stream()
+        .map(file -> file.getFileName().toString())
+        .filter(name -> !name.startsWith(Epoch.PREFIX))
+        .sorted()
+        .toList();
   }
 }

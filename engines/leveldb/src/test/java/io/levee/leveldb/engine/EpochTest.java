@@ -9,6 +9,7 @@ import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.KeyRange;
+import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.index.EpochSymlink;
 import io.levee.leveldb.engine.index.IndexFiles;
@@ -22,7 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,13 +65,11 @@ final class EpochTest {
   }
 
   private List<String> files() throws IOException {
-    try (Stream<Path> files = Files.list(store)) {
-      return files
-          .map(file -> file.getFileName() + " " + file.toFile().length())
-          .filter(file -> !file.startsWith("LOG"))
-          .sorted()
-          .toList();
-    }
+    return DurableFiles.list(store).stream()
+        .map(file -> file.getFileName() + " " + file.toFile().length())
+        .filter(file -> !file.startsWith("LOG"))
+        .sorted()
+        .toList();
   }
 
   /**

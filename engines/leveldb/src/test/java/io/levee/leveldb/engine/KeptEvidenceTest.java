@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,7 +44,7 @@ class KeptEvidenceTest {
   @Test
   void anIndexLogThatLostTheMoveOfValuesIsRefusedEvenIfDamageIsTolerated() throws IOException {
     SalvageSample sample = killedAfterAMove();
-    String log = last(sample.names("\\d+\\.log"));
+    String log = sample.names("\\d+\\.log").getLast();
     Map<String, ByteBuffer> torn = sample.flipped(log, sample.usedBytes(log) - 2, 1);
     Map<String, ByteBuffer> emptied = sample.zeroed(log, 0, Integer.MAX_VALUE);
 
@@ -62,7 +63,7 @@ class KeptEvidenceTest {
     Path flushed = StoreFiles.write(sample.files(), work.resolve("flushed"));
     TestStore.open(flushed).engine().close();
     Map<String, ByteBuffer> files =
-        sample.zeroed(last(sample.names("\\d+\\.log")), 0, Integer.MAX_VALUE);
+        sample.zeroed(sample.names("\\d+\\.log").getLast(), 0, Integer.MAX_VALUE);
     files.keySet().removeIf(name -> name.startsWith("levee.spare."));
     StoreFiles.read(flushed)
         .forEach((name, bytes) -> {
@@ -79,9 +80,7 @@ class KeptEvidenceTest {
   @Test
   void aManifestThatLostItsEndIsBlamedAndNotBelieved() throws IOException {
     SalvageSample sample =
-        SalvageSample.of(
-            work.resolve("store"),
-            TestStore.options(),
+        sample(
             false,
             store -> {
               for (int n = 0; n < 400; n++) {
@@ -93,7 +92,7 @@ class KeptEvidenceTest {
                 }
               }
             });
-    String manifest = last(sample.names("MANIFEST.*"));
+    String manifest = sample.names("MANIFEST.*").getLast();
     Map<String, ByteBuffer> files =
         sample.zeroed(manifest, sample.usedBytes(manifest) / 2, 1 << 20);
 
@@ -108,9 +107,7 @@ class KeptEvidenceTest {
   @Test
   void theCommitLogIsKeptIfATableIsDamaged() throws IOException {
     SalvageSample sample =
-        SalvageSample.of(
-            work.resolve("store"),
-            TestStore.options(),
+        sample(
             true,
             store -> {
               IntStream.range(0, 20).forEach(n -> store.put(key("large", n), 1000));
@@ -118,7 +115,7 @@ class KeptEvidenceTest {
               store.commit();
               store.compact();
             });
-    String table = last(sample.names(".*\\.sst"));
+    String table = sample.names(".*\\.sst").getLast();
     Path store = StoreFiles.write(sample.zeroed(table, 6000, 500), work.resolve("copy"));
 
     OpenedEngine opened = TestStore.open(store);
@@ -133,16 +130,14 @@ class KeptEvidenceTest {
   @ValueSource(strings = {"000001.sst", "levee.retained/000001.sst"})
   void anObsoleteTableIsKeptIfItsSuccessorIsDamaged(String obsolete) throws IOException {
     SalvageSample sample =
-        SalvageSample.of(
-            work.resolve("store"),
-            TestStore.options(),
+        sample(
             true,
             store -> {
               IntStream.range(0, 200).forEach(n -> store.put(key("small", n), 60));
               store.commit();
               store.compact();
             });
-    String table = last(sample.names(".*\\.sst"));
+    String table = sample.names(".*\\.sst").getLast();
     Map<String, ByteBuffer> files = sample.zeroed(table, 6000, 500);
     assertThat(sample.salvage(files, work).lost()).isNotEmpty();
     Path store = StoreFiles.write(files, work.resolve("copy"));
@@ -200,7 +195,7 @@ class KeptEvidenceTest {
               store.put("last", 60);
               store.commit();
             });
-    String log = last(sample.names("\\d+\\.log"));
+    String log = sample.names("\\d+\\.log").getLast();
     Path store = StoreFiles.write(sample.zeroed(log, 0, 30), work.resolve("copy"));
     Files.move(kept, store.resolve("levee.kept"));
 
@@ -221,16 +216,14 @@ class KeptEvidenceTest {
   @Test
   void laterOpeningsKeepNothingMoreForTheSameDamage() throws IOException {
     SalvageSample sample =
-        SalvageSample.of(
-            work.resolve("store"),
-            TestStore.options(),
+        sample(
             true,
             store -> {
               IntStream.range(0, 300).forEach(n -> store.put(key("zsmall", n), 60));
               store.commit();
               store.compact();
             });
-    String table = last(sample.names(".*\\.sst"));
+    String table = sample.names(".*\\.sst").getLast();
     Path store = StoreFiles.write(sample.zeroed(table, 9000, 100), work.resolve("copy"));
     try (Engine engine = TestStore.open(store, TOLERANT).engine()) {
       TestStore.fill(engine, 1, 200);
@@ -307,7 +300,8 @@ class KeptEvidenceTest {
         });
   }
 
-  private static String last(List<String> names) {
-    return names.getLast();
+  private SalvageSample sample(boolean closed, Consumer<SalvageSample> workload)
+      throws IOException {
+    return SalvageSample.of(work.resolve("store"), TestStore.options(), closed, workload);
   }
 }

@@ -41,7 +41,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -142,11 +141,6 @@ class ScrubberTest {
     return place;
   }
 
-  private Path newest(Pattern name) throws IOException {
-    var files = NumberedFiles.in(store(), name);
-    return files.get(files.lastKey());
-  }
-
   private static int writtenBytes(Path file) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
     int end = bytes.length;
@@ -245,7 +239,8 @@ class ScrubberTest {
     try (SteppedEngine engine = open(0, FAST)) {
       checkpoint(engine);
       engine.compact(EngineOptions.ALL_KEYS); // so that no compaction meets the damage
-      for (Path file : List.of(placeOf(700).file(), newest(NumberedFiles.TABLE))) {
+      for (Path file :
+          List.of(placeOf(700).file(), IndexFixture.newest(store(), NumberedFiles.TABLE))) {
         long size = Files.size(file);
         for (int round = 0; round < 20; round++) {
           // The padding in a table's footer has no meaning and no checksum.
@@ -273,12 +268,12 @@ class ScrubberTest {
       engine.compact(EngineOptions.ALL_KEYS);
       TestStore.put(engine, 1201, 1201);
       engine.advance(Duration.ofSeconds(2));
-      assertThat(writtenBytes(newest(NumberedFiles.LOG))).isPositive();
+      assertThat(writtenBytes(IndexFixture.newest(store(), NumberedFiles.LOG))).isPositive();
       assertThat(scrub(engine)).isEmpty();
       for (Path file :
           List.of(
-              newest(NumberedFiles.MANIFEST),
-              newest(NumberedFiles.LOG),
+              IndexFixture.newest(store(), NumberedFiles.MANIFEST),
+              IndexFixture.newest(store(), NumberedFiles.LOG),
               store().resolve("CURRENT"))) {
         for (int at : new int[] {8, writtenBytes(file) - 1}) {
           flip(file, at);
@@ -299,7 +294,7 @@ class ScrubberTest {
       assertThat(TestStore.numbers(engine)).hasSize(600); // the engine now has the files open
       Path missing = placeOf(700).file();
       Path cut = placeOf(800).file();
-      Path table = newest(NumberedFiles.TABLE);
+      Path table = IndexFixture.newest(store(), NumberedFiles.TABLE);
       Files.delete(missing);
       StoreFiles.truncate(cut, 1_000);
       // Otherwise LevelDB's manifest guard may put the table back from this hard link.

@@ -1,12 +1,11 @@
 package io.levee.leveldb.engine;
 
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
 import io.levee.engine.Engine;
-import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.KeyRange;
 import java.nio.file.Path;
@@ -116,9 +115,6 @@ public final class TestStore {
    * Asserts that {@code call} is refused with {@code code} and a message that holds {@code part}.
    */
   public static void assertRefused(Code code, String part, Runnable call) {
-    assertThatThrownBy(call::run)
-        .isInstanceOfSatisfying(
-            EngineException.class, e -> assertThat(e.code()).as(e.getMessage()).isEqualTo(code))
-        .hasMessageContaining(part);
+    assertCode(code, call::run).hasMessageContaining(part);
   }
 }

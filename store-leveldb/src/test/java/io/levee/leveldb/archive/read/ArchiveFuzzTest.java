@@ -1,8 +1,8 @@
 package io.levee.leveldb.archive.read;
 
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.leveldb.StoreArchive;
 import io.levee.leveldb.StoreOptions;
@@ -112,11 +112,10 @@ class ArchiveFuzzTest {
   private void assertRestoreRefused(Path archive, RestorePoint point, String words) {
     Path restored = directory.resolve("restored");
     StoreOptions options = StoreOptions.DEFAULT.withDiskReserveBytes(0);
-    assertThatThrownBy(
+    assertCode(
+            StoreException.Code.CORRUPT,
             () -> StoreArchive.restore(archive, restored, point, options, ProgressListener.NONE))
-        .hasMessageContaining(words)
-        .isInstanceOfSatisfying(
-            StoreException.class, e -> assertThat(e.code()).isEqualTo(StoreException.Code.CORRUPT));
+        .hasMessageContaining(words);
     assertThat(restored).doesNotExist();
   }
 }

@@ -1,5 +1,6 @@
 package io.levee.leveldb.tools.repair;
 
+import static io.levee.testkit.contract.Commits.prepare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.engine.KeyRange;
@@ -22,6 +23,7 @@ import io.levee.store.Receipt;
 import io.levee.store.RepairReport;
 import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
+import io.levee.testkit.contract.Commits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -59,13 +61,7 @@ class DelayedJobRepairTest {
   }
 
   private void commit(Consumer<StoreTransaction> work) {
-    given(store -> commit(store, work));
-  }
-
-  private static Receipt commit(MessageStore store, Consumer<StoreTransaction> work) {
-    StoreTransaction transaction = store.begin();
-    work.accept(transaction);
-    return transaction.commit();
+    given(store -> Commits.commit(store, work));
   }
 
   private static Message job(String body) {
@@ -179,7 +175,8 @@ class DelayedJobRepairTest {
     repair(damage -> damage.undelete(Damage.EVERYTHING).drop(Keys.counters(1)));
 
     try (MessageStore store = repaired.open()) {
-      Receipt cancel = commit(store, tx -> tx.cancelDelayed(JOBS, MessageIdentity.of("app", 1)));
+      Receipt cancel =
+          Commits.commit(store, tx -> tx.cancelDelayed(JOBS, MessageIdentity.of("app", 1)));
       assertThat(cancel.appliedCount()).isEqualTo(1);
     }
     assertThat(consumeAt(LATER)).containsExactly("last run");
@@ -197,7 +194,7 @@ class DelayedJobRepairTest {
 
     try (MessageStore store = repaired.open()) {
       Receipt again =
-          commit(
+          Commits.commit(
               store,
               tx -> tx.enqueue(found, job("again", 1), StoreTransaction.OnDuplicate.KEEP_STORED));
       assertThat(again.appliedCount()).isZero();
@@ -315,9 +312,7 @@ class DelayedJobRepairTest {
   void aPreparedJobKeepsItsTime() {
     BranchId xid = new BranchId(7, Bytes.utf8("g"), Bytes.utf8("b"));
     given(store -> {
-      StoreTransaction work = store.begin();
-      work.enqueueAt(JOBS, job("prepared"), LATER);
-      store.dtx().prepare(xid, work);
+      prepare(store, xid, tx -> tx.enqueueAt(JOBS, job("prepared"), LATER));
     });
 
     repair(damage -> damage.drop(Keys.counters(1)));

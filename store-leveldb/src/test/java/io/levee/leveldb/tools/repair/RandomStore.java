@@ -5,7 +5,7 @@ import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.engine.ForwardingEngine;
 import io.levee.leveldb.LevelDbMessageStore;
-import io.levee.leveldb.StoreCheck;
+import io.levee.leveldb.MemoryStores;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.Bytes;
 import io.levee.store.MessageStore;
@@ -73,9 +73,7 @@ final class RandomStore {
   }
 
   List<String> faults() {
-    try (Engine engine = MemoryEngine.open(disk)) {
-      return StoreCheck.faults(engine);
-    }
+    return MemoryStores.faults(disk);
   }
 
   NavigableMap<Bytes, Bytes> records() {

@@ -1,5 +1,6 @@
 package io.levee.leveldb.tools.repair;
 
+import static io.levee.testkit.contract.Commits.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -82,12 +83,6 @@ class RepairCasesTest {
   private static void send(MessageStore store, Destination to, int count, int bodyBytes) {
     store.declare(to, DestinationOptions.DEFAULT);
     commit(store, tx -> IntStream.range(0, count).forEach(i -> tx.enqueue(to, message(bodyBytes))));
-  }
-
-  private static void commit(MessageStore store, Consumer<StoreTransaction> work) {
-    StoreTransaction transaction = store.begin();
-    work.accept(transaction);
-    transaction.commit();
   }
 
   private static List<Long> sequences(Page<StoredMessage> page) {

@@ -1,15 +1,16 @@
 package io.levee.leveldb.topic.housekeeping;
 
+import static io.levee.leveldb.MemoryStores.NO_UPKEEP;
+import static io.levee.leveldb.MemoryStores.write;
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.levee.engine.Batch;
-import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.engine.ForwardingEngine;
 import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
 import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.MemoryStores;
 import io.levee.leveldb.StoreCheck;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.key.Due;
@@ -45,20 +46,17 @@ import org.junit.jupiter.api.Test;
 /** What topics cost, and what becomes of messages that they let go. */
 class TopicUpkeepTest {
 
-  private static final StoreOptions OPTIONS =
-      StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0);
-
   private final MemoryDisk disk = new MemoryDisk();
 
   private LevelDbMessageStore open(StoreOptions options) {
-    return LevelDbMessageStore.open(MemoryEngine.open(disk), options);
+    return MemoryStores.open(disk, options);
   }
 
   @Test
   void messagesWithLongNamesAreErasedInParts() {
-    try (LevelDbMessageStore store = open(OPTIONS.withMaxTransactionBytes(1 << 20))) {
+    try (LevelDbMessageStore store = open(NO_UPKEEP.withMaxTransactionBytes(1 << 20))) {
       Topic topic = store.topics().create("events", TopicOptions.KEEP_ALL);
-      String longest = "n".repeat(OPTIONS.maxNameBytes() - 8);
+      String longest = "n".repeat(NO_UPKEEP.maxNameBytes() - 8);
       for (int first = 0; first < 5000; first += 500) {
         List<TopicMessage> messages = new ArrayList<>();
         for (int i = first; i < first + 500; i++) {
@@ -79,7 +77,7 @@ class TopicUpkeepTest {
 
   @Test
   void theProducerThatWasSilentForLongestIsForgotten() {
-    StoreOptions two = OPTIONS.withMaxProducers(2);
+    StoreOptions two = NO_UPKEEP.withMaxProducers(2);
     try (LevelDbMessageStore store = open(two)) {
       Topic topic = store.topics().create("events", TopicOptions.KEEP_ALL);
       for (String producer : List.of("a", "b", "a", "c")) {
@@ -99,7 +97,7 @@ class TopicUpkeepTest {
 
   @Test
   void aRepetitionIsKnownLongerThanItsPosition() {
-    try (LevelDbMessageStore store = open(OPTIONS)) {
+    try (LevelDbMessageStore store = open(NO_UPKEEP)) {
       Topic topic = store.topics().create("events", TopicOptions.KEEP_ALL);
       for (int i = 1; i <= 9; i++) {
         topic.append(TopicMessage.of(Bytes.EMPTY).withSequence("a", i));
@@ -125,7 +123,7 @@ class TopicUpkeepTest {
             return super.scan(range, visitor);
           }
         };
-    try (LevelDbMessageStore store = LevelDbMessageStore.open(engine, OPTIONS)) {
+    try (LevelDbMessageStore store = LevelDbMessageStore.open(engine, NO_UPKEEP)) {
       Topic topic = store.topics().create("events", TopicOptions.KEEP_ALL);
       topic.append(TopicMessage.of(Bytes.EMPTY));
       topic.append(TopicMessage.of(Bytes.EMPTY));
@@ -161,7 +159,7 @@ class TopicUpkeepTest {
                 });
           }
         };
-    try (LevelDbMessageStore store = LevelDbMessageStore.open(engine, OPTIONS)) {
+    try (LevelDbMessageStore store = LevelDbMessageStore.open(engine, NO_UPKEEP)) {
       TopicOptions newest = TopicOptions.KEEP_ALL.compacting(Compaction.DEFAULT);
       Topic topic = store.topics().create("t", newest);
       for (int i = 0; i < 9; i++) {
@@ -190,7 +188,7 @@ class TopicUpkeepTest {
             .holding(9)
             .givingUpAfter(1)
             .deadLetteringTo("dead");
-    StoreOptions large = OPTIONS.withMaxValueBytes(16 << 20);
+    StoreOptions large = NO_UPKEEP.withMaxValueBytes(16 << 20);
     try (LevelDbMessageStore store = open(large)) {
       Topic topic = store.topics().create("events", TopicOptions.KEEP_ALL);
       store.topics().create("dead", TopicOptions.KEEP_ALL);
@@ -214,7 +212,7 @@ class TopicUpkeepTest {
   }
 
   private void keepHouse(InstantSource clock) {
-    try (LevelDbMessageStore store = open(OPTIONS.withClock(clock))) {
+    try (LevelDbMessageStore store = open(NO_UPKEEP.withClock(clock))) {
       for (int steps = 0; steps < 3; steps++) {
         store.runHousekeeping(); // a busy machine does one step in each
       }
@@ -226,7 +224,7 @@ class TopicUpkeepTest {
     ManualClock clock = new ManualClock(Instant.parse("2026-03-01T12:00:00Z"));
     TopicOptions newest = TopicOptions.KEEP_ALL.retainingMessages(1).deduplicatingMillis(60_000);
     TopicMessage message = TopicMessage.of(Bytes.EMPTY);
-    try (LevelDbMessageStore store = open(OPTIONS.withClock(clock))) {
+    try (LevelDbMessageStore store = open(NO_UPKEEP.withClock(clock))) {
       Topic topic = store.topics().create("events", newest);
       clock.advance(Duration.ofDays(365));
       topic.append(message.withDeduplicationKey(Bytes.utf8("then")));
@@ -246,7 +244,7 @@ class TopicUpkeepTest {
 
   @Test
   void everyCompactedTopicHasItsTurn() {
-    try (LevelDbMessageStore store = open(OPTIONS)) {
+    try (LevelDbMessageStore store = open(NO_UPKEEP)) {
       TopicOptions newest = TopicOptions.KEEP_ALL.compacting(Compaction.DEFAULT);
       List<Topic> topics = new ArrayList<>();
       for (int i = 0; i < 5; i++) {
@@ -268,18 +266,14 @@ class TopicUpkeepTest {
   @Test
   void aDamagedMessageStaysAndTheOthersAreCompacted() {
     Topic topic;
-    try (LevelDbMessageStore store = open(OPTIONS)) {
+    try (LevelDbMessageStore store = open(NO_UPKEEP)) {
       topic = store.topics().create("t", TopicOptions.KEEP_ALL.compacting(Compaction.DEFAULT));
       for (int i = 0; i < 6; i++) {
         topic.append(TopicMessage.of(Bytes.utf8("v" + i)).withKey(Bytes.utf8("k" + i % 2)));
       }
     }
-    try (Engine engine = MemoryEngine.open(disk)) {
-      Batch batch = new Batch();
-      batch.put(Keys.pack(1, 3), new byte[] {1, 2, 3, 4, 5, 6});
-      engine.write(batch, Durability.SYNC);
-    }
-    try (LevelDbMessageStore store = open(OPTIONS)) {
+    write(disk, batch -> batch.put(Keys.pack(1, 3), new byte[] {1, 2, 3, 4, 5, 6}));
+    try (LevelDbMessageStore store = open(NO_UPKEEP)) {
       for (int steps = 0; steps < 3; steps++) {
         store.runHousekeeping(); // a busy machine does one step in each
       }
@@ -294,7 +288,7 @@ class TopicUpkeepTest {
 
   @Test
   void belowTheReserveNothingIsAppendedAndAllElseGoesOn() {
-    try (LevelDbMessageStore store = open(OPTIONS.withDiskReserveBytes(1 << 20))) {
+    try (LevelDbMessageStore store = open(NO_UPKEEP.withDiskReserveBytes(1 << 20))) {
       Topic topic = store.topics().create("events", TopicOptions.KEEP_ALL);
       store.topics().create("dead", TopicOptions.KEEP_ALL);
       topic.append(Collections.nCopies(3, TopicMessage.of(Bytes.EMPTY)), CommitDurability.SYNC);
@@ -304,11 +298,8 @@ class TopicUpkeepTest {
               GroupOptions.withAckDeadlineMillis(60_000).givingUpAfter(9).deadLetteringTo("dead"));
       disk.setCapacityBytes(store.status().diskBytes() + (900 << 10));
 
-      assertThat(
-              catchThrowableOfType(
-                      StoreException.class, () -> topic.append(TopicMessage.of(Bytes.EMPTY)))
-                  .code())
-          .isEqualTo(StoreException.Code.DISK_RESERVE);
+      assertCode(
+          StoreException.Code.DISK_RESERVE, () -> topic.append(TopicMessage.of(Bytes.EMPTY)));
       assertThat(group.acknowledge(group.poll(1).messages().get(0))).isTrue();
       assertThat(group.reject(group.poll(1).messages().get(0))).isTrue();
       assertThat(store.topics().get("dead").info().last()).isEqualTo(1);
@@ -328,7 +319,7 @@ class TopicUpkeepTest {
           looks.incrementAndGet();
           return Instant.ofEpochMilli(now.get());
         };
-    try (LevelDbMessageStore store = open(OPTIONS.withClock(clock))) {
+    try (LevelDbMessageStore store = open(NO_UPKEEP.withClock(clock))) {
       Topic topic = store.topics().create("events", TopicOptions.KEEP_ALL);
       topic.append(TopicMessage.of(Bytes.EMPTY));
       ConsumerGroup group = topic.createGroup("g", GroupOptions.withAckDeadlineMillis(1));
@@ -349,7 +340,7 @@ class TopicUpkeepTest {
   void aMessageIsFoundOrNotWhileItsTimePasses() {
     AtomicLong now = new AtomicLong();
     InstantSource ticking = () -> Instant.ofEpochMilli(now.getAndIncrement());
-    try (LevelDbMessageStore store = open(OPTIONS.withClock(ticking))) {
+    try (LevelDbMessageStore store = open(NO_UPKEEP.withClock(ticking))) {
       Topic topic = store.topics().create("events", TopicOptions.KEEP_ALL.retainingMillis(20));
       for (int i = 0; i < 50; i++) {
         long position = topic.append(TopicMessage.of(Bytes.EMPTY));

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
+import io.levee.store.DtxStore.Vote;
 import io.levee.store.Message;
 import io.levee.store.MessageStore;
 import io.levee.store.Page;
@@ -18,6 +20,7 @@ import io.levee.store.Receipt.Outcome;
 import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
+import io.levee.store.SubscriptionInfo;
 import io.levee.testkit.ManualClock;
 import io.levee.testkit.StoreFixture;
 import io.levee.testkit.StoreLimits;
@@ -29,6 +32,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -52,7 +56,7 @@ public abstract class StoreContractCase {
   public static final Destination DEAD = Destination.deadLetterChannel("dead");
 
   /** The common pool may have too few threads for tasks that block or must run at once. */
-  public static final Executor NEW_THREAD = StoreContractCase::startDaemon;
+  public static final Executor NEW_THREAD = task -> Thread.ofPlatform().daemon().start(task);
 
   public final ManualClock clock = new ManualClock(Instant.parse("2026-03-01T12:00:00Z"));
 
@@ -97,9 +101,11 @@ public abstract class StoreContractCase {
   }
 
   public Receipt commit(Consumer<StoreTransaction> work) {
-    StoreTransaction transaction = store.begin();
-    work.accept(transaction);
-    return transaction.commit();
+    return Commits.commit(store, work);
+  }
+
+  public Vote prepare(BranchId branch, Consumer<StoreTransaction> work) {
+    return Commits.prepare(store, branch, work);
   }
 
   /** The one outcome of a transaction of one operation. */
@@ -113,7 +119,7 @@ public abstract class StoreContractCase {
 
   /** Stores one message and answers where it lies. */
   public Position put(Destination destination, Message message) {
-    return outcomeOf(tx -> tx.enqueue(destination, message)).position().orElseThrow();
+    return Commits.put(store, destination, message);
   }
 
   public Position put(Destination destination, String body) {
@@ -170,6 +176,24 @@ public abstract class StoreContractCase {
     return store.find(destination).orElseThrow();
   }
 
+  /** The subscription {@code name} of {@link #NEWS}. */
+  public SubscriptionInfo found(Bytes name) {
+    return store.subscriptions().find(NEWS, name).orElseThrow();
+  }
+
+  public List<String> pending(Bytes name) {
+    return bodiesOf(store.subscriptions().browse(NEWS, name, PageRequest.first(1000)));
+  }
+
+  public void assertPending(Bytes name, long count, long bytes) {
+    assertThat(found(name).pendingCount()).isEqualTo(count);
+    assertThat(found(name).pendingBytes()).isEqualTo(bytes);
+  }
+
+  public void advance(long millis) {
+    clock.advance(Duration.ofMillis(millis));
+  }
+
   /** Everything in pages of {@code limit}; each page but the last must hold as many. */
   public static <T> List<T> inPages(
       int limit, Function<Long, Page<T>> page, Function<T, Long> sequence) {
@@ -199,16 +223,18 @@ public abstract class StoreContractCase {
 
   /** Starts {@code task} on a new thread, and returns that once it is in a timed wait. */
   public static Thread startAndAwaitBlocked(Runnable task) {
-    Thread thread = startDaemon(task);
+    Thread thread = Thread.ofPlatform().daemon().start(task);
     eventually().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
     return thread;
   }
 
-  private static Thread startDaemon(Runnable task) {
-    Thread thread = new Thread(task);
-    thread.setDaemon(true);
-    thread.start();
-    return thread;
+  /** Waits for {@code latch} where no checked exception may be thrown. */
+  public static void join(CountDownLatch latch) {
+    try {
+      latch.await();
+    } catch (InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   /** Why {@code call} is refused. */

@@ -90,9 +90,7 @@ public final class ChildProcess implements AutoCloseable {
           }
         },
         task -> {
-          Thread reader = new Thread(task, "child-output-" + process.pid());
-          reader.setDaemon(true);
-          reader.start();
+          Thread.ofPlatform().daemon().name("child-output-" + process.pid()).start(task);
         });
   }
 

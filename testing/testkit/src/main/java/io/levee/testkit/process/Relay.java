@@ -181,9 +181,7 @@ public final class Relay implements AutoCloseable {
             log.log(Level.DEBUG, "A socket of the relay was closed", e);
           }
         };
-    Thread thread = new Thread(logged, "relay");
-    thread.setDaemon(true);
-    thread.start();
+    Thread.ofPlatform().daemon().name("relay").start(logged);
   }
 
   @Override

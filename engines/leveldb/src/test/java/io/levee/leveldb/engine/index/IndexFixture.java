@@ -1,20 +1,19 @@
 package io.levee.leveldb.engine.index;
 
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static io.levee.testkit.contract.StoreContractCase.eventually;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.engine.Batch;
-import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.IndexType;
 import io.levee.engine.KeyRange;
 import io.levee.engine.spi.DatabaseSettings;
+import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.index.format.Manifest;
-import io.levee.leveldb.engine.index.format.WalWriter;
 import io.levee.leveldb.engine.index.jni.IndexLibraries;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -31,7 +30,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** Creates, opens, copies and damages a small index whose keys are numbers. */
@@ -187,11 +185,6 @@ public final class IndexFixture {
     }
   }
 
-  /** Replaces {@code file} with a log of {@code records}. */
-  public static void writeLog(Path file, List<byte[]> records) throws IOException {
-    WalWriter.write(file, records);
-  }
-
   /** Copies the regular files of {@code directory} to the new directory {@code target}. */
   public static Path copy(Path directory, Path target) throws IOException {
     Files.createDirectory(target);
@@ -211,20 +204,14 @@ public final class IndexFixture {
   }
 
   static List<Path> regularFiles(Path directory) throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.filter(file -> Files.isRegularFile(file)).toList();
-    }
+    return DurableFiles.list(directory).stream().filter(file -> Files.isRegularFile(file)).toList();
   }
 
   /** Asserts that {@code call} reports damage with {@code part} and changes no file. */
   public static void assertCorrupt(Path directory, String part, ThrowingCallable call)
       throws IOException {
     Map<Path, ByteBuffer> before = contents(directory);
-    assertThatThrownBy(call)
-        .isInstanceOfSatisfying(
-            EngineException.class,
-            e -> assertThat(e.code()).as(e.getMessage()).isEqualTo(Code.CORRUPT))
-        .hasMessageContaining(part);
+    assertCode(Code.CORRUPT, call).hasMessageContaining(part);
     assertThat(contents(directory)).isEqualTo(before);
   }
 }

@@ -4,6 +4,7 @@ import static io.levee.leveldb.engine.index.IndexFixture.key;
 
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.index.IndexFixture;
+import io.levee.leveldb.engine.index.format.WalWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -106,8 +107,8 @@ final class Format1Writer {
 
   /** Leaves only the first {@code records} in the mirror, followed by preallocated zeros. */
   void save(int records) throws IOException {
-    IndexFixture.writeLog(log(), log);
-    IndexFixture.writeLog(mirror(), mirror.subList(0, records));
+    WalWriter.write(log(), log);
+    WalWriter.write(mirror(), mirror.subList(0, records));
     if (records > 0) {
       IndexFixture.resize(mirror(), Files.size(mirror()) + 4096);
     }
@@ -116,7 +117,7 @@ final class Format1Writer {
   private List<byte[]> next() throws IOException {
     List<byte[]> operations = new ArrayList<>();
     if (synced < mirror.size()) {
-      IndexFixture.writeLog(mirror(), mirror.subList(0, synced));
+      WalWriter.write(mirror(), mirror.subList(0, synced));
       operations.add(mark(Files.size(mirror())));
     }
     byte[] value = new byte[VALUE_BYTES];

@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
@@ -179,8 +178,7 @@ final class RocksDbSalvageTest {
   }
 
   private Path oldest(Pattern kind) throws IOException {
-    SortedMap<Long, Path> files = NumberedFiles.in(store, kind);
-    return files.get(files.firstKey());
+    return NumberedFiles.in(store, kind).firstEntry().getValue();
   }
 
   private void assertEverythingIsSalvaged() throws IOException {

@@ -426,8 +426,7 @@ class SalvageTest {
     StoreFiles.truncate(
         StoreFiles.write(files, store).resolve("segment-0000000001"), Math.toIntExact(end + 20));
 
-    try (Salvage salvage =
-        Salvage.open(store, work, TestSeal::isIntact, new byte[1], ProgressListener.NONE)) {
+    try (Salvage salvage = open(store)) {
       assertThat(salvage.findings().commitsLost()).isTrue();
       assertThat(salvage.findings().damage()).singleElement().asString().contains("instead of");
     }
@@ -455,8 +454,7 @@ class SalvageTest {
       default -> StoreFiles.truncate(segment, start);
     }
 
-    try (Salvage salvage =
-        Salvage.open(store, work, TestSeal::isIntact, new byte[1], ProgressListener.NONE)) {
+    try (Salvage salvage = open(store)) {
       assertThat(salvage.findings().commitsLost()).isTrue();
       assertThat(salvage.findings().damage())
           .singleElement()
@@ -479,8 +477,7 @@ class SalvageTest {
     EngineOptions tolerant = TestStore.options().withToleratesDamage(true);
     TestStore.assertRefused(
         Code.CORRUPT, "later commits", () -> LevelDbEngine.open(store, tolerant));
-    try (Salvage salvage =
-        Salvage.open(store, work, TestSeal::isIntact, new byte[1], ProgressListener.NONE)) {
+    try (Salvage salvage = open(store)) {
       assertThat(salvage.findings().commitsLost()).isTrue();
     }
   }
@@ -488,17 +485,17 @@ class SalvageTest {
   @Test
   void refusesWhatIsNoStoreAndAStoreInUse() throws IOException {
     Path store = work.resolve("store");
-    TestStore.assertRefused(Code.DIRECTORY, "no Levee store", () -> open(store));
+    TestStore.assertRefused(Code.DIRECTORY, "no Levee store", () -> open(store).close());
     try (Engine engine = TestStore.open(store).engine()) {
       TestStore.put(engine, 1, 1);
-      TestStore.assertRefused(Code.LOCKED, "already open", () -> open(store));
+      TestStore.assertRefused(Code.LOCKED, "already open", () -> open(store).close());
     }
     Files.createFile(store.resolve("FORMAT-3"));
-    TestStore.assertRefused(Code.DIRECTORY, "FORMAT-3", () -> open(store));
+    TestStore.assertRefused(Code.DIRECTORY, "FORMAT-3", () -> open(store).close());
   }
 
-  private void open(Path store) {
-    Salvage.open(store, work, TestSeal::isIntact, new byte[1], ProgressListener.NONE).close();
+  private Salvage open(Path store) {
+    return Salvage.open(store, work, TestSeal::isIntact, new byte[1], ProgressListener.NONE);
   }
 
   /** The sample's files, plus the tables of {@code before} that were deleted since. */

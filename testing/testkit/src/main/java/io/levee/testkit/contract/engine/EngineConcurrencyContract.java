@@ -1,5 +1,6 @@
 package io.levee.testkit.contract.engine;
 
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.engine.EngineException;

@@ -2,13 +2,10 @@ package io.levee.testkit.contract.engine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
 import io.levee.engine.Engine;
-import io.levee.engine.EngineException;
-import io.levee.engine.EngineException.Code;
 import io.levee.engine.KeyRange;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -71,12 +68,6 @@ public abstract class EngineContractCase {
     List<String> entries = new ArrayList<>();
     engine.scan(range, (key, value) -> entries.add(text(key) + "=" + text(value)));
     return entries;
-  }
-
-  static void assertCode(Code code, Runnable call) {
-    assertThatThrownBy(call::run)
-        .isInstanceOfSatisfying(
-            EngineException.class, e -> assertThat(e.code()).as(e.getMessage()).isEqualTo(code));
   }
 
   static void await(Future<?> future) {

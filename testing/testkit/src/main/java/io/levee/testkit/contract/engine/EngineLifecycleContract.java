@@ -1,5 +1,6 @@
 package io.levee.testkit.contract.engine;
 
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
@@ -71,7 +72,7 @@ public abstract class EngineLifecycleContract extends EngineContractCase {
     engine.close();
 
     for (Runnable call : everyCallButClose()) {
-      assertCode(Code.CLOSED, call);
+      assertCode(Code.CLOSED, call::run);
     }
     assertThatCode(() -> engine.close()).doesNotThrowAnyException();
   }

@@ -1,5 +1,6 @@
 package io.levee.testkit.contract.engine;
 
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -111,7 +112,7 @@ public abstract class EngineScanContract extends EngineContractCase {
             () -> engine.compact(ALL),
             () -> engine.close());
     for (Runnable call : forbidden) {
-      engine.scan(ALL, visiting(() -> assertCode(Code.MISUSE, call)));
+      engine.scan(ALL, visiting(() -> assertCode(Code.MISUSE, call::run)));
     }
 
     assertThat(scan(ALL)).containsExactly("a=1");

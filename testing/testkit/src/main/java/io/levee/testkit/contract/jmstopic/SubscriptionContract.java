@@ -37,19 +37,6 @@ public abstract class SubscriptionContract extends StoreContractCase {
     return store.subscriptions().subscribe(NEWS, name, Bytes.EMPTY, Start.AFTER_LAST);
   }
 
-  SubscriptionInfo found(Bytes name) {
-    return store.subscriptions().find(NEWS, name).orElseThrow();
-  }
-
-  List<String> pending(Bytes name) {
-    return bodiesOf(store.subscriptions().browse(NEWS, name, PageRequest.first(1000)));
-  }
-
-  void assertPending(Bytes name, long count, long bytes) {
-    assertThat(found(name).pendingCount()).isEqualTo(count);
-    assertThat(found(name).pendingBytes()).isEqualTo(bytes);
-  }
-
   @Test
   void aNewSubscriptionWaitsForWhatComes() {
     SubscriptionInfo made = subscribe(ANN);

@@ -9,12 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.Message;
-import io.levee.store.PageRequest;
 import io.levee.store.Position;
 import io.levee.store.SubscriptionInfo;
 import io.levee.store.Subscriptions.Start;
 import io.levee.testkit.contract.StoreContractCase;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,10 +37,6 @@ public abstract class SubscriptionStartContract extends StoreContractCase {
 
   private SubscriptionInfo resubscribe(Bytes name, Start start) {
     return store.subscriptions().resubscribe(NEWS, name, DATA, start);
-  }
-
-  private List<String> pending(Bytes name) {
-    return bodiesOf(store.subscriptions().browse(NEWS, name, PageRequest.first(1000)));
   }
 
   private void awaitBodies(String... bodies) {

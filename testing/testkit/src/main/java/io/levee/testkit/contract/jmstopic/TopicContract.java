@@ -6,11 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.store.Bytes;
 import io.levee.store.Message;
-import io.levee.store.PageRequest;
 import io.levee.store.Position;
 import io.levee.store.Receipt;
 import io.levee.store.Receipt.Outcome;
-import io.levee.store.SubscriptionInfo;
 import io.levee.store.Subscriptions.Start;
 import io.levee.testkit.contract.StoreContractCase;
 import java.util.ArrayList;
@@ -38,21 +36,8 @@ public abstract class TopicContract extends StoreContractCase {
     }
   }
 
-  private SubscriptionInfo found(Bytes name) {
-    return store.subscriptions().find(NEWS, name).orElseThrow();
-  }
-
-  private List<String> pending(Bytes name) {
-    return bodiesOf(store.subscriptions().browse(NEWS, name, PageRequest.first(1000)));
-  }
-
   private Receipt.Status settle(Bytes name, long sequence) {
     return statusOf(tx -> tx.settle(NEWS, name, sequence));
-  }
-
-  private void assertPending(Bytes name, long count, long bytes) {
-    assertThat(found(name).pendingCount()).isEqualTo(count);
-    assertThat(found(name).pendingBytes()).isEqualTo(bytes);
   }
 
   @Test

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
-import io.levee.store.StoreTransaction;
 import io.levee.store.topic.Compaction;
 import io.levee.store.topic.ConsumerGroup;
 import io.levee.store.topic.Deliveries;
@@ -99,15 +98,15 @@ public abstract class CompactionContract extends LogContractCase {
   void whoIsNotFurtherBehindThanTheLagSeesEveryMessage() {
     Topic prices = create(TopicOptions.KEEP_ALL.compacting(AFTER_A_SECOND));
     say(prices, "tea 1");
-    clock.advance(Duration.ofMillis(999));
+    advance(999);
     say(prices, "tea 2", "milk 1");
-    clock.advance(Duration.ofMillis(999));
+    advance(999);
     say(prices, "tea 3");
     assertThat(all(prices)).hasSize(4);
 
-    clock.advance(Duration.ofMillis(1));
+    advance(1);
     awaitKept(prices, "2 2", "3 1", "4 3");
-    clock.advance(Duration.ofMillis(999));
+    advance(999);
     awaitAll(prices, "3 1", "4 3");
   }
 
@@ -132,11 +131,11 @@ public abstract class CompactionContract extends LogContractCase {
     say(prices, "tea 1", "milk 2", "tea");
     awaitAll(prices, "2 2", "3 ");
     assertThat(prices.findNewest(key("tea")).orElseThrow().message().isTombstone()).isTrue();
-    clock.advance(Duration.ofMillis(999));
+    advance(999);
     say(prices, "rice 3");
     awaitKept(prices, "2 2", "3 ", "4 3");
 
-    clock.advance(Duration.ofMillis(1));
+    advance(1);
     awaitAll(prices, "2 2", "4 3");
     assertThat(prices.findNewest(key("tea"))).isEmpty();
     say(prices, "tea 5", "milk");
@@ -296,11 +295,11 @@ public abstract class CompactionContract extends LogContractCase {
     Topic prices = create(NEWEST.retainingMillis(1000));
     say(prices, "a 1", "b 2", "a 3");
     awaitAll(prices, "2 2", "3 3");
-    clock.advance(Duration.ofMillis(500));
+    advance(500);
     say(prices, "c 4", "a 5");
     awaitAll(prices, "2 2", "4 4", "5 5");
 
-    clock.advance(Duration.ofMillis(500));
+    advance(500);
     assertThat(all(prices)).containsExactly("4 4", "5 5");
     assertThat(prices.read(Seek.after(0), 9).lapsed()).isEqualTo(1);
     assertThat(newest(prices, "b")).isEmpty();
@@ -349,9 +348,7 @@ public abstract class CompactionContract extends LogContractCase {
     Topic prices = create(NEWEST);
     say(prices, "tea 1", "milk 1");
     BranchId branch = new BranchId(1, key("g"), key("b"));
-    StoreTransaction work = store.begin();
-    work.append(PRICES, List.of(price("tea 2"), price("tea 3")));
-    store.dtx().prepare(branch, work);
+    prepare(branch, tx -> tx.append(PRICES, List.of(price("tea 2"), price("tea 3"))));
     reopen();
     Topic again = store.topics().get(PRICES);
     say(again, "milk 2");

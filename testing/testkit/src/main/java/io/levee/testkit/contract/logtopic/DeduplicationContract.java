@@ -12,7 +12,6 @@ import io.levee.store.topic.Appended;
 import io.levee.store.topic.Topic;
 import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicOptions;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -116,9 +115,9 @@ public abstract class DeduplicationContract extends LogContractCase {
   @Test
   void theTimeIsCountedFromTheOneThatStands() {
     payments.append(payment("p1", "a"));
-    clock.advance(Duration.ofMillis(299_999));
+    advance(299_999);
     payments.append(payment("p1", "b"));
-    clock.advance(Duration.ofMillis(1));
+    advance(1);
     payments.append(payment("p1", "c"));
     payments.append(payment("p1", "d"));
 

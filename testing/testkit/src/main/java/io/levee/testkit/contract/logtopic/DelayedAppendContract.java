@@ -24,7 +24,6 @@ import io.levee.store.topic.Seek;
 import io.levee.store.topic.Topic;
 import io.levee.store.topic.TopicOptions;
 import io.levee.store.topic.TopicPage;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,10 +40,6 @@ public abstract class DelayedAppendContract extends LogContractCase {
     return events.appendAt(event(value), clock.millis() + millis);
   }
 
-  private void pass(long millis) {
-    clock.advance(Duration.ofMillis(millis));
-  }
-
   private List<String> delayed() {
     return events.delayed(100).items().stream()
         .map(each -> each.message().value().toUtf8())
@@ -56,14 +51,14 @@ public abstract class DelayedAppendContract extends LogContractCase {
     DelayedAppend due = delay("due", 100);
     DelayedAppend later =
         events.appendAt(event("later").withIdentity("l"), clock.millis() + 10_000);
-    pass(100);
+    advance(100);
 
     assertThat(commit(tx -> List.of(due, later, later).forEach(tx::appendNow)).outcomes())
         .map(Outcome::status)
         .containsExactly(Status.ABSENT, Status.APPLIED, Status.ABSENT);
 
     assertThat(all(events)).containsExactly("1 due", "2 later");
-    pass(10_000);
+    advance(10_000);
     reopenWithEvents();
     assertThat(all(events)).containsExactly("1 due", "2 later");
     assertThat(events.find("l")).isPresent();
@@ -75,11 +70,11 @@ public abstract class DelayedAppendContract extends LogContractCase {
     append(events, "a");
     delay("later", 10_000);
     append(events, "b");
-    pass(9_999);
+    advance(9_999);
     assertThat(all(events)).containsExactly("1 a", "2 b");
     assertThat(events.find(3)).isEmpty();
 
-    pass(1);
+    advance(1);
     assertThat(all(events)).containsExactly("1 a", "2 b", "3 later");
     assertThat(events.find(3).orElseThrow().appendedAtMillis()).isEqualTo(clock.millis());
     assertThat(append(events, "c")).isEqualTo(4);
@@ -94,7 +89,7 @@ public abstract class DelayedAppendContract extends LogContractCase {
     delay("at once", -5_000);
     assertThat(all(events)).containsExactly("1 at once");
 
-    pass(250);
+    advance(250);
     append(events, "now");
     assertThat(all(events))
         .containsExactly("1 at once", "2 first", "3 second", "4 second as well", "5 now");
@@ -106,14 +101,14 @@ public abstract class DelayedAppendContract extends LogContractCase {
     delay("due while it was closed", 100);
     delay("due later", 200);
     store.close();
-    pass(150);
+    advance(150);
     reopenWithEvents();
     assertThat(all(events)).containsExactly("1 due while it was closed");
     reopenWithEvents();
     assertThat(delayed()).containsExactly("due later");
     assertThat(events.info().last()).isEqualTo(1);
     store.close(); // or housekeeping may append it before the restart
-    pass(150);
+    advance(150);
     reopenWithEvents();
     assertThat(all(events)).containsExactly("1 due while it was closed", "2 due later");
   }
@@ -126,7 +121,7 @@ public abstract class DelayedAppendContract extends LogContractCase {
 
     assertThat(events.cancel(new DelayedAppend(EVENTS, one.dueAtMillis(), one.number()))).isTrue();
     assertThat(events.cancel(one)).isFalse();
-    pass(100);
+    advance(100);
     assertThat(all(events)).containsExactly("1 other");
     assertThat(events.cancel(other)).isFalse();
     assertThatIllegalArgumentException()
@@ -154,7 +149,7 @@ public abstract class DelayedAppendContract extends LogContractCase {
         };
     assertThat(refusalOf(inVain)).isEqualTo(NOT_A_TOPIC);
     assertThat(statusOf(tx -> tx.cancel(reminder))).isEqualTo(Status.ABSENT);
-    pass(100);
+    advance(100);
     assertThat(all(events)).containsExactly("1 paid", "2 ship");
   }
 
@@ -174,7 +169,7 @@ public abstract class DelayedAppendContract extends LogContractCase {
     events.cancel(first);
     assertThat(events.findDelayed("evt")).isEmpty();
     events.appendAt(event("c").withIdentity("evt"), due);
-    pass(100);
+    advance(100);
     assertThat(events.find("evt").map(LogContractCase::text)).contains("1 c");
     assertThat(events.findDelayed("evt")).isEmpty();
     assertThat(refusal(() -> events.appendAt(event("d").withIdentity("evt"), due)))
@@ -186,15 +181,15 @@ public abstract class DelayedAppendContract extends LogContractCase {
     ConsumerGroup group = events.createGroup("workers", GroupOptions.withAckDeadlineMillis(60_000));
     delay("a", 20);
     CompletableFuture<Boolean> waiting = blocked(() -> events.await(0, 60_000));
-    pass(20);
+    advance(20);
 
     assertThat(waiting.join()).isTrue();
     assertThat(group.poll(1).messages()).hasSize(1);
     delay("b", 20);
-    pass(20);
+    advance(20);
     assertThat(events.reader(BILLING).read(9).messages()).hasSize(2);
     delay("c", 20);
-    pass(20);
+    advance(20);
     commit(tx -> assertThat(text(tx.read(EVENTS, BILLING, 9))).containsExactly("3 c"));
   }
 
@@ -208,7 +203,7 @@ public abstract class DelayedAppendContract extends LogContractCase {
     assertThat(events.info().delayed()).isEqualTo(new Volume(2, 15));
     assertThat(events.info().bytes()).isEqualTo(5);
     assertThat(held()).containsExactly(3L, 20L);
-    pass(100);
+    advance(100);
     assertThat(all(events)).hasSize(2);
     assertThat(events.info().delayed()).isEqualTo(new Volume(1, 10));
     assertThat(held()).containsExactly(3L, 20L);
@@ -216,7 +211,7 @@ public abstract class DelayedAppendContract extends LogContractCase {
     store.topics().drop(EVENTS);
     assertThat(store.diskUse(9).holders()).allMatch(holder -> holder.collection().isEmpty());
     events = store.topics().create(EVENTS, TopicOptions.KEEP_ALL);
-    pass(100);
+    advance(100);
     assertThat(all(events)).isEmpty();
     assertThat(events.append(event("free").withIdentity("evt"))).isEqualTo(1);
   }
@@ -235,7 +230,7 @@ public abstract class DelayedAppendContract extends LogContractCase {
       delay(value, 100);
     }
     store.topics().alter(EVENTS, TopicOptions.KEEP_ALL.retainingMessages(2).takingMessagesUpTo(5));
-    pass(100);
+    advance(100);
 
     TopicPage page = events.read(Seek.after(0), 9);
     assertThat(page.lapsed()).isEqualTo(1);
@@ -258,13 +253,13 @@ public abstract class DelayedAppendContract extends LogContractCase {
     delayOnce("long after", "k", 110);
     assertThat(events.append(event("now").withDeduplicationKey(Bytes.utf8("other")))).isEqualTo(1);
 
-    pass(50);
+    advance(50);
     assertThat(all(events)).containsExactly("1 now", "2 first");
     assertThat(events.append(event("now").withDeduplicationKey(Bytes.utf8("k")))).isEqualTo(2);
     assertThat(events.info().delayed()).isEqualTo(new Volume(1, 10));
     assertThat(events.append(event("its name is free").withIdentity("repeats the first")))
         .isEqualTo(3);
-    pass(100);
+    advance(100);
     reopenWithEvents();
     assertThat(all(events))
         .containsExactly("1 now", "2 first", "3 its name is free", "4 long after");
@@ -279,7 +274,7 @@ public abstract class DelayedAppendContract extends LogContractCase {
         work.append(EVENTS, event("promised").withDeduplicationKey(Bytes.utf8("k")));
     work.append(EVENTS, event("another").withDeduplicationKey(Bytes.utf8("l")));
     store.dtx().prepare(BRANCH, work);
-    pass(10);
+    advance(10);
     assertThat(all(events)).containsExactly("1 delayed");
 
     store.dtx().commit(BRANCH);
@@ -322,9 +317,7 @@ public abstract class DelayedAppendContract extends LogContractCase {
   }
 
   private void prepare(Consumer<StoreTransaction> operations) {
-    StoreTransaction work = store.begin();
-    operations.accept(work);
-    store.dtx().prepare(BRANCH, work);
+    prepare(BRANCH, operations);
   }
 
   private void prepareBoth(DelayedAppend reminder) {
@@ -349,7 +342,7 @@ public abstract class DelayedAppendContract extends LogContractCase {
             "CANCEL_DELAYED events 0");
     reopenWithEvents();
     delay("numbers are not given again", 50);
-    pass(200);
+    advance(200);
     assertThat(all(events)).containsExactly("1 numbers are not given again");
 
     assertThat(store.dtx().commit(BRANCH).outcomes())
@@ -375,7 +368,7 @@ public abstract class DelayedAppendContract extends LogContractCase {
     assertThat(refusal(() -> events.cancel(early))).isEqualTo(MESSAGE_HELD);
     assertThat(refusal(() -> events.append(event("x").withIdentity("e")))).isEqualTo(MESSAGE_HELD);
     assertThat(refusal(() -> events.append(event("x").withIdentity("n")))).isEqualTo(MESSAGE_HELD);
-    pass(200);
+    advance(200);
     assertThat(all(events)).isEmpty();
 
     store.dtx().rollback(BRANCH);

@@ -22,7 +22,6 @@ import io.levee.store.topic.Seek;
 import io.levee.store.topic.Topic;
 import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicOptions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -54,10 +53,6 @@ public abstract class GroupContract extends LogContractCase {
     return shown(group.poll(10));
   }
 
-  private void pass(long millis) {
-    clock.advance(Duration.ofMillis(millis));
-  }
-
   @Test
   void aGroupHandsOutOneMessageUntilItIsSettled() {
     ConsumerGroup mailer = events.createGroup(MAILER, ONE);
@@ -77,9 +72,9 @@ public abstract class GroupContract extends LogContractCase {
     poll(mailer);
 
     assertThat(mailer.retry(List.of(1L, 2L), 10_000)).isEqualTo(1);
-    pass(9_999);
+    advance(9_999);
     assertThat(poll(mailer)).isEmpty();
-    pass(1);
+    advance(1);
     assertThat(poll(mailer)).containsExactly("1*2");
     assertThat(mailer.retry(List.of(1L), 0)).isEqualTo(1);
     assertThat(poll(mailer)).containsExactly("1*3");
@@ -92,7 +87,7 @@ public abstract class GroupContract extends LogContractCase {
 
     assertThat(mailer.acknowledge(List.of(1L, 3L, 3L, 9L))).isEqualTo(2);
     assertThat(mailer.acknowledge(List.of(1L, 3L))).isZero();
-    pass(30_000);
+    advance(30_000);
     assertThat(poll(mailer)).containsExactly("2*2");
   }
 
@@ -101,13 +96,13 @@ public abstract class GroupContract extends LogContractCase {
     ConsumerGroup mailer = events.createGroup(MAILER, ONE);
     poll(mailer);
 
-    pass(29_999);
+    advance(29_999);
     assertThat(poll(mailer)).isEmpty();
-    pass(1);
+    advance(1);
     assertThat(poll(mailer)).containsExactly("1*2");
     reopenWithEvents();
     assertThat(poll(events.group(MAILER))).isEmpty();
-    pass(30_000);
+    advance(30_000);
     assertThat(poll(events.group(MAILER))).containsExactly("1*3");
   }
 
@@ -172,7 +167,7 @@ public abstract class GroupContract extends LogContractCase {
     assertThat(mailer.reject(mailer.poll(1).messages().get(0))).isTrue();
     assertThat(poll(mailer)).isEmpty();
     assertThat(mailer.info().committed()).isZero();
-    pass(30_000);
+    advance(30_000);
     Delivery second = mailer.poll(1).messages().get(0);
     assertThat(second).extracting(Delivery::position, Delivery::deliveries).containsExactly(1L, 2);
 
@@ -188,9 +183,9 @@ public abstract class GroupContract extends LogContractCase {
   void withoutADeadLetterTopicARejectedMessageFollowsTheBackoff() {
     ConsumerGroup mailer = events.createGroup(MAILER, ONE.backingOff(List.of(1_000L)));
     mailer.reject(mailer.poll(1).messages().get(0));
-    pass(999);
+    advance(999);
     assertThat(poll(mailer)).isEmpty();
-    pass(1);
+    advance(1);
     assertThat(poll(mailer)).containsExactly("1*2");
   }
 
@@ -223,7 +218,7 @@ public abstract class GroupContract extends LogContractCase {
   void aLateAnswerDoesNotSettleWhatAnotherWorkerWasGiven() {
     ConsumerGroup mailer = events.createGroup(MAILER, ONE);
     Delivery slow = mailer.poll(1).messages().get(0);
-    pass(30_000);
+    advance(30_000);
     Delivery fast = mailer.poll(1).messages().get(0);
 
     assertThat(mailer.acknowledge(slow)).isFalse();
@@ -237,12 +232,12 @@ public abstract class GroupContract extends LogContractCase {
   void aWorkerTakesMoreTime() {
     ConsumerGroup mailer = events.createGroup(MAILER, ONE);
     Delivery first = mailer.poll(1).messages().get(0);
-    pass(20_000);
+    advance(20_000);
 
     assertThat(mailer.extend(first, 30_000)).isTrue();
-    pass(29_999);
+    advance(29_999);
     assertThat(poll(mailer)).isEmpty();
-    pass(1);
+    advance(1);
     assertThat(poll(mailer)).containsExactly("1*2");
   }
 
@@ -251,9 +246,9 @@ public abstract class GroupContract extends LogContractCase {
     ConsumerGroup mailer = events.createGroup(MAILER, ONE.backingOff(List.of(100L, 1000L)));
     for (long delay : List.of(100, 1000, 1000)) {
       mailer.retry(mailer.poll(1).messages().get(0));
-      pass(delay - 1);
+      advance(delay - 1);
       assertThat(poll(mailer)).isEmpty();
-      pass(1);
+      advance(1);
     }
     assertThat(poll(mailer)).containsExactly("1*4");
   }
@@ -263,7 +258,7 @@ public abstract class GroupContract extends LogContractCase {
     store.collections().declare("sent");
     ConsumerGroup mailer = events.createGroup(MAILER, ONE);
     Delivery slow = mailer.poll(1).messages().get(0);
-    pass(30_000);
+    advance(30_000);
     final Delivery fast = mailer.poll(1).messages().get(0);
 
     assertThat(

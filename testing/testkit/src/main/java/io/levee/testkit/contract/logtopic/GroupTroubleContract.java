@@ -92,12 +92,12 @@ public abstract class GroupTroubleContract extends LogContractCase {
     for (Delivery delivery : mailer.poll(300).messages()) {
       mailer.retry(delivery, 300 - delivery.position());
     }
-    clock.advance(Duration.ofMillis(200));
+    advance(200);
 
     assertThat(mailer.poll(2).messages())
         .extracting(Delivery::position)
         .containsExactly(100L, 101L);
-    clock.advance(Duration.ofMillis(100));
+    advance(100);
     assertThat(mailer.poll(1).messages()).extracting(Delivery::position).containsExactly(1L);
   }
 

@@ -230,7 +230,7 @@ public abstract class LogContract extends LogContractCase {
     long begin = clock.millis();
     for (int i = 0; i < 20; i++) {
       append(events, "a" + i, "b" + i);
-      clock.advance(Duration.ofMillis(10));
+      advance(10);
     }
 
     for (int i = 0; i < 20; i++) {

@@ -27,11 +27,11 @@ public abstract class LogRetentionContract extends LogContractCase {
     Topic bounded = create(TopicOptions.KEEP_ALL.retainingMillis(1000));
     append(bounded, "a", "b");
     assertThat(text(bounded.reader(BILLING).read(1))).containsExactly("1 a");
-    clock.advance(Duration.ofMillis(999));
+    advance(999);
     append(bounded, "c");
     assertThat(all(bounded)).hasSize(3);
 
-    clock.advance(Duration.ofMillis(1));
+    advance(1);
     assertThat(all(bounded)).containsExactly("3 c");
     assertThat(bounded.find(2)).isEmpty();
     assertThat(bounded.read(Seek.after(0), 9).lapsed()).isEqualTo(2);

@@ -53,9 +53,9 @@ public abstract class PublicAppendContract extends LogContractCase {
     assertThat(refused("x"))
         .hasMessageContaining("topic signups: anonymous clients may append 3 messages per minute");
 
-    clock.advance(Duration.ofMillis(19_999));
+    advance(19_999);
     assertThat(refused("x").retryAfterMillis()).hasValue(1);
-    clock.advance(Duration.ofMillis(1));
+    advance(1);
     comes("4");
     refused("x");
     clock.advance(Duration.ofHours(1));

@@ -3,6 +3,7 @@ package io.levee.testkit.contract.logtopic;
 import static io.levee.store.StoreException.Code.NOT_A_TOPIC;
 import static io.levee.store.StoreException.Code.POSITION_OUT_OF_RANGE;
 import static io.levee.store.StoreException.Code.STORE_CLOSED;
+import static io.levee.testkit.contract.ErrorCodes.hasCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,7 +16,6 @@ import io.levee.store.topic.TopicOptions;
 import io.levee.store.topic.TopicPage;
 import io.levee.store.topic.TopicSubscription;
 import io.levee.store.topic.Visibility;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -108,8 +108,7 @@ public abstract class TailContract extends LogContractCase {
     }
 
     private void assertEndedWith(StoreException.Code code) {
-      assertThat(reason.join())
-          .isInstanceOfSatisfying(StoreException.class, e -> assertThat(e.code()).isEqualTo(code));
+      assertThat(reason.join()).satisfies(hasCode(code));
     }
   }
 
@@ -174,20 +173,12 @@ public abstract class TailContract extends LogContractCase {
     follow(Seek.beginning(), Visibility.DURABLE, listener);
     assertSeen("1 a", "2 b");
     store.topics().drop(EVENTS);
-    clock.advance(Duration.ofMillis(1));
+    advance(1);
     append(store.topics().create(EVENTS, TopicOptions.KEEP_ALL), messages);
     replaced.countDown();
 
     listener.assertEndedWith(NOT_A_TOPIC);
     assertSeen("1 a", "2 b");
-  }
-
-  private static void join(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   @Test

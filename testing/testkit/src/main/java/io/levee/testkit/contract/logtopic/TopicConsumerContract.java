@@ -193,12 +193,12 @@ public abstract class TopicConsumerContract extends LogContractCase {
     Failing handler = new Failing();
     drain(handler);
     assertThat(handler.causes).hasSize(1);
-    clock.advance(Duration.ofMillis(99));
+    advance(99);
     drain(handler);
     assertThat(handler.causes).hasSize(1);
-    clock.advance(Duration.ofMillis(1));
+    advance(1);
     drain(handler);
-    clock.advance(Duration.ofMillis(100));
+    advance(100);
     drain(handler);
 
     assertThat(handler.causes).hasSize(2).allMatch(IllegalStateException.class::isInstance);
@@ -410,7 +410,7 @@ public abstract class TopicConsumerContract extends LogContractCase {
             for (int step = 0; step < 3; step++) {
               int before = renewals.get();
               eventually().until(() -> renewals.get() > before + 1);
-              clock.advance(Duration.ofMillis(39));
+              advance(39);
               assertThat(mailer.poll(1).messages()).isEmpty();
             }
             return send(delivery, transaction);
@@ -430,7 +430,7 @@ public abstract class TopicConsumerContract extends LogContractCase {
         .singleElement()
         .isInstanceOfSatisfying(TimeoutException.class, e -> assertThat(e).hasNoCause());
     assertThat(sent()).isEmpty();
-    clock.advance(Duration.ofMillis(59_999));
+    advance(59_999);
     assertThat(mailer.poll(1).messages()).as("no renewal has replaced the backoff").isEmpty();
   }
 
@@ -459,14 +459,6 @@ public abstract class TopicConsumerContract extends LogContractCase {
 
     assertThat(sent()).containsExactly("slow");
     assertThat(dead.info().count()).isZero();
-  }
-
-  private static void join(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   @Test
@@ -525,9 +517,7 @@ public abstract class TopicConsumerContract extends LogContractCase {
   void whatABranchHoldsIsWaitedForAndCountsAsNoFailure() {
     append(events, "a");
     BranchId branch = new BranchId(1, Bytes.utf8("g"), Bytes.utf8("b"));
-    StoreTransaction other = store.begin();
-    other.put(SENT, Bytes.utf8("a"), Bytes.utf8("promised"));
-    store.dtx().prepare(branch, other);
+    prepare(branch, tx -> tx.put(SENT, Bytes.utf8("a"), Bytes.utf8("promised")));
     AtomicInteger calls = new AtomicInteger();
     Failing handler =
         new Failing() {

@@ -181,9 +181,7 @@ public abstract class BlockingReceiveContract extends WorkQueueContractCase {
   void aMessageThatABranchConsumesWithoutALeaseIsSkippedUntilItsRollback() {
     List<Position> at = putAll(ORDERS, "first", "held", "last");
     receive();
-    StoreTransaction work = store.begin();
-    work.consume(at.get(1));
-    store.dtx().prepare(BRANCH, work);
+    prepare(BRANCH, tx -> tx.consume(at.get(1)));
 
     assertThat(receiveAll()).containsExactly("last");
     store.dtx().rollback(BRANCH);

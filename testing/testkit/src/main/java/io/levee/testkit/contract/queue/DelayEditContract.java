@@ -214,9 +214,7 @@ public abstract class DelayEditContract extends WorkQueueContractCase {
   void aHeldRetryIsSkippedWithoutFailingTheOthers() {
     Position held = waiting("held", 1000);
     Position free = waiting("free", 1000);
-    StoreTransaction work = store.begin();
-    work.acknowledge(held);
-    store.dtx().prepare(BRANCH, work);
+    prepare(BRANCH, tx -> tx.acknowledge(held));
     assertThat(store.delays().retries(ORDERS, 9).items())
         .map(retry -> retry.message().position())
         .containsExactly(free);

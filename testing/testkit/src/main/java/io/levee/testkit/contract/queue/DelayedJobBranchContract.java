@@ -125,9 +125,7 @@ public abstract class DelayedJobBranchContract extends WorkQueueContractCase {
   }
 
   private void prepare(Consumer<StoreTransaction> work) {
-    StoreTransaction transaction = store.begin();
-    work.accept(transaction);
-    store.dtx().prepare(BRANCH, transaction);
+    prepare(BRANCH, work);
   }
 
   private Code refusalAtPrepare(Consumer<StoreTransaction> work) {

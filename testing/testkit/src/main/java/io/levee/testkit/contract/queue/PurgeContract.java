@@ -28,14 +28,6 @@ public abstract class PurgeContract extends StoreContractCase {
     store.declare(DEAD);
   }
 
-  private void putMany(Destination destination) {
-    commit(tx -> {
-      for (int i = 0; i < MANY; i++) {
-        tx.enqueue(destination, message("m" + i));
-      }
-    });
-  }
-
   private void assertEmpty(Destination destination) {
     assertThat(info(destination).messageCount()).isZero();
     assertThat(info(destination).messageBytes()).isZero();
@@ -95,7 +87,7 @@ public abstract class PurgeContract extends StoreContractCase {
 
   @Test
   void aPurgeOfManyIsCompleteAtOnceAndAfterReopening() {
-    putMany(BILLS);
+    putMany(BILLS, MANY);
 
     assertThat(store.purge(BILLS)).isEqualTo(MANY);
 
@@ -109,7 +101,7 @@ public abstract class PurgeContract extends StoreContractCase {
 
   @Test
   void aRemovalOfManyIsCompleteAtOnceAndAfterReopening() {
-    putMany(BILLS);
+    putMany(BILLS, MANY);
 
     assertThat(store.remove(BILLS)).isTrue();
     reopen();

@@ -20,6 +20,7 @@ import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
 import io.levee.store.topic.Settlement;
+import io.levee.testkit.contract.Commits;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -208,9 +209,7 @@ public abstract class QueueConsumerContract extends WorkQueueContractCase {
                   if (result instanceof Optional<?> received
                       && received.orElse(null) instanceof QueueDelivery delivery
                       && text(delivery).equals("removed")) {
-                    StoreTransaction removal = store.begin();
-                    removal.acknowledge(delivery.position());
-                    removal.commit();
+                    Commits.commit(store, tx -> tx.acknowledge(delivery.position()));
                   }
                   return result;
                 });
@@ -237,8 +236,7 @@ public abstract class QueueConsumerContract extends WorkQueueContractCase {
     put(ORDERS, "a");
     handling.await();
 
-    Thread closing = new Thread(consumer::close);
-    closing.start();
+    Thread closing = Thread.ofPlatform().start(consumer::close);
     eventually()
         .until(() -> !consumer.isRunning() && closing.getState() == Thread.State.TIMED_WAITING);
     proceed.countDown();
@@ -519,9 +517,7 @@ public abstract class QueueConsumerContract extends WorkQueueContractCase {
     BranchId branch = new BranchId(1, Bytes.utf8("global"), Bytes.EMPTY);
     Bytes key = Bytes.utf8("key");
     store.collections().declare("totals");
-    StoreTransaction holder = store.begin();
-    holder.put("totals", key, Bytes.EMPTY);
-    store.dtx().prepare(branch, holder);
+    prepare(branch, tx -> tx.put("totals", key, Bytes.EMPTY));
     put(ORDERS, "a");
     AtomicInteger calls = new AtomicInteger();
 

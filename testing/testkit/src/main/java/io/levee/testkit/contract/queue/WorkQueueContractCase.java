@@ -8,7 +8,6 @@ import io.levee.store.QueueDelivery;
 import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
 import io.levee.testkit.contract.StoreContractCase;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -59,10 +58,6 @@ abstract class WorkQueueContractCase extends StoreContractCase {
 
   static String text(QueueDelivery delivery) {
     return delivery.readBody().toUtf8();
-  }
-
-  void advance(long millis) {
-    clock.advance(Duration.ofMillis(millis));
   }
 
   /** Asserts that a message becomes available after exactly that time, and receives it. */

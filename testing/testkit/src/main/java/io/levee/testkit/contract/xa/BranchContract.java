@@ -24,7 +24,6 @@ import io.levee.store.Receipt.Status;
 import io.levee.store.StoreTransaction;
 import io.levee.testkit.StoreText;
 import io.levee.testkit.contract.StoreContractCase;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -48,19 +47,13 @@ public abstract class BranchContract extends StoreContractCase {
     store.declare(BILLS);
   }
 
-  Vote prepare(BranchId branch, Consumer<StoreTransaction> work) {
-    StoreTransaction transaction = store.begin();
-    work.accept(transaction);
-    return store.dtx().prepare(branch, transaction);
-  }
-
   List<BranchId> listed() {
     return store.dtx().list(0, 100).items().stream().map(BranchInfo::id).toList();
   }
 
   @Test
   void aPreparedBranchIsInDoubtUntilItIsCommitted() {
-    clock.advance(Duration.ofMillis(5));
+    advance(5);
 
     Vote vote = prepare(ONE, tx -> tx.enqueue(ORDERS, message("a")));
 
@@ -206,7 +199,7 @@ public abstract class BranchContract extends StoreContractCase {
   void aForcedOutcomeIsRememberedUntilItIsForgotten() {
     prepare(ONE, tx -> tx.enqueue(ORDERS, message("a")));
     prepare(TWO, tx -> tx.enqueue(ORDERS, message("b")));
-    clock.advance(Duration.ofMillis(9));
+    advance(9);
 
     Receipt receipt = store.dtx().forceCommit(ONE, done -> {});
     store.dtx().forceRollback(TWO);

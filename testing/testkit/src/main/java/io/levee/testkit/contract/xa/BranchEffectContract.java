@@ -23,7 +23,6 @@ import io.levee.testkit.StoreText;
 import io.levee.testkit.contract.logtopic.LogContractCase;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -46,12 +45,6 @@ public abstract class BranchEffectContract extends LogContractCase {
     commit(tx -> tx.put(STOCK, TEA, Bytes.utf8("41")));
     mailer = events.createGroup("mailer", GroupOptions.withAckDeadlineMillis(1000));
     first = mailer.poll(1).messages().get(0);
-  }
-
-  private Vote prepare(BranchId branch, Consumer<StoreTransaction> operations) {
-    StoreTransaction work = store.begin();
-    operations.accept(work);
-    return store.dtx().prepare(branch, work);
   }
 
   private void prepareAll() {

@@ -30,7 +30,6 @@ import io.levee.store.Subscriptions.Start;
 import io.levee.testkit.StoreText;
 import io.levee.testkit.contract.StoreContractCase;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -53,16 +52,6 @@ public abstract class BranchWorkContract extends StoreContractCase {
     store.declare(BILLS);
     store.declare(NEWS);
     store.declare(DEAD);
-  }
-
-  private void prepare(BranchId branch, Consumer<StoreTransaction> work) {
-    StoreTransaction transaction = store.begin();
-    work.accept(transaction);
-    store.dtx().prepare(branch, transaction);
-  }
-
-  private List<String> pending(Bytes name) {
-    return bodiesOf(store.subscriptions().browse(NEWS, name, PageRequest.first(1000)));
   }
 
   private static MessageIdentity identity(long sequence) {
@@ -429,7 +418,7 @@ public abstract class BranchWorkContract extends StoreContractCase {
     Position first = put(ORDERS, message("a").expiringAt(expiry));
     put(ORDERS, message("b").expiringAt(expiry));
     prepare(ONE, tx -> tx.acknowledge(first));
-    clock.advance(Duration.ofMillis(20));
+    advance(20);
 
     assertThat(store.expired(clock.millis(), 10)).hasSizeLessThan(2).doesNotContain(first);
     store.expire(clock.millis(), 10);
@@ -446,7 +435,7 @@ public abstract class BranchWorkContract extends StoreContractCase {
   @Test
   void aMessageThatExpiresWhileItIsPreparedIsStoredAndExpires() {
     prepare(ONE, tx -> tx.enqueue(ORDERS, message("a").expiringAt(clock.millis() + 10)));
-    clock.advance(Duration.ofMillis(20));
+    advance(20);
 
     assertThat(store.dtx().commit(ONE).appliedCount()).isEqualTo(1);
 

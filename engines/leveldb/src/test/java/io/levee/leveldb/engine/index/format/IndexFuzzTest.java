@@ -1,6 +1,6 @@
 package io.levee.leveldb.engine.index.format;
 
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static io.levee.testkit.contract.ErrorCodes.assertCode;
 
 import io.levee.engine.EngineException;
 import io.levee.testkit.fuzz.Mutations;
@@ -39,8 +39,8 @@ class IndexFuzzTest {
 
   private static void assertCorruptEdit(String hex) {
     byte[] nextFile = {3, 4};
-    assertThatExceptionOfType(EngineException.class)
-        .isThrownBy(() -> ManifestFuzzer.read(nextFile, HexFormat.of().parseHex(hex)))
-        .matches(e -> e.code() == EngineException.Code.CORRUPT);
+    assertCode(
+        EngineException.Code.CORRUPT,
+        () -> ManifestFuzzer.read(nextFile, HexFormat.of().parseHex(hex)));
   }
 }

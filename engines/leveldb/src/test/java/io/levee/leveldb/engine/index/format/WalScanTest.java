@@ -82,20 +82,16 @@ final class WalScanTest {
 
   @Test
   void zerosThatAreReservedForTheNextRecordsAreNoDamage() throws IOException {
-    byte[] bytes = Files.readAllBytes(log);
-    Files.write(log, Arrays.copyOf(bytes, 1 << 20));
+    resize(log, 1 << 20);
 
-    IndexFiles report = reopenExpecting(30 + RECORDS);
-    assertThat(report.droppedTailBytes()).isZero();
+    assertThat(reopenExpecting(30 + RECORDS).droppedTailBytes()).isZero();
   }
 
   @Test
   void aTornTailIsLeftOutAndItsBytesAreReported() throws IOException {
-    byte[] bytes = Files.readAllBytes(log);
-    Files.write(log, Arrays.copyOf(bytes, bytes.length - 10));
+    resize(log, Files.size(log) - 10);
 
-    IndexFiles report = reopenExpecting(30 + RECORDS - 1);
-    assertThat(report.droppedTailBytes()).isBetween(100L, 200L);
+    assertThat(reopenExpecting(30 + RECORDS - 1).droppedTailBytes()).isBetween(100L, 200L);
   }
 
   @Test
@@ -103,8 +99,7 @@ final class WalScanTest {
     byte[] bytes = Files.readAllBytes(log);
     Files.write(log, Arrays.copyOf(Arrays.copyOf(bytes, bytes.length - 10), 1 << 20));
 
-    IndexFiles report = reopenExpecting(30 + RECORDS - 1);
-    assertThat(report.droppedTailBytes()).isPositive();
+    assertThat(reopenExpecting(30 + RECORDS - 1).droppedTailBytes()).isPositive();
   }
 
   @Test
@@ -187,8 +182,7 @@ final class WalScanTest {
       index.write(batch);
     }
     Path newest = newest(NumberedFiles.LOG);
-    byte[] bytes = Files.readAllBytes(newest);
-    Files.write(newest, Arrays.copyOf(bytes, bytes.length - 10));
+    resize(newest, Files.size(newest) - 10);
 
     assertThat(reopenExpecting(101).droppedTailBytes()).isGreaterThan(older.length - 10L);
   }
@@ -302,8 +296,7 @@ final class WalScanTest {
   @Test
   void aTableThatWasCutIsDamage() throws IOException {
     Path table = newest(NumberedFiles.TABLE);
-    byte[] bytes = Files.readAllBytes(table);
-    Files.write(table, Arrays.copyOf(bytes, bytes.length - 1));
+    resize(table, Files.size(table) - 1);
 
     assertRefused(table + " has ");
   }
@@ -312,11 +305,9 @@ final class WalScanTest {
   @Test
   void zerosBehindATableAreNoDamage() throws IOException {
     Path table = newest(NumberedFiles.TABLE);
-    byte[] bytes = Files.readAllBytes(table);
-    Files.write(table, Arrays.copyOf(bytes, bytes.length + (64 << 10)));
+    resize(table, Files.size(table) + (64 << 10));
 
-    IndexFiles report = reopenExpecting(30 + RECORDS);
-    assertThat(report.droppedTailBytes()).isZero();
+    assertThat(reopenExpecting(30 + RECORDS).droppedTailBytes()).isZero();
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.levee.engine.IndexType;
 import io.levee.engine.spi.Database;
 import io.levee.engine.spi.DatabaseProvider;
 import io.levee.engine.spi.DatabaseSettings;
+import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.index.IndexAssumptions;
 import io.levee.testkit.ForkedJvm;
 import io.levee.testkit.process.Platform;
@@ -19,7 +20,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -216,11 +216,9 @@ final class NativeLibraryTest {
   }
 
   private static List<String> names(Path directory) throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      return files
-          .map(file -> file.getFileName().toString())
-          .filter(name -> !name.startsWith("hsperfdata"))
-          .toList();
-    }
+    return DurableFiles.list(directory).stream()
+        .map(file -> file.getFileName().toString())
+        .filter(name -> !name.startsWith("hsperfdata"))
+        .toList();
   }
 }
