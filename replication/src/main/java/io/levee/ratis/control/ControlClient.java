@@ -44,8 +44,8 @@ public final class ControlClient implements Control, AutoCloseable {
     call(
         Wire.TRANSFER,
         timeout,
+        cluster,
         out -> {
-          out.writeUTF(cluster.toString());
           out.writeUTF(nodeId);
           out.writeLong(timeout.toMillis());
         });
@@ -56,8 +56,8 @@ public final class ControlClient implements Control, AutoCloseable {
     call(
         Wire.MEMBERS,
         timeout,
+        cluster,
         out -> {
-          out.writeUTF(cluster.toString());
           Wire.writePeers(out, expected);
           Wire.writePeers(out, members);
           out.writeLong(timeout.toMillis());
@@ -66,20 +66,13 @@ public final class ControlClient implements Control, AutoCloseable {
 
   @Override
   public long startVerify(UUID cluster) {
-    byte[] answer = call(Wire.VERIFY, Duration.ZERO, out -> out.writeUTF(cluster.toString()));
+    byte[] answer = call(Wire.VERIFY, Duration.ZERO, cluster, out -> {});
     return Wire.decode(answer, in -> in.readLong());
   }
 
   @Override
   public Optional<Digest> digest(UUID cluster, long index) {
-    byte[] answer =
-        call(
-            Wire.DIGEST,
-            Duration.ZERO,
-            out -> {
-              out.writeUTF(cluster.toString());
-              out.writeLong(index);
-            });
+    byte[] answer = call(Wire.DIGEST, Duration.ZERO, cluster, out -> out.writeLong(index));
     return Wire.decode(
         answer,
         in ->
@@ -90,7 +83,7 @@ public final class ControlClient implements Control, AutoCloseable {
 
   @Override
   public long confirm(UUID cluster) {
-    byte[] answer = call(Wire.CONFIRM, Duration.ZERO, out -> out.writeUTF(cluster.toString()));
+    byte[] answer = call(Wire.CONFIRM, Duration.ZERO, cluster, out -> {});
     return Wire.decode(answer, in -> in.readLong());
   }
 
@@ -99,8 +92,8 @@ public final class ControlClient implements Control, AutoCloseable {
     call(
         Wire.KEEP_LOG,
         Duration.ZERO,
+        cluster,
         out -> {
-          out.writeUTF(cluster.toString());
           out.writeUTF(nodeId);
           out.writeLong(after);
         });
@@ -108,13 +101,7 @@ public final class ControlClient implements Control, AutoCloseable {
 
   @Override
   public void offerMembers(UUID cluster, byte[] members) {
-    call(
-        Wire.OFFER_MEMBERS,
-        Duration.ZERO,
-        out -> {
-          out.writeUTF(cluster.toString());
-          out.write(members);
-        });
+    call(Wire.OFFER_MEMBERS, Duration.ZERO, cluster, out -> out.write(members));
   }
 
   @Override
@@ -127,6 +114,18 @@ public final class ControlClient implements Control, AutoCloseable {
     } catch (StatusRuntimeException e) {
       throw failure(e);
     }
+  }
+
+  /** For a request that begins with the cluster's id. */
+  private byte[] call(
+      MethodDescriptor<byte[], byte[]> method, Duration work, UUID cluster, Wire.Writer rest) {
+    return call(
+        method,
+        work,
+        out -> {
+          out.writeUTF(cluster.toString());
+          rest.write(out);
+        });
   }
 
   private byte[] call(MethodDescriptor<byte[], byte[]> method, Duration work, Wire.Writer request) {

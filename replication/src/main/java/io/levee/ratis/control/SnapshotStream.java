@@ -2,6 +2,7 @@ package io.levee.ratis.control;
 
 import io.levee.engine.Batch;
 import io.levee.ratis.log.EntryId;
+import io.levee.store.Crc32c;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -9,7 +10,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.zip.CRC32C;
 import org.apache.ratis.thirdparty.io.grpc.ClientCall;
 import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -116,7 +116,7 @@ final class SnapshotStream {
     }
     if (event instanceof Received received) {
       ByteBuffer content = received.message().slice(0, received.message().limit() - Integer.BYTES);
-      if (checksum(content) != received.message().getInt(content.limit())) {
+      if (Crc32c.of(content) != received.message().getInt(content.limit())) {
         throw new ControlException("A part of the snapshot was damaged in transit.");
       }
       return content;
@@ -131,16 +131,10 @@ final class SnapshotStream {
   }
 
   private static byte[] withChecksum(ByteBuffer content) {
-    int checksum = checksum(content);
+    int checksum = Crc32c.of(content);
     return ByteBuffer.allocate(content.remaining() + Integer.BYTES)
         .put(content)
         .putInt(checksum)
         .array();
-  }
-
-  private static int checksum(ByteBuffer content) {
-    CRC32C crc = new CRC32C();
-    crc.update(content.duplicate());
-    return (int) crc.getValue();
   }
 }

@@ -23,11 +23,7 @@ import java.util.concurrent.Executor;
 public record Survey(Map<Peer, NodeReport> reports, Map<Peer, ControlException> errors) {
 
   private static final Executor OWN_THREAD =
-      task -> {
-        Thread thread = new Thread(task, "levee-survey");
-        thread.setDaemon(true);
-        thread.start();
-      };
+      task -> Thread.ofPlatform().daemon().name("levee-survey").start(task);
 
   public static Survey of(Collection<Peer> peers, TransportSecurity security, Duration answerTime) {
     peers.forEach(security::requireAllowed);

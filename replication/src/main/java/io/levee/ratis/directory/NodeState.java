@@ -1,6 +1,7 @@
 package io.levee.ratis.directory;
 
 import io.levee.ratis.log.EntryId;
+import io.levee.store.Crc32c;
 import io.levee.store.StoreException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -9,7 +10,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * The content of {@code levee.state}: a checksummed record of what Ratis's own files cannot prove.
@@ -69,7 +69,7 @@ public record NodeState(
   /** Throws an {@link IllegalArgumentException} if the bytes are damaged. */
   static NodeState parse(byte[] bytes) throws IOException {
     int length = bytes.length - Integer.BYTES;
-    if (length < 1 || ByteBuffer.wrap(bytes).getInt(length) != checksum(bytes, length)) {
+    if (length < 1 || ByteBuffer.wrap(bytes).getInt(length) != Crc32c.of(bytes, 0, length)) {
       throw new IllegalArgumentException("its checksum is wrong");
     }
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
@@ -101,13 +101,7 @@ public record NodeState(
     out.writeBoolean(stopped);
     out.writeUTF(tail.name());
     out.writeUTF(forgotten);
-    out.writeInt(checksum(bytes.toByteArray(), bytes.size()));
+    out.writeInt(Crc32c.of(bytes.toByteArray()));
     return bytes.toByteArray();
-  }
-
-  private static int checksum(byte[] bytes, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, length);
-    return (int) crc.getValue();
   }
 }

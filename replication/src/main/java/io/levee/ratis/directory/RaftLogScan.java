@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.levee.ratis.directory.RaftFiles.Segment;
 import io.levee.ratis.log.EntryId;
+import io.levee.store.Crc32c;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -12,7 +13,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
@@ -327,9 +327,8 @@ public final class RaftLogScan {
     }
 
     boolean isIntact(byte[] bytes) {
-      CRC32C crc = new CRC32C();
-      crc.update(bytes, start, body + bodyLength - start);
-      return ByteBuffer.wrap(bytes).getInt(body + bodyLength) == (int) crc.getValue();
+      int checksum = Crc32c.of(bytes, start, body + bodyLength - start);
+      return ByteBuffer.wrap(bytes).getInt(body + bodyLength) == checksum;
     }
 
     /** Returns -1 for a number that does not end. */

@@ -3,11 +3,11 @@ package io.levee.ratis.directory;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.levee.store.Crc32c;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.Properties;
 import java.util.Set;
-import java.util.zip.CRC32C;
 
 /**
  * The content of {@code raft-meta}: Ratis's format, plus a checksum that Ratis ignores.
@@ -49,8 +49,6 @@ public record Vote(long term, String votedFor, boolean checksummed) {
   }
 
   private String checksum() {
-    CRC32C crc = new CRC32C();
-    crc.update(text().getBytes(UTF_8));
-    return Long.toHexString(crc.getValue());
+    return Integer.toHexString(Crc32c.of(text().getBytes(UTF_8)));
   }
 }

@@ -2,9 +2,9 @@ package io.levee.ratis.log;
 
 import io.levee.engine.EngineException;
 import io.levee.leveldb.engine.ReplicaKey;
+import io.levee.store.Crc32c;
 import java.nio.ByteBuffer;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 
 /**
  * The value under {@link ReplicaKey}.
@@ -53,8 +53,6 @@ public record AppliedRecord(UUID cluster, EntryId applied, EntryId snapshot) {
   }
 
   private static int checksum(byte[] bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, BYTES - Integer.BYTES);
-    return (int) crc.getValue();
+    return Crc32c.of(bytes, 0, BYTES - Integer.BYTES);
   }
 }

@@ -4,6 +4,7 @@ import io.levee.engine.Batch;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.ValueStaging;
+import io.levee.store.Crc32c;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
-import java.util.zip.CRC32C;
 
 /**
  * Encodes a batch for the Raft log, with references in place of the bytes that every node's store
@@ -70,7 +70,7 @@ public final class StagedValues implements ValueStaging {
     for (byte[] value : values) {
       List<ByteBuffer> segments = cut(ByteBuffer.wrap(value));
       for (ByteBuffer piece : segments.subList(1, Math.max(1, segments.size() - 1))) {
-        int checksum = checksum(piece);
+        int checksum = Crc32c.of(piece);
         if (byChecksum.containsKey(checksum) || unwritten.containsKey(checksum)) {
           continue;
         }
@@ -149,7 +149,7 @@ public final class StagedValues implements ValueStaging {
   }
 
   private Optional<Piece> find(ByteBuffer segment) {
-    return Optional.ofNullable(byChecksum.get(checksum(segment)))
+    return Optional.ofNullable(byChecksum.get(Crc32c.of(segment)))
         .filter(piece -> piece.bytes().equals(segment));
   }
 
@@ -211,7 +211,7 @@ public final class StagedValues implements ValueStaging {
     return store
         .get(key)
         .map(stored -> ByteBuffer.wrap(stored, 0, Math.min(length, stored.length)))
-        .filter(piece -> piece.remaining() == length && checksum(piece) == checksum)
+        .filter(piece -> piece.remaining() == length && Crc32c.of(piece) == checksum)
         .orElseThrow(() ->
             new EngineException(
                 EngineException.Code.CORRUPT,
@@ -229,11 +229,5 @@ public final class StagedValues implements ValueStaging {
     byte[] bytes = new byte[buffer.remaining()];
     buffer.get(buffer.position(), bytes);
     return bytes;
-  }
-
-  private static int checksum(ByteBuffer bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes.duplicate());
-    return (int) crc.getValue();
   }
 }

@@ -4,6 +4,7 @@ import io.levee.engine.Batch;
 import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
+import io.levee.engine.ForwardingEngine;
 import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
 import java.nio.file.Path;
@@ -12,7 +13,15 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Tells the node about damage that any user of its store meets. */
-record DamageReportingEngine(Engine engine, Consumer<String> onDamage) implements Engine {
+final class DamageReportingEngine extends ForwardingEngine {
+
+  private final Consumer<String> onDamage;
+
+  DamageReportingEngine(Engine engine, Consumer<String> onDamage) {
+    super(engine);
+    this.onDamage = onDamage;
+  }
+
   /** Describes the damage that caused {@code failure}, if damage did. */
   static Optional<String> damageIn(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -45,56 +54,31 @@ record DamageReportingEngine(Engine engine, Consumer<String> onDamage) implement
 
   @Override
   public Optional<byte[]> get(byte[] key) {
-    return call(() -> engine.get(key));
+    return call(() -> super.get(key));
   }
 
   @Override
   public boolean scan(KeyRange range, ScanVisitor visitor) {
-    return call(() -> engine.scan(range, visitor));
+    return call(() -> super.scan(range, visitor));
   }
 
   @Override
   public void write(Batch batch, Durability durability) {
-    run(() -> engine.write(batch, durability));
+    run(() -> super.write(batch, durability));
   }
 
   @Override
   public void compact(KeyRange range) {
-    run(() -> engine.compact(range));
+    run(() -> super.compact(range));
   }
 
   @Override
   public void reclaimSpace() {
-    run(engine::reclaimSpace);
+    run(super::reclaimSpace);
   }
 
   @Override
   public void checkpointTo(Path directory) {
-    run(() -> engine.checkpointTo(directory));
-  }
-
-  @Override
-  public long approximateSizeBytes(KeyRange range) {
-    return engine.approximateSizeBytes(range);
-  }
-
-  @Override
-  public long diskBytes() {
-    return engine.diskBytes();
-  }
-
-  @Override
-  public long usableDiskBytes() {
-    return engine.usableDiskBytes();
-  }
-
-  @Override
-  public <T> Optional<T> service(Class<T> type) {
-    return engine.service(type);
-  }
-
-  @Override
-  public void close() {
-    engine.close();
+    run(() -> super.checkpointTo(directory));
   }
 }

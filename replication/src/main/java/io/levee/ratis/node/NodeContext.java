@@ -81,10 +81,7 @@ record NodeContext(
 
   /** Runs each task on a new daemon thread. */
   Executor threads(String job) {
-    return task -> {
-      Thread thread = new Thread(task, "levee-" + job + " " + self().id());
-      thread.setDaemon(true);
-      thread.start();
-    };
+    return task ->
+        Thread.ofPlatform().daemon().name("levee-" + job + " " + self().id()).start(task);
   }
 }

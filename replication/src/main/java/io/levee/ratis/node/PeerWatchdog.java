@@ -54,11 +54,8 @@ final class PeerWatchdog {
     electionTimeout = node.options().electionTimeout();
     maxSilence = Collections.max(Arrays.asList(MIN_SILENCE, electionTimeout.multipliedBy(3)));
     threads =
-        Executors.newCachedThreadPool(task -> {
-          Thread thread = new Thread(task, "levee-peers " + node.self().id());
-          thread.setDaemon(true);
-          return thread;
-        });
+        Executors.newCachedThreadPool(
+            Thread.ofPlatform().daemon().name("levee-peers " + node.self().id()).factory());
   }
 
   /** Watches the members of {@code group} until {@code server} is closed. */

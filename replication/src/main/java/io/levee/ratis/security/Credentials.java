@@ -1,5 +1,6 @@
 package io.levee.ratis.security;
 
+import io.levee.store.Crc32c;
 import io.levee.store.PlainText;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
@@ -20,7 +21,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.zip.CRC32C;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -68,9 +68,7 @@ record Credentials(
 
   private static String fingerprint(Path file) {
     try (InputStream in = Files.newInputStream(file)) {
-      CRC32C crc = new CRC32C();
-      crc.update(in.readNBytes(MAX_FILE_BYTES));
-      return Long.toString(crc.getValue());
+      return Integer.toUnsignedString(Crc32c.of(in.readNBytes(MAX_FILE_BYTES)));
     } catch (IOException e) {
       // Differs from any content, so a load follows and reports the error.
       return e.toString();

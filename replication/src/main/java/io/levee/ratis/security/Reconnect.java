@@ -32,9 +32,10 @@ public final class Reconnect {
 
   /** Takes one member per second in the background, so that a majority stays connected. */
   static void toAll(RaftServer server) {
-    Thread thread = new Thread(() -> oneByOne(server), "levee-reconnect " + server.getId());
-    thread.setDaemon(true);
-    thread.start();
+    Thread.ofPlatform()
+        .daemon()
+        .name("levee-reconnect " + server.getId())
+        .start(() -> oneByOne(server));
   }
 
   private static void oneByOne(RaftServer server) {

@@ -11,8 +11,7 @@ final class ListenerTail implements TopicSubscription, Runnable {
   ListenerTail(Topic topic, Seek after, Visibility visibility, TopicListener listener) {
     this.cursor = new TailCursor(topic, after, visibility);
     this.listener = listener;
-    this.thread = new Thread(this, "levee-tail " + topic.name());
-    thread.setDaemon(true);
+    this.thread = Thread.ofPlatform().daemon().name("levee-tail " + topic.name()).unstarted(this);
   }
 
   ListenerTail start() {

@@ -19,8 +19,7 @@ final class PublisherTail implements Flow.Subscription, Runnable {
       Flow.Subscriber<? super StoredTopicMessage> subscriber) {
     this.cursor = begin(topic, after, visibility);
     this.subscriber = subscriber;
-    this.thread = new Thread(this, "levee-tail " + topic.name());
-    thread.setDaemon(true);
+    this.thread = Thread.ofPlatform().daemon().name("levee-tail " + topic.name()).unstarted(this);
   }
 
   /** Resolves the start now, so that later messages are not missed. Returns null on failure. */

@@ -40,8 +40,7 @@ final class Watchdog<D> {
     this.maxRunMillis = maxRunMillis;
     this.leaseMillis = leaseMillis;
     this.extend = extend;
-    thread = new Thread(this::run, "levee-watchdog " + name);
-    thread.setDaemon(true);
+    thread = Thread.ofPlatform().daemon().name("levee-watchdog " + name).unstarted(this::run);
   }
 
   void start() {

@@ -151,9 +151,7 @@ public abstract class WorkerPool<D> {
       return Objects.requireNonNull(
           options.threadFactory().get().newThread(this::work), "The thread factory returned null.");
     }
-    Thread worker = new Thread(this::work, "levee-consumer " + name);
-    worker.setDaemon(true);
-    return worker;
+    return Thread.ofPlatform().daemon().name("levee-consumer " + name).unstarted(this::work);
   }
 
   public final boolean isRunning() {

@@ -102,11 +102,6 @@ public final class DestinationImage {
     return lastSequence;
   }
 
-  /** Whether it has a retained last value. */
-  public boolean retained() {
-    return retained;
-  }
-
   /** How many live messages have a count of redeliveries. */
   public long redelivered() {
     return redelivered;

@@ -62,6 +62,22 @@ public sealed interface Intent {
     return sum;
   }
 
+  /** An intent that always increases disk usage permanently. */
+  sealed interface Growing extends Intent {
+    @Override
+    default boolean grows() {
+      return true;
+    }
+  }
+
+  /** An intent that copies a stored message, whose size is not known before it is planned. */
+  sealed interface Copying extends Intent {
+    @Override
+    default long weightBytes() {
+      return 8192;
+    }
+  }
+
   /**
    * Declare a destination. If {@code implied} by an operation that needs it, the disk reserve does
    * not apply.
@@ -93,11 +109,7 @@ public sealed interface Intent {
 
   /** Store a message. */
   record Enqueue(Destination destination, Message message, OnDuplicate onDuplicate)
-      implements Intent {
-    @Override
-    public boolean grows() {
-      return true;
-    }
+      implements Growing {
 
     @Override
     public long weightBytes() {
@@ -110,11 +122,7 @@ public sealed interface Intent {
    * Store a job that is due at {@code atMillis} or after {@code afterMillis}, whichever is later.
    */
   record EnqueueDelayed(Destination queue, Message message, long atMillis, long afterMillis)
-      implements Intent {
-    @Override
-    public boolean grows() {
-      return true;
-    }
+      implements Growing {
 
     @Override
     public long weightBytes() {
@@ -123,11 +131,7 @@ public sealed interface Intent {
   }
 
   /** Store a message with a count of redeliveries, which waits until {@code retryAtMillis}. */
-  record EnqueueFailed(Enqueue enqueue, int redeliveries, long retryAtMillis) implements Intent {
-    @Override
-    public boolean grows() {
-      return true;
-    }
+  record EnqueueFailed(Enqueue enqueue, int redeliveries, long retryAtMillis) implements Growing {
 
     @Override
     public long weightBytes() {
@@ -137,11 +141,7 @@ public sealed interface Intent {
 
   /** Store a message in a dead-letter channel, as if it had come from the enqueue's destination. */
   record EnqueueDeadLetter(Enqueue enqueue, int redeliveries, String channel, String reason)
-      implements Intent {
-    @Override
-    public boolean grows() {
-      return true;
-    }
+      implements Growing {
 
     @Override
     public long weightBytes() {
@@ -166,20 +166,10 @@ public sealed interface Intent {
   }
 
   /** Add the delayed job at this place in the schedule to its queue now. */
-  record RunDelayedEntry(Destination queue, Due due) implements Intent {
-    @Override
-    public long weightBytes() {
-      return 8192;
-    }
-  }
+  record RunDelayedEntry(Destination queue, Due due) implements Copying {}
 
   /** Move the delayed job at this place in the schedule to the schedule of another queue. */
-  record MoveDelayedEntry(Destination queue, Due due, Destination target) implements Intent {
-    @Override
-    public long weightBytes() {
-      return 8192;
-    }
-  }
+  record MoveDelayedEntry(Destination queue, Due due, Destination target) implements Copying {}
 
   /** Remove a message if it waits for a retry. */
   record CancelRetry(Position position) implements Intent {}
@@ -237,28 +227,13 @@ public sealed interface Intent {
       implements Intent {}
 
   /** Move a message to another destination. */
-  record Move(Position position, Destination target) implements Intent {
-    @Override
-    public long weightBytes() {
-      return 8192;
-    }
-  }
+  record Move(Position position, Destination target) implements Copying {}
 
   /** Move a message to a dead-letter channel. */
-  record DeadLetter(Position position, String channel, String reason) implements Intent {
-    @Override
-    public long weightBytes() {
-      return 8192;
-    }
-  }
+  record DeadLetter(Position position, String channel, String reason) implements Copying {}
 
   /** Move a dead letter back. */
-  record Restore(Position position, Optional<Destination> target) implements Intent {
-    @Override
-    public long weightBytes() {
-      return 8192;
-    }
-  }
+  record Restore(Position position, Optional<Destination> target) implements Copying {}
 
   /** Count a failed delivery, unless the count has reached {@code limit}. */
   record RecordRedelivery(Position position, int limit) implements Intent {
@@ -301,10 +276,6 @@ public sealed interface Intent {
       work = List.copyOf(work);
     }
 
-    public Prepare(BranchId branch, List<Intent> work) {
-      this(branch, work, Optional.empty());
-    }
-
     /** False if it only locks messages: consuming must work on a full disk, in branches too. */
     @Override
     public boolean grows() {
@@ -327,11 +298,7 @@ public sealed interface Intent {
   record ForgetBranch(BranchId branch) implements Intent {}
 
   /** Set the retained last value of a destination. */
-  record Retain(Destination destination, Message message) implements Intent {
-    @Override
-    public boolean grows() {
-      return true;
-    }
+  record Retain(Destination destination, Message message) implements Growing {
 
     @Override
     public long weightBytes() {
@@ -349,11 +316,7 @@ public sealed interface Intent {
   record RemoveCollection(String name) implements Intent {}
 
   /** Set the value of a key in a collection. */
-  record Put(String collection, Bytes key, Bytes value) implements Intent {
-    @Override
-    public boolean grows() {
-      return true;
-    }
+  record Put(String collection, Bytes key, Bytes value) implements Growing {
 
     @Override
     public long weightBytes() {
@@ -385,12 +348,7 @@ public sealed interface Intent {
   }
 
   /** Create a log topic. With {@code absent}, reject the transaction if it exists. */
-  record CreateTopic(String name, TopicOptions options, boolean absent) implements Intent {
-    @Override
-    public boolean grows() {
-      return true;
-    }
-  }
+  record CreateTopic(String name, TopicOptions options, boolean absent) implements Growing {}
 
   /** Change the options of a log topic. */
   record AlterTopic(String name, TopicOptions options) implements Intent {}
@@ -403,14 +361,9 @@ public sealed interface Intent {
 
   /** Append messages to a topic. */
   record Append(String topic, List<PackedMessages> packs, AppendListener appended)
-      implements Intent {
+      implements Growing {
     public Append {
       packs = List.copyOf(packs);
-    }
-
-    @Override
-    public boolean grows() {
-      return true;
     }
 
     @Override
@@ -435,12 +388,7 @@ public sealed interface Intent {
 
   /** Create a consumer group. With {@code absent}, reject the transaction if it exists. */
   record CreateGroup(String topic, String name, GroupOptions options, boolean absent)
-      implements Intent {
-    @Override
-    public boolean grows() {
-      return true;
-    }
-  }
+      implements Growing {}
 
   /** Change the options of a consumer group. */
   record AlterGroup(String topic, String name, GroupOptions options) implements Intent {}
@@ -530,11 +478,7 @@ public sealed interface Intent {
   }
 
   /** Append a message to a topic when it is due. */
-  record Delay(String topic, Due due, PackedMessages message) implements Intent {
-    @Override
-    public boolean grows() {
-      return true;
-    }
+  record Delay(String topic, Due due, PackedMessages message) implements Growing {
 
     @Override
     public long weightBytes() {
@@ -546,12 +490,7 @@ public sealed interface Intent {
   record CancelDelayed(String topic, Due due) implements Intent {}
 
   /** Append a delayed message before it is due. */
-  record AppendNow(String topic, Due due) implements Intent {
-    @Override
-    public long weightBytes() {
-      return 8192;
-    }
-  }
+  record AppendNow(String topic, Due due) implements Copying {}
 
   /** A delayed message and its place in the topic's schedule. */
   record DueMessage(Due due, TopicMessage message) {}
@@ -641,19 +580,10 @@ public sealed interface Intent {
   record Removal(long dueAtMillis, long position, Bytes deduplicationKey) {}
 
   /** Note that a body will be streamed under that number. */
-  record OpenContent(long contentId, int chunkBytes) implements Intent {
-    @Override
-    public boolean grows() {
-      return true;
-    }
-  }
+  record OpenContent(long contentId, int chunkBytes) implements Growing {}
 
   /** Write a whole body that a message will take later. */
-  record WriteContent(Content content, Bytes bytes) implements Intent {
-    @Override
-    public boolean grows() {
-      return true;
-    }
+  record WriteContent(Content content, Bytes bytes) implements Growing {
 
     @Override
     public long weightBytes() {
@@ -662,11 +592,7 @@ public sealed interface Intent {
   }
 
   /** Write a piece of a streamed body. */
-  record WriteChunk(long contentId, int ordinal, Bytes bytes, boolean last) implements Intent {
-    @Override
-    public boolean grows() {
-      return true;
-    }
+  record WriteChunk(long contentId, int ordinal, Bytes bytes, boolean last) implements Growing {
 
     @Override
     public long weightBytes() {
@@ -682,11 +608,7 @@ public sealed interface Intent {
 
   /** Create a subscription. With {@code replaces}, first remove any subscription of that name. */
   record Subscribe(Destination topic, Bytes name, Bytes data, Start start, boolean replaces)
-      implements Intent {
-    @Override
-    public boolean grows() {
-      return true;
-    }
+      implements Growing {
 
     @Override
     public long weightBytes() {

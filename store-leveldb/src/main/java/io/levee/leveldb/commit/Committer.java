@@ -101,8 +101,7 @@ public final class Committer implements Runnable {
             .service(ValueStaging.class)
             .map(staging ->
                 new StagedCommits(staging, image::takeContentId, settings.limits().maxBodyBytes()));
-    this.thread = new Thread(this, "levee-committer");
-    thread.setDaemon(true);
+    this.thread = Thread.ofPlatform().daemon().name("levee-committer").unstarted(this);
   }
 
   private static SyncPolicy syncPolicy(Engine engine) {
@@ -116,9 +115,7 @@ public final class Committer implements Runnable {
   }
 
   private static Thread syncThread(Runnable work) {
-    Thread thread = new Thread(work, "levee-sync");
-    thread.setDaemon(true);
-    return thread;
+    return Thread.ofPlatform().daemon().name("levee-sync").unstarted(work);
   }
 
   public void start() {

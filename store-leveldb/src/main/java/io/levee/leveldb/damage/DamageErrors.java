@@ -8,6 +8,7 @@ import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /**
  * Rewrites the {@code CORRUPT} errors of a running store so that they name what cannot be read.
@@ -19,13 +20,24 @@ public final class DamageErrors {
 
   private record Described(Bytes key, String text) {}
 
+  private final Engine engine;
   private final RecordNames names;
 
   /** A consumer retries the same message, which must not repeat the search for its id. */
   private volatile Described last;
 
   public DamageErrors(Engine engine) {
+    this.engine = engine;
     this.names = RecordNames.online(engine);
+  }
+
+  /** Reads and decodes the record under {@code key}, and names it if that fails. */
+  public <T> Optional<T> read(byte[] key, BiFunction<byte[], byte[], T> decoder) {
+    try {
+      return engine.get(key).map(stored -> decoder.apply(key, stored));
+    } catch (StoreException | EngineException e) {
+      throw of(e, key);
+    }
   }
 
   /** For a failure while reading the record under {@code key}, or a part of it. */

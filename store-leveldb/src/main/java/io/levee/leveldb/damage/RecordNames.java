@@ -106,13 +106,12 @@ public final class RecordNames {
   /** Returns the name of a queue, JMS topic or dead-letter channel. */
   public synchronized String destination(int id) {
     if (!destinations.containsKey(id)) {
-      records.scan(
+      records.forEach(
           Keys.family(KeyFamily.DESTINATION),
           (key, value) -> {
             DestinationRecord record = DestinationRecord.fromBytes(key, value);
             destinations.put(record.id(), Keys.destinationOf(key).toString());
             lanes.put(record.id(), record.options().lanes());
-            return true;
           });
       destinations.putIfAbsent(id, "destination " + id);
     }

@@ -9,6 +9,7 @@ import io.levee.leveldb.key.Seal;
 import io.levee.leveldb.plan.draft.CorruptionErrors;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
@@ -58,6 +59,16 @@ public final class SurvivingRecords {
         range,
         (key, value) -> !Seal.isIntact(key, value) || visitor.visit(key, value),
         (before, after, reason) -> {});
+  }
+
+  /** As {@link #scan}, to the end of {@code range}. */
+  public void forEach(KeyRange range, BiConsumer<byte[], byte[]> action) {
+    scan(
+        range,
+        (key, value) -> {
+          action.accept(key, value);
+          return true;
+        });
   }
 
   /** Visits the keys of {@code range}, whatever their values. Returns false if some are lost. */

@@ -45,11 +45,7 @@ public final class EraseChore implements Housekeeper.Chore {
 
   @Override
   public void run(Stop stopping) {
-    FirstFailure failure = new FirstFailure();
-    for (DestinationView view : visible.waitingForErasing()) {
-      failure.keep(() -> erase(view, stopping));
-    }
-    failure.rethrow();
+    FirstFailure.forEach(visible.waitingForErasing(), view -> erase(view, stopping));
   }
 
   private void erase(DestinationView view, Stop stopping) {

@@ -32,11 +32,7 @@ public final class EraseItemsChore implements Housekeeper.Chore {
 
   @Override
   public void run(Stop stopping) {
-    FirstFailure failure = new FirstFailure();
-    for (int id : collections.removed()) {
-      failure.keep(() -> erase(id, stopping));
-    }
-    failure.rethrow();
+    FirstFailure.forEach(collections.removed(), id -> erase(id, stopping));
   }
 
   /**

@@ -6,6 +6,7 @@ import io.levee.leveldb.damage.FirstFailure;
 import io.levee.leveldb.measure.StoreLog;
 import io.levee.store.StoreException;
 import io.levee.store.worker.OomSafeLoop;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -75,11 +76,7 @@ public final class Housekeeper {
   private void runOnce(long nanosForEach) {
     working.lock();
     try {
-      FirstFailure failure = new FirstFailure();
-      for (Chore chore : chores) {
-        failure.keep(() -> runUnlessIdle(chore, nanosForEach));
-      }
-      failure.rethrow();
+      FirstFailure.forEach(Arrays.asList(chores), chore -> runUnlessIdle(chore, nanosForEach));
     } finally {
       working.unlock();
     }

@@ -37,11 +37,7 @@ public final class SweepChore implements Housekeeper.Chore {
 
   @Override
   public void run(Stop stopping) {
-    FirstFailure failure = new FirstFailure();
-    for (DestinationView topic : visible.destinations()) {
-      failure.keep(() -> sweep(topic.id(), stopping));
-    }
-    failure.rethrow();
+    FirstFailure.forEach(visible.destinations(), topic -> sweep(topic.id(), stopping));
   }
 
   private void sweep(int topicId, Stop stopping) {

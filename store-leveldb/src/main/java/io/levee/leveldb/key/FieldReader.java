@@ -21,10 +21,6 @@ final class FieldReader {
     return buffer.get() & 0xFF;
   }
 
-  int u16() {
-    return buffer.getShort() & 0xFFFF;
-  }
-
   int u32() {
     return buffer.getInt();
   }

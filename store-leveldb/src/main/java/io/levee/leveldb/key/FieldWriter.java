@@ -20,10 +20,6 @@ final class FieldWriter {
     return this;
   }
 
-  FieldWriter u16(int value) {
-    return u8(value >>> 8).u8(value);
-  }
-
   FieldWriter u32(int value) {
     reserve(Integer.BYTES);
     u32At(length, value);

@@ -26,8 +26,6 @@ import java.util.concurrent.TimeUnit;
  */
 final class StoredWorkQueue implements WorkQueue, LeaseSource {
 
-  private static final int MAX_REASON_CHARACTERS = 1024;
-
   private static final String CRASHED = "the process ended while no other queue job was running";
 
   private final MessageStore store;
@@ -241,13 +239,13 @@ final class StoredWorkQueue implements WorkQueue, LeaseSource {
       ConsumerLog.warn(
           ("Message %s of %s was rejected, but there is no dead-letter channel. It stays in the"
                   + " queue and is retried in %d ms. Reason: %s")
-              .formatted(lease.position(), queue, lastBackoffMillis(), cut(reason)));
+              .formatted(lease.position(), queue, lastBackoffMillis(), ConsumerLog.cut(reason)));
     }
     return rejected;
   }
 
   private boolean fail(Lease lease, Optional<String> channel, String reason, long delayMillis) {
-    String stored = cut(Objects.requireNonNull(reason, "reason"));
+    String stored = ConsumerLog.cut(Objects.requireNonNull(reason, "reason"));
     gateway.requireMayWait();
     return isOwn(lease)
         && lease.table().revoke(lease)
@@ -324,14 +322,6 @@ final class StoredWorkQueue implements WorkQueue, LeaseSource {
               .formatted(lease.queue(), queue));
     }
     return lease.isValidIn(gateway);
-  }
-
-  private static String cut(String reason) {
-    if (reason.length() <= MAX_REASON_CHARACTERS) {
-      return reason;
-    }
-    boolean splitsPair = Character.isLowSurrogate(reason.charAt(MAX_REASON_CHARACTERS));
-    return reason.substring(0, MAX_REASON_CHARACTERS - (splitsPair ? 1 : 0));
   }
 
   private static void requireNotNegative(String name, long millis) {

@@ -1,7 +1,6 @@
 package io.levee.leveldb.read;
 
 import io.levee.engine.Engine;
-import io.levee.engine.EngineException;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.damage.DamageErrors;
@@ -85,16 +84,12 @@ public final class CollectionReader implements Collections {
     nonNull(key);
     return reading(
         collection,
-        view -> {
-          byte[] stored = Keys.item(view.id(), key);
-          try {
-            return key.isEmpty()
+        view ->
+            key.isEmpty()
                 ? Optional.empty()
-                : engine.get(stored).map(value -> ItemRecord.fromBytes(stored, value).value());
-          } catch (StoreException | EngineException e) {
-            throw errors.of(e, stored);
-          }
-        });
+                : errors
+                    .read(Keys.item(view.id(), key), ItemRecord::fromBytes)
+                    .map(ItemRecord::value));
   }
 
   @Override

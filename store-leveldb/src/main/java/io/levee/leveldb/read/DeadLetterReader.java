@@ -1,7 +1,6 @@
 package io.levee.leveldb.read;
 
 import io.levee.engine.Engine;
-import io.levee.engine.EngineException;
 import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.key.DeadLetterRecord;
 import io.levee.leveldb.key.Keys;
@@ -13,7 +12,6 @@ import io.levee.store.Destination;
 import io.levee.store.Page;
 import io.levee.store.PageRequest;
 import io.levee.store.Position;
-import io.levee.store.StoreException;
 import io.levee.store.StoredMessage;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -58,11 +56,7 @@ public final class DeadLetterReader implements DeadLetters {
 
   private Optional<DeadLetterRecord> record(int channelId, int originId, Position position) {
     byte[] key = Keys.deadLetter(channelId, originId, position.sequence());
-    try {
-      return engine.get(key).map(stored -> DeadLetterRecord.fromBytes(key, stored));
-    } catch (StoreException | EngineException e) {
-      throw messages.errors().of(e, key);
-    }
+    return messages.errors().read(key, DeadLetterRecord::fromBytes);
   }
 
   private static DeadLetter deadLetter(StoredMessage message, DeadLetterRecord record) {

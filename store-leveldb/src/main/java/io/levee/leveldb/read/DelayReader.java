@@ -188,11 +188,7 @@ public final class DelayReader implements Delays {
   }
 
   private <T> Optional<T> get(byte[] key, BiFunction<byte[], byte[], T> decoder) {
-    try {
-      return engine.get(key).map(stored -> decoder.apply(key, stored));
-    } catch (StoreException | EngineException e) {
-      throw messages.errors().of(e, key);
-    }
+    return messages.errors().read(key, decoder);
   }
 
   private static byte[] key(DestinationView queue, Due due) {

@@ -275,12 +275,7 @@ public final class MessageReader {
     if (!isLive(position)) {
       return Optional.empty();
     }
-    byte[] key = Keys.entry(position);
-    try {
-      return engine.get(key).map(stored -> EntryRecord.fromBytes(key, stored));
-    } catch (StoreException | EngineException e) {
-      throw errors.of(e, key);
-    }
+    return errors.read(Keys.entry(position), EntryRecord::fromBytes);
   }
 
   /** Also true for a message whose record is unreadable. */

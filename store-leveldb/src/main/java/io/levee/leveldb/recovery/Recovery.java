@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /**
  * Rebuilds the image from disk. Reads only the metadata records and one message per lane, so the
@@ -139,15 +140,12 @@ public final class Recovery {
 
   private void loadDestinations(Image image) {
     Map<Integer, CountersRecord> counters = new HashMap<>();
-    engine.scan(
-        Keys.family(KeyFamily.COUNTERS),
-        (key, value) -> {
-          counters.put(Keys.idOf(key), CountersRecord.fromBytes(key, value));
-          return true;
-        });
+    forEach(
+        KeyFamily.COUNTERS,
+        (key, value) -> counters.put(Keys.idOf(key), CountersRecord.fromBytes(key, value)));
     Set<Integer> named = new HashSet<>();
-    engine.scan(
-        Keys.family(KeyFamily.DESTINATION),
+    forEach(
+        KeyFamily.DESTINATION,
         (key, value) -> {
           DestinationRecord record = DestinationRecord.fromBytes(key, value);
           CountersRecord own = counters.get(record.id());
@@ -156,7 +154,6 @@ public final class Recovery {
           }
           image.restore(Keys.destinationOf(key), record, own);
           named.add(record.id());
-          return true;
         });
     counters.forEach((id, record) -> {
       if (!named.contains(id)) {
@@ -207,18 +204,17 @@ public final class Recovery {
 
   private void loadSubscriptions(Image image) {
     Map<List<Integer>, List<long[]>> ranges = new HashMap<>();
-    engine.scan(
-        Keys.family(KeyFamily.SETTLED),
+    forEach(
+        KeyFamily.SETTLED,
         (key, value) -> {
           long last = SettledRecord.fromBytes(key, value).last();
           ranges
               .computeIfAbsent(
                   List.of(Keys.idOf(key), Keys.subscriptionOf(key)), id -> new ArrayList<>())
               .add(new long[] {Keys.firstOfSettled(key), last});
-          return true;
         });
-    engine.scan(
-        Keys.family(KeyFamily.SUBSCRIPTION),
+    forEach(
+        KeyFamily.SUBSCRIPTION,
         (key, value) -> {
           int topic = Keys.idOf(key);
           int id = Keys.subscriptionOf(key);
@@ -227,100 +223,94 @@ public final class Recovery {
           ranges
               .getOrDefault(List.of(topic, id), List.of())
               .forEach(range -> subscription.restoreSettled(range[0], range[1]));
-          return true;
         });
   }
 
   private void loadProducers(Image image) {
     Map<Bytes, ProducerRecord> producers = new HashMap<>();
-    engine.scan(
-        Keys.family(KeyFamily.PRODUCER),
-        (key, value) -> {
-          producers.put(Bytes.wrap(key), ProducerRecord.fromBytes(key, value));
-          return true;
-        });
+    forEach(
+        KeyFamily.PRODUCER,
+        (key, value) -> producers.put(Bytes.wrap(key), ProducerRecord.fromBytes(key, value)));
     image.restoreProducers(producers);
   }
 
   private void loadCollections(Image image) {
-    engine.scan(
-        Keys.family(KeyFamily.COLLECTION),
-        (key, value) -> {
-          image.collections().restore(Keys.idOf(key), CollectionRecord.fromBytes(key, value));
-          return true;
-        });
+    forEach(
+        KeyFamily.COLLECTION,
+        (key, value) ->
+            image.collections().restore(Keys.idOf(key), CollectionRecord.fromBytes(key, value)));
   }
 
   private void loadTopics(Image image) {
-    engine.scan(
-        Keys.family(KeyFamily.TOPIC),
-        (key, value) -> {
-          image.topics().restore(Keys.idOf(key), TopicRecord.fromBytes(key, value));
-          return true;
-        });
-    engine.scan(
-        Keys.family(KeyFamily.READER),
+    forEach(
+        KeyFamily.TOPIC,
+        (key, value) -> image.topics().restore(Keys.idOf(key), TopicRecord.fromBytes(key, value)));
+    forEach(
+        KeyFamily.READER,
         (key, value) -> {
           long position = PositionRecord.fromBytes(key, value).position();
           image.topics().restoreReader(Keys.idOf(key), Keys.nameOf(key), position);
-          return true;
         });
   }
 
   private void loadSchedules(Image image) {
-    engine.scan(
-        Keys.family(KeyFamily.SCHEDULE),
-        (key, value) -> {
-          image.topics().schedules().restore(Keys.idOf(key), ScheduleRecord.fromBytes(key, value));
-          return true;
-        });
+    forEach(
+        KeyFamily.SCHEDULE,
+        (key, value) ->
+            image
+                .topics()
+                .schedules()
+                .restore(Keys.idOf(key), ScheduleRecord.fromBytes(key, value)));
   }
 
   private void loadTopicProducers(Image image) {
     Map<Bytes, TopicProducerRecord> producers = new HashMap<>();
-    engine.scan(
-        Keys.family(KeyFamily.TOPIC_PRODUCER),
-        (key, value) -> {
-          producers.put(Bytes.wrap(key), TopicProducerRecord.fromBytes(key, value));
-          return true;
-        });
+    forEach(
+        KeyFamily.TOPIC_PRODUCER,
+        (key, value) -> producers.put(Bytes.wrap(key), TopicProducerRecord.fromBytes(key, value)));
     image.topics().restoreProducers(producers);
   }
 
   private void loadGroups(Image image) {
     Map<List<Integer>, GroupImage> byId = new HashMap<>();
-    engine.scan(
-        Keys.family(KeyFamily.GROUP),
+    forEach(
+        KeyFamily.GROUP,
         (key, value) -> {
           GroupRecord record = GroupRecord.fromBytes(key, value);
           int topic = Keys.idOf(key);
           byId.put(
               List.of(topic, record.id()),
               image.topics().restoreGroup(topic, Keys.nameOf(key), record));
-          return true;
         });
     if (byId.isEmpty()) {
       return;
     }
-    engine.scan(
-        Keys.family(KeyFamily.IN_FLIGHT),
+    forEach(
+        KeyFamily.IN_FLIGHT,
         (key, value) -> {
           GroupImage group = byId.get(List.of(Keys.idOf(key), Keys.groupOf(key)));
           if (group != null) { // otherwise a fence key, or an orphan for StoreCheck to report
             InFlightRecord flight = InFlightRecord.fromBytes(key, value);
             group.put(Keys.positionOfFlight(key), Optional.of(flight), OptionalLong.empty());
           }
-          return true;
         });
   }
 
   /** Loads the streamed bodies that no message had claimed when the store closed or crashed. */
   private void loadUnfinished(Image image) {
-    engine.scan(
-        Keys.family(KeyFamily.UNFINISHED),
+    forEach(
+        KeyFamily.UNFINISHED,
         (key, value) -> {
           int chunkBytes = UnfinishedRecord.fromBytes(key, value).chunkBytes();
           image.restoreUnfinished(Keys.contentOf(key), chunkBytes);
+        });
+  }
+
+  private void forEach(KeyFamily family, BiConsumer<byte[], byte[]> action) {
+    engine.scan(
+        Keys.family(family),
+        (key, value) -> {
+          action.accept(key, value);
           return true;
         });
   }

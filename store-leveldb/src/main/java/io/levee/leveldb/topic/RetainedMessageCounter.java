@@ -160,12 +160,9 @@ public final class RetainedMessageCounter {
           return true;
         };
     if (position <= last) {
-      records.scan(
+      records.forEach(
           Keys.packs(view.id(), position, last),
-          (key, value) -> {
-            MessagePack.fromBytes(key, value).read(position, counting);
-            return true;
-          });
+          (key, value) -> MessagePack.fromBytes(key, value).read(position, counting));
     }
     return new Beginning(position, held[2], last - held[0], view.record().bytesEver() - held[1]);
   }

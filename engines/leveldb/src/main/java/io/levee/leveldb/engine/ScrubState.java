@@ -2,6 +2,7 @@ package io.levee.leveldb.engine;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
+import io.levee.store.Crc32c;
 import io.levee.store.ScrubFinding;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -17,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.zip.CRC32C;
 
 /**
  * What the scrubber keeps across restarts, in {@code levee.scrub}. The file is replaced atomically
@@ -99,7 +99,7 @@ record ScrubState(
     }
     byte[] bytes = Files.size(file) <= MAX_BYTES ? Files.readAllBytes(file) : new byte[0];
     int length = bytes.length - Integer.BYTES;
-    if (length < 0 || ByteBuffer.wrap(bytes).getInt(length) != checksum(bytes, length)) {
+    if (length < 0 || ByteBuffer.wrap(bytes).getInt(length) != Crc32c.of(bytes, 0, length)) {
       throw new IOException("checksum mismatch");
     }
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes, 0, length));
@@ -171,15 +171,9 @@ record ScrubState(
     if (archiveCommit.isPresent()) {
       out.writeLong(archiveCommit.getAsLong());
     }
-    out.writeInt(checksum(bytes.toByteArray(), bytes.size()));
+    out.writeInt(Crc32c.of(bytes.toByteArray()));
     Path unfinished =
         Files.write(location.fencedPath().resolve(FILE + ".new"), bytes.toByteArray());
     Files.move(unfinished, location.fencedPath().resolve(FILE), ATOMIC_MOVE);
-  }
-
-  private static int checksum(byte[] bytes, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, length);
-    return (int) crc.getValue();
   }
 }

@@ -42,8 +42,7 @@ final class ArchiveTask {
     this.backsOff = backsOff;
     this.store = store;
     this.step = step;
-    thread = new Thread(this::run, name);
-    thread.setDaemon(true);
+    thread = Thread.ofPlatform().daemon().name(name).unstarted(this::run);
   }
 
   void start() {

@@ -81,13 +81,12 @@ final class BodyCheck {
 
   private Map<Long, Long> chunkBytes(KeyRange chunks, LongPredicate wanted) {
     Map<Long, Long> bytes = new TreeMap<>();
-    records.scan(
+    records.forEach(
         chunks,
         (key, value) -> {
           if (wanted.test(Keys.contentOf(key))) {
             bytes.merge(Keys.contentOf(key), (long) value.length - SEAL_BYTES, Long::sum);
           }
-          return true;
         });
     return bytes;
   }
@@ -95,19 +94,15 @@ final class BodyCheck {
   private void compare(LongPredicate suspect, EntryCheck entries) {
     Round round = new Round(suspect);
     entries.forEachStored((position, entry) -> round.check(position, entry));
-    records.scan(
+    records.forEach(
         Keys.branches(KeyFamily.PREPARED),
-        (key, value) -> {
-          round.check(key, PreparedRecord.fromBytes(key, value).entry());
-          return true;
-        });
-    records.scan(
+        (key, value) -> round.check(key, PreparedRecord.fromBytes(key, value).entry()));
+    records.forEach(
         Keys.family(KeyFamily.DELAYED_ENTRY),
         (key, value) -> {
           if (KeyShapes.isWellFormed(key)) {
             DelayedEntryRecord.jobOf(key, value).ifPresent(job -> round.check(key, job.entry()));
           }
-          return true;
         });
     if (Stream.of(KeyFamily.ENTRY, KeyFamily.PREPARED, KeyFamily.DELAYED_ENTRY)
         .noneMatch(findings::isDamaged)) {

@@ -40,32 +40,26 @@ final class BranchCheck {
     Keys.branchFences().stream()
         .filter(fence -> records.isMissing(fence))
         .forEach(fence -> findings.add("the fence %s is missing", KeyText.key(fence)));
-    records.scan(
+    records.forEach(
         Keys.branches(KeyFamily.BRANCH),
-        (key, value) -> {
-          branches.put(Keys.branchOf(key), BranchRecord.fromBytes(key, value));
-          return true;
-        });
-    records.scan(
+        (key, value) -> branches.put(Keys.branchOf(key), BranchRecord.fromBytes(key, value)));
+    records.forEach(
         Keys.branches(KeyFamily.PREPARED),
         (key, value) -> {
           checkOwner(key);
           checkPrepared(key, PreparedRecord.fromBytes(key, value));
-          return true;
         });
-    records.scan(
+    records.forEach(
         Keys.branches(KeyFamily.HOLD),
         (key, value) -> {
           checkOwner(key);
           checkHold(key, HoldRecord.fromBytes(key, value));
-          return true;
         });
-    records.scan(
+    records.forEach(
         Keys.branches(KeyFamily.PROMISE),
         (key, value) -> {
           checkOwner(key);
           checkPlace(key, PromiseRecord.fromBytes(key, value));
-          return true;
         });
     branches.forEach(this::checkPromise);
   }

@@ -40,12 +40,10 @@ final class CollectionCheck {
     if (findings.isDamaged(KeyFamily.COLLECTION)) {
       return; // otherwise intact items would be reported as orphans
     }
-    records.scan(
+    records.forEach(
         Keys.family(KeyFamily.COLLECTION),
-        (key, value) -> {
-          collections.put(Keys.idOf(key), new Checked(CollectionRecord.fromBytes(key, value)));
-          return true;
-        });
+        (key, value) ->
+            collections.put(Keys.idOf(key), new Checked(CollectionRecord.fromBytes(key, value))));
     records.scan(Keys.family(KeyFamily.ITEM), this::count);
     collections.forEach(this::compare);
   }

@@ -44,18 +44,12 @@ final class DestinationCheck {
 
   /** Loads the records and counters, and compares them with each other and with {@code head}. */
   void run(HeadRecord head) {
-    records.scan(
+    records.forEach(
         Keys.family(KeyFamily.COUNTERS),
-        (key, value) -> {
-          counters.put(Keys.idOf(key), CountersRecord.fromBytes(key, value));
-          return true;
-        });
-    records.scan(
+        (key, value) -> counters.put(Keys.idOf(key), CountersRecord.fromBytes(key, value)));
+    records.forEach(
         Keys.family(KeyFamily.DESTINATION),
-        (key, value) -> {
-          checkDestination(key, DestinationRecord.fromBytes(key, value), head);
-          return true;
-        });
+        (key, value) -> checkDestination(key, DestinationRecord.fromBytes(key, value), head));
     counters.forEach(this::checkCounters);
   }
 

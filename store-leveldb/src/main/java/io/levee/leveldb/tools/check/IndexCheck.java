@@ -173,12 +173,7 @@ final class IndexCheck {
   }
 
   private void checkRedeliveries() {
-    records.scan(
-        Keys.family(KeyFamily.REDELIVERY),
-        (key, value) -> {
-          checkRedelivery(key);
-          return true;
-        });
+    records.forEach(Keys.family(KeyFamily.REDELIVERY), (key, value) -> checkRedelivery(key));
     destinations.forEachCounters((id, record) -> {
       long found = redelivered.getOrDefault(id, 0L);
       if (record.redelivered() != found) {

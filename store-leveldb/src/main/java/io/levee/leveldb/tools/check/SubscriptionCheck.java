@@ -52,18 +52,12 @@ final class SubscriptionCheck {
 
   /** Reads the subscriptions and their ranges. */
   void load() {
-    records.scan(
+    records.forEach(
         Keys.family(KeyFamily.SUBSCRIPTION),
-        (key, value) -> {
-          addSubscription(key, SubscriptionRecord.fromBytes(key, value));
-          return true;
-        });
-    records.scan(
+        (key, value) -> addSubscription(key, SubscriptionRecord.fromBytes(key, value)));
+    records.forEach(
         Keys.family(KeyFamily.SETTLED),
-        (key, value) -> {
-          addRange(key, SettledRecord.fromBytes(key, value).last());
-          return true;
-        });
+        (key, value) -> addRange(key, SettledRecord.fromBytes(key, value).last()));
   }
 
   private void addSubscription(byte[] key, SubscriptionRecord record) {

@@ -4,6 +4,7 @@ import static io.levee.testkit.fuzz.Outcomes.check;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.levee.leveldb.archive.RestorePoint;
+import io.levee.store.Crc32c;
 import io.levee.testkit.fuzz.Outcomes;
 import io.levee.testkit.fuzz.Scratch;
 import java.io.IOException;
@@ -50,7 +51,7 @@ public final class ArchiveFileFuzzer {
           case CHECKED_COMMITS ->
               ByteBuffer.allocate(file.length + Integer.BYTES)
                   .put(file)
-                  .putInt(SampleArchive.checksum(file))
+                  .putInt(Crc32c.of(file))
                   .array();
           default -> SampleArchive.commitFile(2, 3);
         };

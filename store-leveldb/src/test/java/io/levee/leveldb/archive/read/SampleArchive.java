@@ -16,6 +16,7 @@ import io.levee.leveldb.engine.backup.PieceId;
 import io.levee.leveldb.key.TimelineRecord.Commit;
 import io.levee.leveldb.key.TimelineRecord.Run;
 import io.levee.store.Bytes;
+import io.levee.store.Crc32c;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;
 import java.io.ByteArrayOutputStream;
@@ -29,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 
 /**
  * A tiny archive in memory, for the fuzz targets to change. Commit N sets the key {@code {1}} to
@@ -73,15 +73,9 @@ final class SampleArchive {
     return file.toByteArray();
   }
 
-  static int checksum(byte[] bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes);
-    return (int) crc.getValue();
-  }
-
   /** A reader checks only the second half of a piece's name. */
   static PieceId idOf(byte[] piece) {
-    return new PieceId("0".repeat(64) + "-" + ArchiveFile.hex(checksum(piece)), piece.length);
+    return new PieceId("0".repeat(64) + "-" + ArchiveFile.hex(Crc32c.of(piece)), piece.length);
   }
 
   static byte[] manifest(int commit, byte[] piece) {

@@ -1,6 +1,7 @@
 package io.levee.leveldb.engine.backup;
 
 import io.levee.leveldb.engine.directory.StoreDirectory;
+import io.levee.store.Crc32c;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -9,7 +10,6 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 
 /**
  * A run of consecutive entries, and the unit in which a backup is stored.
@@ -55,9 +55,7 @@ public final class ContentAddressedPiece {
   }
 
   private static String checksum(byte[] bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes);
-    return HexFormat.of().toHexDigits((int) crc.getValue());
+    return HexFormat.of().toHexDigits(Crc32c.of(bytes));
   }
 
   public String name() {

@@ -1,6 +1,6 @@
 package io.levee.leveldb.engine.backup;
 
-import java.util.zip.CRC32C;
+import io.levee.store.Crc32c;
 
 /**
  * A few consecutive entries of a {@link ContentAddressedPiece}, and the unit in which a snapshot is
@@ -14,13 +14,7 @@ import java.util.zip.CRC32C;
  */
 public record SnapshotBlock(int piece, int offsetInPiece, long offset, int length, int checksum) {
 
-  public static int checksum(byte[] bytes, int from, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, from, length);
-    return (int) crc.getValue();
-  }
-
   public boolean matches(byte[] bytes) {
-    return checksum(bytes, 0, bytes.length) == checksum;
+    return Crc32c.of(bytes) == checksum;
   }
 }

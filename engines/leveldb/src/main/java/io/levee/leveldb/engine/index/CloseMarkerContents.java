@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.index.format.Manifest;
+import io.levee.store.Crc32c;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 
 /**
  * The contents of a {@link CloseMarker}. They are text, so that an operator can read them:
@@ -103,8 +103,6 @@ public record CloseMarkerContents(String manifest, SortedMap<String, Long> lengt
   }
 
   private static String checksumLine(byte[] content) {
-    CRC32C crc = new CRC32C();
-    crc.update(content);
-    return String.format("crc32c %08x\n", crc.getValue());
+    return String.format("crc32c %08x\n", Crc32c.of(content));
   }
 }

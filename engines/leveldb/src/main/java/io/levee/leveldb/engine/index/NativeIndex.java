@@ -151,9 +151,8 @@ public final class NativeIndex implements Index {
   /** Deletes the lock file on another thread, because the disk may be what is stuck. */
   @Override
   public void abandon() {
-    Thread unlock = new Thread(this::deleteLockFile, "levee-index-abandon");
-    unlock.setDaemon(true);
-    unlock.start();
+    Thread unlock =
+        Thread.ofPlatform().daemon().name("levee-index-abandon").start(this::deleteLockFile);
     boolean interrupted = Thread.interrupted();
     try {
       unlock.join(ABANDON_WAIT_MILLIS);

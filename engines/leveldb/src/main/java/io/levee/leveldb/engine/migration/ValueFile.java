@@ -4,11 +4,11 @@ import static java.nio.file.StandardOpenOption.READ;
 
 import io.levee.leveldb.engine.directory.PositionalFile;
 import io.levee.leveldb.engine.migration.Format1Values.Damaged;
+import io.levee.store.Crc32c;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 
 /**
  * Reads one of the files in which format 1 stored large values:
@@ -54,8 +54,6 @@ final class ValueFile {
   }
 
   static int checksum(byte[] bytes, int from) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, from, bytes.length - from);
-    return (int) crc.getValue();
+    return Crc32c.of(bytes, from, bytes.length - from);
   }
 }

@@ -2,6 +2,7 @@ package io.levee.leveldb.engine.session;
 
 import io.levee.leveldb.engine.backup.ContentAddressedPiece;
 import io.levee.leveldb.engine.backup.SnapshotBlock;
+import io.levee.store.Crc32c;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -31,7 +32,7 @@ final class BlockIndex {
       int from = entries.offset(first);
       int length = entries.offset(end) - from;
       if (length >= blockBytes || end == entries.count()) {
-        int checksum = SnapshotBlock.checksum(piece.bytes(), from, length);
+        int checksum = Crc32c.of(piece.bytes(), from, length);
         firstKeys.add(entries.key(first));
         blocks.add(new SnapshotBlock(pieces, from, bytes + from, length, checksum));
         first = end;

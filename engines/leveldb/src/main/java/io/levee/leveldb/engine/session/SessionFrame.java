@@ -1,7 +1,7 @@
 package io.levee.leveldb.engine.session;
 
 import io.levee.engine.KeyRange;
-import io.levee.leveldb.engine.backup.SnapshotBlock;
+import io.levee.store.Crc32c;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -65,14 +65,13 @@ final class SessionFrame {
     int length = bytes.size();
     out.writeInt(0);
     byte[] frame = bytes.toByteArray();
-    return ByteBuffer.wrap(frame).putInt(length, SnapshotBlock.checksum(frame, 0, length)).array();
+    return ByteBuffer.wrap(frame).putInt(length, Crc32c.of(frame, 0, length)).array();
   }
 
   /** Verifies the checksum, and returns the frame from its kind on. */
   static DataInputStream open(byte[] frame) throws IOException {
     int length = frame.length - Integer.BYTES;
-    if (length < 1
-        || SnapshotBlock.checksum(frame, 0, length) != ByteBuffer.wrap(frame).getInt(length)) {
+    if (length < 1 || Crc32c.of(frame, 0, length) != ByteBuffer.wrap(frame).getInt(length)) {
       throw new IOException("it does not match its checksum");
     }
     return new DataInputStream(new ByteArrayInputStream(frame, 0, length));

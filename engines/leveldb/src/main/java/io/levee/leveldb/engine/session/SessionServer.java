@@ -285,11 +285,7 @@ final class SessionServer {
     CompletableFuture<byte[]> result =
         CompletableFuture.supplyAsync(
             () -> source.edits().apply(edit, this::isWanted),
-            task -> {
-              Thread thread = new Thread(task, "levee-edit");
-              thread.setDaemon(true);
-              thread.start();
-            });
+            task -> Thread.ofPlatform().daemon().name("levee-edit").start(task));
     for (long since = System.nanoTime(); !result.isDone(); spool.pause(since)) {
       requireRunning();
       if (!isWanted()) {

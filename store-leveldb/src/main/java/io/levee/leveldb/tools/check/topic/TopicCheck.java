@@ -50,12 +50,9 @@ public final class TopicCheck {
     if (findings.isDamaged(KeyFamily.TOPIC)) {
       return; // otherwise intact messages would be reported as orphans
     }
-    records.scan(
+    records.forEach(
         Keys.family(KeyFamily.TOPIC),
-        (key, value) -> {
-          topics.put(Keys.idOf(key), TopicRecord.fromBytes(key, value));
-          return true;
-        });
+        (key, value) -> topics.put(Keys.idOf(key), TopicRecord.fromBytes(key, value)));
     if (!findings.isDamaged(KeyFamily.MESSAGE_PACK)) {
       records.scan(Keys.family(KeyFamily.MESSAGE_PACK), this::checkPack);
       topics.forEach(this::checkEnd);

@@ -89,7 +89,7 @@ public final class LossListing {
         keys,
         line -> {
           if (line.certain() || (unexplained && !allLost)) {
-            rebuild.report().lose(line);
+            lose(line);
           } else if (unexplained) {
             listEach(line);
           }
@@ -110,26 +110,26 @@ public final class LossListing {
 
   /** Adds a range from {@code first} on, for losses that cannot be narrowed down. */
   public void listUnlocated(OptionalLong first) {
-    rebuild
-        .report()
-        .lose(
-            line(
-                first,
-                OptionalLong.empty(),
-                Optional.empty(),
-                new Single(false, UNLOCATED, Optional.empty())));
+    lose(
+        line(
+            first,
+            OptionalLong.empty(),
+            Optional.empty(),
+            new Single(false, UNLOCATED, Optional.empty())));
   }
 
   /** Adds a loss that has no position. */
   public void listOther(String reason) {
-    rebuild
-        .report()
-        .lose(
-            line(
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                Optional.empty(),
-                new Single(true, reason, Optional.empty())));
+    lose(
+        line(
+            OptionalLong.empty(),
+            OptionalLong.empty(),
+            Optional.empty(),
+            new Single(true, reason, Optional.empty())));
+  }
+
+  private void lose(LostMessage line) {
+    rebuild.report().lose(line);
   }
 
   private static long size(LostMessage range) {
@@ -142,14 +142,12 @@ public final class LossListing {
   private void listEach(LostMessage range) {
     String reason = range.reason().equals(NO_RECORDS) ? LossLedger.MISSING : range.reason();
     for (long at = range.sequence().getAsLong(); at <= range.lastSequence().getAsLong(); at++) {
-      rebuild
-          .report()
-          .lose(
-              line(
-                  OptionalLong.of(at),
-                  OptionalLong.empty(),
-                  Optional.of(positionOfSequence.apply(at)),
-                  new Single(true, reason, range.messageId())));
+      lose(
+          line(
+              OptionalLong.of(at),
+              OptionalLong.empty(),
+              Optional.of(positionOfSequence.apply(at)),
+              new Single(true, reason, range.messageId())));
     }
   }
 

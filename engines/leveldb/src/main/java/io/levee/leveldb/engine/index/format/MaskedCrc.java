@@ -1,6 +1,6 @@
 package io.levee.leveldb.engine.index.format;
 
-import java.util.zip.CRC32C;
+import io.levee.store.Crc32c;
 
 /**
  * The checksum of LevelDB's log fragments and table blocks: a CRC-32C, rotated right by 15 bits,
@@ -13,9 +13,7 @@ public final class MaskedCrc {
   private MaskedCrc() {}
 
   public static int of(byte[] bytes, int offset, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, offset, length);
-    return mask((int) crc.getValue());
+    return mask(Crc32c.of(bytes, offset, length));
   }
 
   public static int mask(int crc) {

@@ -14,19 +14,14 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Writes a new log in {@link WalFormat}. A record is passed in parts, so a large one is never
- * copied whole. Not thread-safe, and unusable after a failure.
+ * Writes a new log in {@link WalFormat}. A large record is never copied whole. Not thread-safe, and
+ * unusable after a failure.
  */
 public final class WalWriter {
 
   /** Receives the bytes of the log in order. */
   interface Sink {
     void write(ByteBuffer bytes, long offset) throws IOException;
-  }
-
-  /** Supplies the bytes of a record through {@link #put}. */
-  interface Payload {
-    void writeTo(WalWriter out) throws IOException;
   }
 
   private final Sink sink;
@@ -47,34 +42,22 @@ public final class WalWriter {
     try (PositionalFile file = PositionalFile.open(log, CREATE_NEW, WRITE)) {
       WalWriter writer = new WalWriter(file::write);
       for (byte[] record : records) {
-        writer.append(payload -> payload.put(record));
+        writer.append(record);
       }
     }
   }
 
   /** Writes one record; the sink has all of it when this returns. */
-  void append(Payload payload) throws IOException {
+  void append(byte[] record) throws IOException {
     first = true;
     beginFragment();
-    payload.writeTo(this);
+    put(record);
     WalFormat.putHeader(buffer, fragmentAt, first ? WalFormat.FULL : WalFormat.LAST);
     flush();
   }
 
-  /** Where the last record ends. */
-  long endOffset() {
-    return endOffset;
-  }
-
-  /** Adds a byte to the record that is being appended. */
-  void put(byte one) throws IOException {
-    makeRoom();
-    buffer.put(one);
-    room--;
-  }
-
   /** Adds bytes to the record that is being appended. */
-  void put(byte[] bytes) throws IOException {
+  private void put(byte[] bytes) throws IOException {
     for (int at = 0; at < bytes.length; ) {
       makeRoom();
       int length = Math.min(room, bytes.length - at);

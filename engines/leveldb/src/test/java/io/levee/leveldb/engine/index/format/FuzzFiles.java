@@ -34,7 +34,7 @@ final class FuzzFiles {
         });
     try {
       for (byte[] record : records) {
-        writer.append(out -> out.put(record));
+        writer.append(record);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
