@@ -2,6 +2,7 @@ package io.levee.ratis.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.ratis.node.Joining.LoopbackCheck;
 import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.ReplicaOptions;
 import java.net.InetAddress;

@@ -10,6 +10,7 @@ import io.levee.ratis.TestReports;
 import io.levee.ratis.control.NodeReport;
 import io.levee.ratis.control.Survey;
 import io.levee.ratis.directory.Identity;
+import io.levee.ratis.node.FollowerSpace.MemberFormats;
 import io.levee.ratis.security.TransportSecurity;
 import io.levee.store.StoreException;
 import io.levee.store.cluster.Peer;

@@ -2,9 +2,14 @@ package io.levee.store.worker;
 
 import io.levee.store.Content;
 import io.levee.store.ContentWriter;
+import io.levee.store.Message;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -12,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -175,6 +181,47 @@ public final class StreamedBodies {
     @Override
     public void close() {
       writer.close();
+    }
+  }
+
+  /**
+   * Reports the streamed bodies that are passed to a transaction. As a proxy, it covers every
+   * operation that takes a {@link Message}.
+   */
+  private static final class WatchedTransaction implements InvocationHandler {
+
+    private static final Class<?>[] TYPES = {StoreTransaction.class};
+
+    private final StoreTransaction transaction;
+    private final Consumer<Content> bodies;
+
+    private WatchedTransaction(StoreTransaction transaction, Consumer<Content> bodies) {
+      this.transaction = transaction;
+      this.bodies = bodies;
+    }
+
+    static StoreTransaction of(StoreTransaction transaction, Consumer<Content> bodies) {
+      return (StoreTransaction)
+          Proxy.newProxyInstance(
+              TYPES[0].getClassLoader(), TYPES, new WatchedTransaction(transaction, bodies));
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
+    public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+      if (method.getDeclaringClass() == Object.class && method.getName().equals("equals")) {
+        return proxy == arguments[0];
+      }
+      for (int index = 0; arguments != null && index < arguments.length; index++) {
+        if (arguments[index] instanceof Message message && message.body() instanceof Content body) {
+          bodies.accept(body);
+        }
+      }
+      try {
+        return method.invoke(transaction, arguments);
+      } catch (InvocationTargetException e) {
+        throw e.getCause();
+      }
     }
   }
 }

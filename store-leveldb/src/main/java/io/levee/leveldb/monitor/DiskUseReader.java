@@ -22,14 +22,18 @@ import io.levee.store.Destination;
 import io.levee.store.DiskHolder;
 import io.levee.store.DiskHolder.Kind;
 import io.levee.store.DiskUse;
+import io.levee.store.PageRequest;
 import io.levee.store.StoreMetrics.Volume;
 import io.levee.store.SubscriptionInfo;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToLongBiFunction;
@@ -241,5 +245,44 @@ public final class DiskUseReader {
           family.name().toLowerCase(Locale.ROOT), engine.approximateSizeBytes(Keys.family(family)));
     }
     return bytes;
+  }
+
+  /** Keeps the largest of those who hold the disk, and forgets the others at once. */
+  private static final class LargestHolders {
+
+    private static final Comparator<DiskHolder> BY_BYTES =
+        Comparator.comparingLong(DiskHolder::bytes)
+            .thenComparing(DiskHolder::kind, Comparator.reverseOrder());
+
+    private final int limit;
+    private final PriorityQueue<DiskHolder> kept = new PriorityQueue<>(BY_BYTES);
+    private boolean more;
+
+    LargestHolders(int limit) {
+      this.limit = PageRequest.first(limit).limit();
+    }
+
+    void add(DiskHolder holder) {
+      if (holder.bytes() <= 0) {
+        return;
+      }
+      kept.add(holder);
+      if (kept.size() > limit) {
+        kept.remove();
+        more = true;
+      }
+    }
+
+    /** The largest first. */
+    List<DiskHolder> inOrder() {
+      List<DiskHolder> holders = new ArrayList<>(kept);
+      holders.sort(BY_BYTES.reversed());
+      return holders;
+    }
+
+    /** Whether one was forgotten. */
+    boolean hasMore() {
+      return more;
+    }
   }
 }

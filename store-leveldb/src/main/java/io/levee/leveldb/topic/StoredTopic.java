@@ -2,12 +2,14 @@ package io.levee.leveldb.topic;
 
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.commit.StoreGateway;
+import io.levee.leveldb.heap.OomSafeFuture;
 import io.levee.leveldb.key.Due;
 import io.levee.leveldb.key.EditMark;
 import io.levee.leveldb.visible.VisibleTopics.View;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.Page;
+import io.levee.store.Receipt;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.topic.Appended;
@@ -23,6 +25,7 @@ import io.levee.store.topic.TopicInfo;
 import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicPage;
 import io.levee.store.topic.Visibility;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -190,5 +193,93 @@ final class StoredTopic implements Topic {
     StoredGroup found = new StoredGroup(name, group, topics, gateway, topics.timing());
     found.info();
     return found;
+  }
+
+  /** A named reader whose position is committed with each read. */
+  private static final class StoredReader implements NamedReader {
+
+    private final String topic;
+    private final String name;
+    private final StoredTopics topics;
+    private final StoreGateway gateway;
+    private final TopicPages pages;
+
+    StoredReader(String topic, String name, StoredTopics topics, StoreGateway gateway) {
+      this.topic = topic;
+      this.name = name;
+      this.topics = topics;
+      this.gateway = gateway;
+      this.pages = topics.pages();
+    }
+
+    @Override
+    public String name() {
+      return name;
+    }
+
+    @Override
+    public long position() {
+      return topics.reading(
+          topic, view -> view.reader(name).orElseGet(() -> pages.firstHeld(view) - 1));
+    }
+
+    /**
+     * If another reader with the same name commits first, retries after the messages that it read.
+     */
+    @Override
+    public TopicPage read(int limit) {
+      while (true) {
+        List<Intent> moves = new ArrayList<>();
+        TopicPage page = new ReaderPositions(topics, moves::add).read(topic, name, limit);
+        try {
+          if (!moves.isEmpty()) {
+            gateway.executeThroughInterrupts(moves, CommitDurability.SYNC);
+          }
+          return page;
+        } catch (StoreException e) {
+          if (e.code() != Code.CONFLICT) {
+            throw e;
+          }
+        }
+      }
+    }
+
+    @Override
+    public void seek(Seek to) {
+      gateway.execute(
+          topics.reading(
+              topic,
+              view ->
+                  new Intent.PlaceReader(
+                      view.id(), name, OptionalLong.of(pages.resolve(view, to)))));
+    }
+
+    @Override
+    public boolean remove() {
+      int topicId = topics.reading(topic, view -> view.id());
+      return gateway
+              .execute(new Intent.PlaceReader(topicId, name, OptionalLong.empty()))
+              .appliedCount()
+          == 1;
+    }
+  }
+
+  /**
+   * The future of an append. It returns the messages' positions instead of the commit's receipt,
+   * and fails with the commit's exception. Cancelling it cancels the commit.
+   */
+  static final class AppendFuture extends OomSafeFuture<Appended> {
+
+    private final CompletableFuture<Receipt> commit;
+
+    AppendFuture(CompletableFuture<Receipt> commit, Appended appended) {
+      this.commit = commit;
+      var _ = commit.handle((receipt, failure) -> end(appended, failure));
+    }
+
+    @Override
+    public boolean cancel(boolean mayInterrupt) {
+      return commit.cancel(mayInterrupt);
+    }
   }
 }

@@ -3,6 +3,7 @@ package io.levee.leveldb.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.leveldb.heap.HeapReserve;
+import io.levee.leveldb.topic.StoredTopic.AppendFuture;
 import io.levee.store.Receipt;
 import io.levee.testkit.ForkedJvm;
 import io.levee.testkit.FullHeap;

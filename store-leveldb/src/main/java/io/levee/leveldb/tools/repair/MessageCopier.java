@@ -7,6 +7,7 @@ import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.IdentityRecord;
 import io.levee.leveldb.key.KeyShapes;
 import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.RedeliveryRecord;
 import io.levee.leveldb.tools.repair.context.LossLedger;
 import io.levee.leveldb.tools.repair.context.LostAndFound;
 import io.levee.leveldb.tools.repair.context.Rebuild;
@@ -15,6 +16,7 @@ import io.levee.leveldb.tools.repair.context.TargetWriter;
 import io.levee.store.Destination;
 import io.levee.store.MessageIdentity;
 import io.levee.store.Position;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -226,5 +228,41 @@ final class MessageCopier {
     target.delete(Keys.expiry(entry.expiresAtMillis(), position));
     target.delete(letterKey(position, entry));
     bodies.delete(entry.contentId(), entry.chunkCount());
+  }
+
+  /** Reads the redelivery counts of a lane in pages, in step with the scan of its messages. */
+  private static final class RedeliveryCursor {
+
+    private static final int PAGE = 1_000;
+
+    private final SourceRecords source;
+    private final Map<Long, RedeliveryRecord> page = new HashMap<>();
+    private long readThrough;
+
+    RedeliveryCursor(SourceRecords source) {
+      this.source = source;
+    }
+
+    /** The count of a message; positions must be of one lane, and ascend. */
+    Optional<RedeliveryRecord> at(Position position) {
+      if (position.sequence() > readThrough) {
+        page.clear();
+        readThrough = Long.MAX_VALUE;
+        source.scanWhile(
+            Keys.redeliveries(
+                position.destinationId(), position.lane(), position.sequence(), Long.MAX_VALUE),
+            RedeliveryRecord::fromBytes,
+            this::add);
+      }
+      return Optional.ofNullable(page.get(position.sequence()));
+    }
+
+    private boolean add(byte[] key, RedeliveryRecord record) {
+      page.put(Keys.sequenceOf(key), record);
+      if (page.size() == PAGE) {
+        readThrough = Keys.sequenceOf(key);
+      }
+      return page.size() < PAGE;
+    }
   }
 }

@@ -1,9 +1,10 @@
 package io.levee.leveldb.engine.session;
 
-import static io.levee.leveldb.engine.session.ReserveGuard.MARGIN_BYTES;
+import static io.levee.leveldb.engine.session.TemporaryCopy.ReserveGuard.MARGIN_BYTES;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.levee.leveldb.engine.session.TemporaryCopy.ReserveGuard;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;

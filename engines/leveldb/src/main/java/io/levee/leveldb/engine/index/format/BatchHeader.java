@@ -11,12 +11,15 @@ import java.util.OptionalLong;
  * @param offset where its record begins
  * @param sequence the sequence number of its first operation
  * @param operations the number of puts and deletes, which may be 0
- * @param mark its {@link SyncMark}, if it has one
+ * @param mark its sync mark, if it has one
  */
 public record BatchHeader(long offset, long sequence, long operations, OptionalLong mark) {
 
+  private static final int MARK_BYTES = 2 + Long.BYTES;
+  private static final int MARK_OFFSET = 8 + 4 + 1 + 1;
+
   /** How much of a record {@link #parse} needs. */
-  public static final int BYTES = SyncMark.HEAD_BYTES;
+  public static final int BYTES = MARK_OFFSET + MARK_BYTES;
 
   /** The offset of the first operation within a record. */
   public static final int OPERATIONS_OFFSET = Long.BYTES + Integer.BYTES;
@@ -36,7 +39,7 @@ public record BatchHeader(long offset, long sequence, long operations, OptionalL
     ByteBuffer fields = ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN);
     long sequence = fields.getLong();
     long operations = Integer.toUnsignedLong(fields.getInt());
-    return Optional.of(new BatchHeader(offset, sequence, operations, SyncMark.of(head)));
+    return Optional.of(new BatchHeader(offset, sequence, operations, syncMark(head)));
   }
 
   /** The sequence number of its last operation. */
@@ -59,5 +62,31 @@ public record BatchHeader(long offset, long sequence, long operations, OptionalL
   public boolean canFollowGap(long gap, long before, boolean exact) {
     return sequence <= before + 1 + (offset - gap) / MIN_OPERATION_BYTES
         && (!exact || sequence > before);
+  }
+
+  /**
+   * Returns the sync mark of the batch that begins with {@code head}, if it has one. It records how
+   * much of its log had been synced when the batch was written. After a power cut, the batch may be
+   * on disk while earlier unsynced bytes are not, which is no damage. A batch without a mark was
+   * written when everything before it was synced, so a gap before it is damage.
+   *
+   * <p>Only format 1 wrote marks. The mark is the batch's first operation, a delete of an unused
+   * key:
+   *
+   * <pre>
+   *   batch = sequence u64, operations u32, 0 u8, key length u8, key, ...     little-endian
+   *   key   = 00 00, synced end u64                                           big-endian
+   * </pre>
+   */
+  private static OptionalLong syncMark(byte[] head) {
+    boolean marked =
+        head.length >= BYTES
+            && head[MARK_OFFSET - 2] == 0
+            && head[MARK_OFFSET - 1] == MARK_BYTES
+            && head[MARK_OFFSET] == 0
+            && head[MARK_OFFSET + 1] == 0;
+    return marked
+        ? OptionalLong.of(ByteBuffer.wrap(head).getLong(MARK_OFFSET + 2))
+        : OptionalLong.empty();
   }
 }

@@ -17,9 +17,9 @@ import java.util.TreeMap;
  *
  * <ul>
  *   <li><b>Intact</b>: the batches are consecutive, up to the zeros that LevelDB has preallocated.
- *   <li><b>Torn tail</b>: no batch follows the unreadable bytes, or only batches whose {@link
- *       SyncMark} shows that those bytes were not yet synced. A crash interrupted the write, so the
- *       tail is dropped and its length is reported.
+ *   <li><b>Torn tail</b>: no batch follows the unreadable bytes, or only batches whose sync mark
+ *       shows that those bytes were not yet synced. A crash interrupted the write, so the tail is
+ *       dropped and its length is reported.
  *   <li><b>Damaged</b>: any other batch follows unreadable bytes, or one is missing between two
  *       others. The scan throws {@code CORRUPT} with the file and offset.
  * </ul>

@@ -2,6 +2,7 @@ package io.levee.leveldb.engine.index.jni;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.leveldb.engine.index.jni.AsciiAlias.ShortNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
