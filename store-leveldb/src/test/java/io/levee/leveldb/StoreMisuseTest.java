@@ -4,6 +4,7 @@ import static io.levee.leveldb.MemoryStores.NO_UPKEEP;
 import static io.levee.leveldb.MemoryStores.assertSound;
 import static io.levee.testkit.contract.Commits.put;
 import static io.levee.testkit.contract.ErrorCodes.assertCode;
+import static io.levee.testkit.contract.StoreContractCase.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -292,11 +293,7 @@ class StoreMisuseTest {
 
   private static void await(CountDownLatch held, CountDownLatch letGo) {
     held.countDown();
-    try {
-      letGo.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    join(letGo);
   }
 
   private CompletableFuture<Receipt> enqueue(Message message) {

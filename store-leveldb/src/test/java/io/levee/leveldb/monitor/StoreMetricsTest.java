@@ -36,7 +36,6 @@ import io.levee.store.StoredMessage;
 import io.levee.testkit.MemoryDisk;
 import io.levee.testkit.contract.Commits;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -209,12 +208,7 @@ class StoreMetricsTest {
       assertThat(purged.deadBytes()).isBetween(14L << 20, 18L << 20);
       assertThat(purged.keyBytes().get("entry")).isBetween(14L << 20, 18L << 20);
 
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .until(() -> {
-            store.runHousekeeping();
-            return store.diskUse(1).deadBytes() == 0;
-          });
+      awaitNoDeadSpace(store);
       assertThat(store.diskUse(1).keyBytes().get("entry")).isLessThan(1L << 20);
       assertThat(store.metrics().compactions().count()).isPositive();
       assertThat(store.metrics().compactions().bytes()).isGreaterThan(6L << 20);
@@ -237,14 +231,17 @@ class StoreMetricsTest {
 
       store.collections().remove("effects");
       assertThat(store.diskUse(1).deadBytes()).isBetween(6L << 20, 9L << 20);
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .until(() -> {
-            store.runHousekeeping();
-            return store.diskUse(1).deadBytes() == 0;
-          });
+      awaitNoDeadSpace(store);
       assertThat(store.diskUse(1).keyBytes().get("item")).isLessThan(1L << 20);
     }
+  }
+
+  private static void awaitNoDeadSpace(LevelDbMessageStore store) {
+    await()
+        .until(() -> {
+          store.runHousekeeping();
+          return store.diskUse(1).deadBytes() == 0;
+        });
   }
 
   private static void fillCollection(MessageStore store, String collection) {

@@ -4,8 +4,6 @@ import static io.levee.leveldb.MemoryStores.NO_UPKEEP;
 import static io.levee.testkit.contract.ErrorCodes.assertCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.engine.Batch;
-import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.ForwardingEngine;
@@ -185,12 +183,8 @@ class DelayedAppendTest {
       damaged = topic.appendAt(message("b"), clock.millis() + 2);
       topic.appendAt(message("c"), clock.millis() + 3);
     }
-    try (Engine engine = MemoryEngine.open(disk)) {
-      Batch batch = new Batch();
-      Due due = new Due(damaged.dueAtMillis(), damaged.number());
-      batch.put(Keys.delayed(1, due), new byte[] {1, 2, 3, 4, 5, 6});
-      engine.write(batch, Durability.SYNC);
-    }
+    Due due = new Due(damaged.dueAtMillis(), damaged.number());
+    MemoryStores.replace(disk, Keys.delayed(1, due), new byte[] {1, 2, 3, 4, 5, 6});
     clock.advance(Duration.ofMillis(5));
     try (LevelDbMessageStore store = open()) {
       Topic topic = store.topics().get("events");

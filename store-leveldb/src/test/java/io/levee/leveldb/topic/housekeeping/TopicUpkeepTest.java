@@ -165,9 +165,7 @@ class TopicUpkeepTest {
       for (int i = 0; i < 9; i++) {
         topic.append(TopicMessage.of(Bytes.utf8("v")).withKey(Bytes.utf8("k" + i % 6)));
       }
-      for (int steps = 0; steps < 3; steps++) {
-        store.runHousekeeping(); // a busy machine does one step in each
-      }
+      runHousekeeping(store, 3);
       assertThat(topic.info().count()).isEqualTo(6);
       readByCommits.set(0);
 
@@ -211,11 +209,16 @@ class TopicUpkeepTest {
     }
   }
 
+  /** A busy machine does one step in each round. */
+  private static void runHousekeeping(LevelDbMessageStore store, int rounds) {
+    for (int round = 0; round < rounds; round++) {
+      store.runHousekeeping();
+    }
+  }
+
   private void keepHouse(InstantSource clock) {
     try (LevelDbMessageStore store = open(NO_UPKEEP.withClock(clock))) {
-      for (int steps = 0; steps < 3; steps++) {
-        store.runHousekeeping(); // a busy machine does one step in each
-      }
+      runHousekeeping(store, 3);
     }
   }
 
@@ -254,9 +257,7 @@ class TopicUpkeepTest {
         topics.add(topic);
       }
 
-      for (int steps = 0; steps < 25; steps++) {
-        store.runHousekeeping(); // a busy machine does one step in each
-      }
+      runHousekeeping(store, 25);
 
       assertThat(topics).allSatisfy(topic -> assertThat(topic.info().count()).isEqualTo(1));
     }
@@ -274,9 +275,7 @@ class TopicUpkeepTest {
     }
     write(disk, batch -> batch.put(Keys.pack(1, 3), new byte[] {1, 2, 3, 4, 5, 6}));
     try (LevelDbMessageStore store = open(NO_UPKEEP)) {
-      for (int steps = 0; steps < 3; steps++) {
-        store.runHousekeeping(); // a busy machine does one step in each
-      }
+      runHousekeeping(store, 3);
       topic = store.topics().get("t");
       assertThat(topic.read(Seek.after(3), 9).messages())
           .extracting(StoredTopicMessage::position)

@@ -110,7 +110,7 @@ public abstract class CrashingJobContract extends WorkQueueContractCase {
 
     QueueConsumer other = QueueConsumer.start(store, bills, 2, handler);
     eventually().until(() -> !started.isEmpty());
-    QueueConsumer own = QueueConsumer.start(store, queue, 2, handler);
+    QueueConsumer own = consume(2, handler);
     try (other;
         own) {
       try {
@@ -135,7 +135,7 @@ public abstract class CrashingJobContract extends WorkQueueContractCase {
     putAll(ORDERS, "a", "b");
     crashWhileRunning(2);
     crashWhileRunning(2);
-    QueueConsumer.start(store, queue, WORKERS, (job, tx) -> Settlement.RETRY).drain();
+    consume(WORKERS, (job, tx) -> Settlement.RETRY).drain();
     advance(100);
 
     crashWhileRunning(2); // needs both at once, so neither is isolated
@@ -150,9 +150,7 @@ public abstract class CrashingJobContract extends WorkQueueContractCase {
     for (int restart = 0; restart < 4; restart++) {
       CompletableFuture<Integer> attempt = new CompletableFuture<>();
       QueueConsumer consumer =
-          QueueConsumer.start(
-              store,
-              queue,
+          consume(
               1,
               (job, tx) -> {
                 attempt.complete(job.attempt());
@@ -182,9 +180,7 @@ public abstract class CrashingJobContract extends WorkQueueContractCase {
     AtomicInteger running = new AtomicInteger();
     CountDownLatch crashed = new CountDownLatch(1);
     QueueConsumer consumer =
-        QueueConsumer.start(
-            store,
-            queue,
+        consume(
             WORKERS,
             (job, tx) -> {
               running.incrementAndGet();
@@ -213,9 +209,7 @@ public abstract class CrashingJobContract extends WorkQueueContractCase {
   }
 
   private void drain() {
-    QueueConsumer.start(
-            store,
-            queue,
+    consume(
             WORKERS,
             (job, tx) -> {
               if (text(job).equals(KILLER)) {

@@ -437,9 +437,7 @@ public abstract class DelayedJobContract extends WorkQueueContractCase {
     put(ORDERS, named("tick"));
 
     QueueConsumer consumer =
-        QueueConsumer.start(
-            store,
-            queue,
+        consume(
             2,
             (job, tx) -> {
               startedAt.add(System.currentTimeMillis());
@@ -464,9 +462,7 @@ public abstract class DelayedJobContract extends WorkQueueContractCase {
     delay(message("later"), 11);
     advance(10);
 
-    QueueConsumer.start(
-            store,
-            queue,
+    consume(
             2,
             (job, tx) -> {
               handled.add(text(job));

@@ -20,7 +20,6 @@ import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
 import io.levee.store.topic.Settlement;
-import io.levee.testkit.contract.Commits;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -209,7 +208,7 @@ public abstract class QueueConsumerContract extends WorkQueueContractCase {
                   if (result instanceof Optional<?> received
                       && received.orElse(null) instanceof QueueDelivery delivery
                       && text(delivery).equals("removed")) {
-                    Commits.commit(store, tx -> tx.acknowledge(delivery.position()));
+                    commit(tx -> tx.acknowledge(delivery.position()));
                   }
                   return result;
                 });

@@ -7,7 +7,6 @@ import io.levee.store.Bytes;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageIdentity;
 import io.levee.store.Position;
-import io.levee.store.QueueConsumer;
 import io.levee.store.QueueDelivery;
 import io.levee.store.Receipt.Status;
 import io.levee.store.StoreTransaction;
@@ -60,9 +59,7 @@ public abstract class StoredBackoffContract extends WorkQueueContractCase {
   @Test
   void theBackoffsOfAConsumerSurviveARestart() {
     putAll(ORDERS, "throws", "asks for 300 ms");
-    QueueConsumer.start(
-            store,
-            queue,
+    consume(
             2,
             (job, tx) -> {
               if (text(job).equals("throws")) {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.store.DeadLetter;
 import io.levee.store.DestinationOptions;
+import io.levee.store.QueueConsumer;
 import io.levee.store.QueueDelivery;
+import io.levee.store.QueueHandler;
 import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
 import io.levee.testkit.contract.StoreContractCase;
@@ -42,6 +44,10 @@ abstract class WorkQueueContractCase extends StoreContractCase {
   public void reopenWithSystemClock() {
     super.reopenWithSystemClock();
     queue = store.workQueue(ORDERS, queue.options());
+  }
+
+  QueueConsumer consume(int workers, QueueHandler handler) {
+    return QueueConsumer.start(store, queue, workers, handler);
   }
 
   QueueDelivery receive() {
